@@ -1,8 +1,8 @@
 const plain = /^[a-z0-9.-]+$/;
 
 /**
- * The host of an endpoint or node as Go prints it in errors ("dial tcp HOST:PORT"): no scheme, port or brackets, and
- * IPv6 in its shortest form. Two spellings of one host give the same text.
+ * Returns the host as Go prints it in errors ("dial tcp HOST:PORT"): without scheme, port or brackets, and with IPv6 in
+ * its shortest form. Different spellings of one host give the same result.
  */
 export function hostOf(text: string): string {
   // Most hosts are already in this form, and large clusters call this thousands of times.
@@ -19,12 +19,11 @@ function shortest(ipv6: string): string {
   return URL.canParse(url) ? new URL(url).hostname.slice(1, -1) : ipv6.toLowerCase();
 }
 
-/** True for an IPv4 or IPv6 address, false for a host name. */
 export function isAddress(host: string): boolean {
   return host.includes(':') || /^\d{1,3}(\.\d{1,3}){3}$/.test(host);
 }
 
-/** True if one machine may have both names: "lab-4" is short for "Lab-4.home.lan". An address is only itself. */
+/** Returns true if both may name one machine, like "lab-4" and "Lab-4.home.lan". IP addresses must be equal. */
 export function isAlike(one: string, other: string): boolean {
   const [a, b] = [one, other].map((name) => hostOf(name).replace(/\.$/, ''));
   if (!a || !b || a === b) return a === b;
@@ -32,15 +31,15 @@ export function isAlike(one: string, other: string): boolean {
   return a.startsWith(`${b}.`) || b.startsWith(`${a}.`);
 }
 
-/** An address of a machine from `talosctl get addresses`. */
+/** An address of a machine, as `talosctl get addresses` reports it. */
 export interface LinkAddress {
-  /** With prefix length: "192.168.1.101/24". */
+  /** The address includes its prefix length, as in "192.168.1.101/24". */
   readonly address: string;
   readonly link: string;
-  /** "inet4" or "inet6". */
+  /** The family is "inet4" or "inet6". */
   readonly family: string;
-  /** "global", "link", "host" … */
+  /** Typical scopes are "global", "link" and "host". */
   readonly scope: string;
-  /** E.g. "permanent", "temporary", "deprecated". */
+  /** Typical flags are "permanent", "temporary" and "deprecated". */
   readonly flags: readonly string[];
 }

@@ -1,19 +1,17 @@
 import { day, formatWholeUnit, hour, minute } from './duration.ts';
 
 /**
- * Ages in coarse steps, so that they rarely change. All times are in ms since the epoch, durations in ms. "now" is the
- * one coarse clock of the state, which lags up to a minute.
+ * Ages are formatted in coarse steps, so that they rarely change. Times are in ms since the epoch, and durations in ms.
+ * `now` is the state's coarse clock, which lags by up to a minute.
  */
 
-/** Older data counts as late. */
+/** Data that is older than this is shown as late. */
 const lateAfter = 90_000;
 
 /** The clock only advances in steps of this size, so events can be up to this far ahead of it. */
 const clockStep = minute;
 
-/**
- * Talos did not exist before. An earlier boot time means the clock was not set yet (boards without a real-time clock).
- */
+/** Talos did not exist before 2018, so an earlier boot time means an unset clock (boards without an RTC). */
 const earliestBoot = Date.UTC(2018, 0, 1);
 
 const lateSteps: readonly (readonly [number, string])[] = [
@@ -27,7 +25,7 @@ const lateSteps: readonly (readonly [number, string])[] = [
   [lateAfter, '2 min'],
 ];
 
-/** The age of late data: "2 min", "5 min", "10 min", "30 min", "1 h" … "12 h", "1 d"; null if it is not late. */
+/** Returns the age of late data ("2 min", "5 min" … "12 h", "1 d"), or null if the data is not late. */
 export function lateness(answeredAt: number | null, now: number): string | null {
   if (answeredAt === null || now - answeredAt <= lateAfter) return null;
   const age = now - answeredAt;
@@ -35,19 +33,19 @@ export function lateness(answeredAt: number | null, now: number): string | null 
   return lateSteps.find(([least]) => age >= least)?.[1] ?? null;
 }
 
-/** In ms since the epoch; null if missing, and for Go's year 1, which stands for "never". */
+/** Returns ms since the epoch, or null for a missing time and for Go's year 1, which means "never". */
 export function momentOf(text: string | null | undefined): number | null {
   const at = Date.parse(text ?? '');
   return at > 0 ? at : null;
 }
 
-/** Boot time from the boot marker; null if there is no marker or the clock was not set yet. */
+/** Returns null if there is no boot marker, or if the node's clock was not yet set. */
 export function bootTime(bootMarker: string | null): number | null {
   const at = bootMarker === null ? Number.NaN : Date.parse(bootMarker);
   return at >= earliestBoot ? at : null;
 }
 
-/** Uptime: "<10 min", "10 min" … "50 min", "5 h", "2 d"; null if the boot lies in the future. */
+/** Returns "<10 min", "10 min" … "50 min", "5 h" or "2 d", or null if the boot time is in the future. */
 export function uptime(bootedAt: number | null, now: number): string | null {
   if (bootedAt === null || bootedAt > now + clockStep) return null;
   const up = now - bootedAt;
@@ -55,10 +53,10 @@ export function uptime(bootedAt: number | null, now: number): string | null {
   return up < 10 * minute ? '<10 min' : `${Math.floor(up / (10 * minute)) * 10} min`;
 }
 
-/** Certificates valid for longer are not mentioned. */
+/** A certificate that is valid for longer than this is not mentioned. */
 const soonDays = 30;
 
-/** E.g. "expires in 3 days"; null if that is far off or unknown. */
+/** Returns text such as "expires in 3 days", or null if the expiry is far off or unknown. */
 export function expiryText(notAfter: number | null, now: number): string | null {
   if (notAfter === null) return null;
   const days = Math.floor((notAfter - now) / day);
@@ -68,13 +66,13 @@ export function expiryText(notAfter: number | null, now: number): string | null 
   return `expires in ${days} day${days === 1 ? '' : 's'}`;
 }
 
-/** When a certificate expires, as text; null if that is far off or unknown. */
+/** Returns text such as "certificate expires today", or null if the expiry is far off or unknown. */
 export function certificateText(notAfter: number | null, now: number): string | null {
   const expiry = expiryText(notAfter, now);
   return expiry && `certificate ${expiry}`;
 }
 
-/** How long a certificate is still valid: "364 days", "1 day", "today", "expired"; "–" if unknown. */
+/** Returns "364 days", "1 day", "today" or "expired", or "–" if the expiry is unknown. */
 export function validityText(notAfter: number | null, now: number): string {
   if (notAfter === null) return '–';
   if (notAfter <= now) return 'expired';
@@ -82,10 +80,10 @@ export function validityText(notAfter: number | null, now: number): string {
   return days === 0 ? 'today' : `${days} day${days === 1 ? '' : 's'}`;
 }
 
-/** Minutes go in these steps. Otherwise a list of services that just started would change every minute. */
+/** Minutes are rounded down to these steps, so that a list of new services does not change every minute. */
 const minuteSteps = [1, 2, 5, 10, 20, 30];
 
-/** How long ago something happened: "<1 min", "5 min", "3 h", "2 d"; "–" if unknown. */
+/** Returns "<1 min", "5 min", "3 h" or "2 d", or "–" if the time is unknown. */
 export function timeSince(at: number | null, now: number): string {
   if (at === null) return '–';
   const age = now - at;

@@ -2,11 +2,11 @@ import type { EtcdSummary } from './etcd.ts';
 import { lastValue } from './loaded.ts';
 import { type ApiServerProblem, type NodeRecord, roleOfNode } from './node.ts';
 
-/** What is wrong with its API server, unless the machine is starting or going down: the stage says enough then. */
+/** Returns null while the machine is starting or going down, because its stage already explains that. */
 export const apiServerProblemOf = ({ apiServer, facts }: NodeRecord): ApiServerProblem | null =>
   (lastValue(facts.machineStatus)?.stage === 'running' && apiServer) || null;
 
-/** E.g. "API server restarting" and "exit code 255". */
+/** Returns a summary and details, e.g. "API server restarting" and "exit code 255". */
 export function apiServerWords(problem: ApiServerProblem): readonly [short: string, details: string | null] {
   if (problem.kind === 'unread') return ['API server state unknown', problem.message];
   if (problem.kind === 'not serving') {
@@ -22,10 +22,10 @@ export function apiServerWords(problem: ApiServerProblem): readonly [short: stri
 
 export const noApiServer = 'the Kubernetes API is down: no API server is serving';
 
-/** Whether every control plane has an API server that is known not to serve. One that restarts may serve in between. */
+/** Returns true if all API servers are known not to serve. A restarting one may serve between restarts. */
 export function isApiDown(nodes: readonly NodeRecord[], { memberCount }: EtcdSummary): boolean {
   const problems = nodes.filter((node) => roleOfNode(node) === 'controlplane').map(apiServerProblemOf);
-  // With `--nodes`, there may be others.
+  // With `--nodes`, there may be control planes that are not in the list.
   if (memberCount === null || problems.length < memberCount) return false;
   return problems.every((one) => one?.kind === 'stopped' || one?.kind === 'not serving');
 }

@@ -1,6 +1,6 @@
 const units = ['B', 'kB', 'MB', 'GB', 'TB'];
 
-/** A size as talosctl prints it, to two digits below ten: "59 MB", "2.1 GB". */
+/** Formats a size as talosctl does, with one decimal below ten: "59 MB", "2.1 GB". */
 export function bytesText(bytes: number): string {
   const power = bytes < 1000 ? 0 : Math.min(units.length - 1, Math.floor(Math.log10(bytes) / 3));
   const size = bytes / 1000 ** power;
@@ -11,7 +11,7 @@ export function bytesText(bytes: number): string {
 
 const gibibyte = 1024 ** 3;
 
-/** A size of memory, which is sold and shown in powers of two: "7.6 GiB". */
+/** Formats a memory size, e.g. "7.6 GiB". Memory is sold and shown in powers of two. */
 export function gibibytesText(bytes: number): string {
   const size = bytes / gibibyte;
   return `${size < 10 && !Number.isInteger(size) ? size.toFixed(1) : Math.round(size)} GiB`;

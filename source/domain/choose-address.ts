@@ -1,16 +1,16 @@
 import { hostOf, isAddress } from './address.ts';
 
-/** Evidence for choosing between the addresses of a machine. Hosts are normalised (address.ts). */
+/** Hints for choosing between the addresses of a machine. All hosts are normalised (address.ts). */
 export interface AddressHints {
-  /** Addresses that several machines list, e.g. a moving virtual IP or a bridge that each machine has. */
+  /** Several machines list these addresses, e.g. a virtual IP or a bridge that every machine has. */
   readonly shared: ReadonlySet<string>;
-  /** Addresses of etcd members. Talos never announces a virtual IP there. */
+  /** These are the addresses of etcd members, which never include a virtual IP. */
   readonly etcdHosts: ReadonlySet<string>;
-  /** Hosts known to be reachable, e.g. those the user named. */
+  /** These hosts are known to be reachable, e.g. because the user named them. */
   readonly near: readonly string[];
 }
 
-/** Groups of an address, most significant first: bytes for IPv4, 16 bits each for IPv6; null for a host name. */
+/** Splits IPv4 into bytes and IPv6 into 16-bit groups, most significant first. A host name gives null. */
 function groupsOf(host: string): readonly string[] | null {
   if (!isAddress(host)) return null;
   if (!host.includes(':')) return host.split('.');
@@ -21,7 +21,7 @@ function groupsOf(host: string): readonly string[] | null {
   return [...first, ...Array.from({ length: zeros }, () => '0'), ...last];
 }
 
-/** 2: same network by the usual sizes (/24, /64); 1: same site (/16, /48); 0: neither. */
+/** Returns 2 for the same network (/24 or /64), 1 for the same site (/16 or /48), and otherwise 0. */
 export function nearness(a: string, b: string): 0 | 1 | 2 {
   return nearnessOf(groupsOf(a), groupsOf(b));
 }
@@ -36,7 +36,7 @@ function nearnessOf(one: Groups, other: Groups): 0 | 1 | 2 {
   return length >= network ? 2 : length >= site ? 1 : 0;
 }
 
-/** Sorts the addresses of a machine, best first: its own before shared ones, reachable networks before others. */
+/** Sorts addresses best first: unshared before shared ones, then reachable networks before others. */
 export function rankAddresses(
   addresses: readonly string[],
   { shared, etcdHosts, near }: AddressHints,

@@ -8,7 +8,7 @@ const leastMs = 2 * minute;
 /** With at least this many nodes, trust the majority: this computer's clock may be the wrong one. */
 const majorityFrom = 3;
 
-/** How far the node's clock was ahead of ours at its last CPU statistics; null if unknown. */
+/** Returns how far the node's clock was ahead of ours in its last CPU sample, or null if unknown. */
 function aheadMs({ facts: { cpu } }: NodeRecord): number | null {
   const writtenAt = lastValue(cpu)?.writtenAt ?? null;
   return cpu.status === 'ok' && writtenAt !== null ? writtenAt - cpu.at : null;
@@ -23,12 +23,12 @@ function differenceOf(node: NodeRecord, usual: number): number {
   if (ahead === null) return node.clockDifferenceMs;
   const difference = ahead - usual;
   if (Math.abs(difference) < leastMs) return 0;
-  // Small changes come from when it was read. Keeping the old difference keeps the node's object.
+  // Small changes are timing noise. Reusing the old value avoids creating a new node object.
   const isAsBefore = Math.abs(difference - node.clockDifferenceMs) < minute;
   return isAsBefore ? node.clockDifferenceMs : difference;
 }
 
-/** Sets on each node how far its clock is off. Keeps objects that do not change. */
+/** Sets `clockDifferenceMs` on each node, and reuses the objects that do not change. */
 export function withClocks(nodes: Nodes): Nodes {
   const records = nodes.ids.flatMap((id) => nodes.byId[id] ?? []);
   const known = records.map(aheadMs).filter((ahead) => ahead !== null);
@@ -41,7 +41,7 @@ export function withClocks(nodes: Nodes): Nodes {
   return { ids: nodes.ids, byId: { ...nodes.byId, ...byId } };
 }
 
-/** E.g. "2 h behind"; null if its clock is right or unknown. */
+/** Returns a text such as "2 h behind", or null if the node's clock is correct or unknown. */
 export function clockOffset({ clockDifferenceMs }: NodeRecord): string | null {
   if (clockDifferenceMs === 0) return null;
   const size = Math.abs(clockDifferenceMs);

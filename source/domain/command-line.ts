@@ -13,19 +13,19 @@ const plain: CommandLines = {
 
 let lines = plain;
 
-/** Sets the cluster that commands name from now on (program/shown-command.ts). Only one is open at a time. */
+/** Makes later commands target the open cluster (program/shown-command.ts). Only one is open at a time. */
 export function setCommandLines(ofCluster: CommandLines | null): void {
   lines = ofCluster ?? plain;
 }
 
 /**
- * A talosctl command to copy: quoted, and with whatever it needs to reach the open cluster. Call it when the text is made,
- * not in a constant of a module, because no cluster is open then.
+ * Formats a quoted talosctl command with the flags needed to reach the open cluster. Do not call it in a module-level
+ * constant, because no cluster is open at that time.
  */
 export const talosctlLine = (...words: readonly string[]): string => lines.talosctl(words);
 
-/** The same for a talos-tui command. */
+/** Formats a talos-tui command for the open cluster, like `talosctlLine`. */
 export const talosTuiLine = (...words: readonly string[]): string => lines.talosTui(words);
 
-/** The same for a kubectl command, which would otherwise go to whichever context is current. */
+/** Formats a kubectl command for the open cluster, so that it does not use the current context. */
 export const kubectlLine = (...words: readonly string[]): string => lines.kubectl(words);

@@ -1,10 +1,8 @@
 import type { CpuSample } from './node.ts';
 
 /**
- * CPU usage between two samples, in percent.
- *
- * null if both are the same reading (Talos refreshes every 30 s and counts in `version`) or if the counters went back,
- * as after a reboot.
+ * Returns the CPU usage between two samples. The result is null if they are the same reading (Talos increments
+ * `version` every 30 s) or if the counters decreased, as after a reboot.
  */
 export function cpuPercent(before: CpuSample | null, now: CpuSample): number | null {
   if (!before || (now.version !== undefined && before.version === now.version)) return null;
@@ -14,7 +12,7 @@ export function cpuPercent(before: CpuSample | null, now: CpuSample): number | n
   return Math.min(100, (busy / total) * 100);
 }
 
-/** The average since boot, in percent, which one sample is enough for; null right after the boot. */
+/** Returns the average usage, which needs only one sample. The result is null immediately after boot. */
 export function cpuSinceBoot({ busySeconds, totalSeconds }: CpuSample): number | null {
   return totalSeconds > 0 ? Math.min(100, (busySeconds / totalSeconds) * 100) : null;
 }

@@ -5,97 +5,93 @@ import { compareNames } from './order.ts';
 export interface Disk {
   /** The kernel's name, e.g. "nvme0n1". */
   readonly id: string;
-  /** E.g. "/dev/nvme0n1". */
+  /** An example is "/dev/nvme0n1". */
   readonly path: string;
   readonly model: string | null;
   readonly serial: string | null;
   readonly wwid: string | null;
-  /** Where it is attached, e.g. "/pci0000:00/…". */
+  /** The bus path shows where the disk is attached, e.g. "/pci0000:00/…". */
   readonly busPath: string | null;
-  /** Talos before 1.8 rounds to two or three digits; null if not reported. */
+  /** This is null if not reported. Talos before 1.8 rounds it to two or three digits. */
   readonly bytes: number | null;
-  /** "nvme", "sata", "usb", "virtio"; before Talos 1.8 "nvme", "ssd", "hdd", …; null if not reported. */
+  /** This is "nvme", "sata", "usb" or "virtio" (before Talos 1.8 "nvme", "ssd", "hdd", …), or null if not reported. */
   readonly transport: string | null;
-  /** null if not reported: before Talos 1.8 see `transport`. */
+  /** This is null if not reported. Before Talos 1.8, use `transport` instead. */
   readonly rotational: boolean | null;
   readonly readOnly: boolean;
-  /** Missing unless it is an optical drive. */
   readonly isCdrom?: true;
-  /** Ids of the underlying disks of a RAID, LVM or LUKS device; empty for a physical disk. */
+  /** The IDs of the disks under a RAID, LVM or LUKS device. The list is empty for a physical disk. */
   readonly madeOf: readonly string[];
 }
 
 /** A partition, or a whole disk with a file system. */
 export interface Partition {
-  /** E.g. "/dev/nvme0n1p4". */
+  /** An example is "/dev/nvme0n1p4". */
   readonly path: string;
-  /** Path of the disk it is on; null if it is a disk itself. */
+  /** The path of the containing disk, or null if this is a whole disk. */
   readonly parent: string | null;
   readonly label: string | null;
-  /** E.g. "xfs", "vfat", "luks"; null if the content is unknown. */
+  /** The content type, e.g. "xfs", "vfat" or "luks", or null if unknown. */
   readonly content: string | null;
   readonly bytes: number | null;
 }
 
-/** A Talos volume: EPHEMERAL, STATE, … and user volumes. */
+/** A Talos volume such as EPHEMERAL, STATE or a user volume. */
 export interface VolumeStatus {
   readonly name: string;
-  /** "ready", "waiting", "failed", "missing", … */
+  /** Examples are "ready", "waiting", "failed" and "missing". */
   readonly phase: string;
-  /** "partition", "disk", "directory", "symlink", "tmpfs", …; null if not reported. */
+  /** Examples are "partition", "disk", "directory", "symlink" and "tmpfs". It is null if not reported. */
   readonly type: string | null;
-  /** The path of the partition or disk; null if it has none (yet). */
+  /** The path of the partition or disk, or null if the volume has none yet. */
   readonly path: string | null;
-  /** The mounted device, which differs from `path` for an encrypted volume; null if not reported. */
+  /** The mounted device, which differs from `path` for an encrypted volume, or null if not reported. */
   readonly device: string | null;
   readonly bytes: number | null;
-  /** The encryption it was unlocked with, e.g. "luks2"; null if not encrypted or not unlocked. */
+  /** The encryption provider, e.g. "luks2", or null if the volume is unencrypted or still locked. */
   readonly encryption: string | null;
-  /** Why it failed; null if it did not. */
   readonly error: string | null;
-  /** When its state changed last, by the machine's clock, in ms since the epoch; null or missing if unknown. */
+  /** The time of the last state change by the machine's clock, in ms since the epoch, if known. */
   readonly changedAt?: number | null;
 }
 
-/** What a disk says of itself (SMART), from Talos 1.15 on. */
+/** A disk's SMART data, which Talos reports from 1.15 on. */
 export interface DiskHealth {
-  /** The id of the disk. */
   readonly id: string;
   readonly isHealthy: boolean;
-  /** Why it is not healthy, or was not asked; null if there is nothing to say. */
+  /** The reason why the disk is unhealthy or was not queried, if any. */
   readonly message: string | null;
-  /** In degrees Celsius; null if not reported. */
+  /** The unit is degrees Celsius. */
   readonly temperature: number | null;
-  /** How much of its expected life is used up, in percent; null if not reported. */
+  /** The percentage of the disk's expected life that is used up, or null if not reported. */
   readonly wornPercent: number | null;
   readonly hoursOn: number | null;
 }
 
 export interface DiskVolume {
   readonly path: string;
-  /** The Talos volume name, otherwise the partition label; null if neither exists. */
+  /** The Talos volume name, otherwise the partition label, or null if neither exists. */
   readonly name: string | null;
-  /** The Talos phase; null if it is not a Talos volume. */
+  /** This is null if the partition is not a Talos volume. */
   readonly phase: string | null;
   readonly content: string | null;
   readonly bytes: number | null;
-  /** null if not mounted. */
+  /** This is null if the volume is not mounted. */
   readonly fileSystem: FileSystem | null;
 }
 
 export interface DiskView extends Disk {
-  /** Talos is installed on it. */
+  /** Talos is installed on this disk. */
   readonly isSystem: boolean;
-  /** null if this Talos does not report volumes (before 1.8) or reading failed. */
+  /** This is null if the read failed, or if Talos does not report volumes (before 1.8). */
   readonly volumes: readonly DiskVolume[] | null;
-  /** Missing if it is not reported. */
   readonly health?: DiskHealth;
 }
 
-/** Everything a node reports about its disks; null for anything that could not be read. */
+/** Everything that a node reports about its disks. A field is null if it could not be read. */
 export interface DiskReadings {
   readonly disks: readonly Disk[];
-  /** The id of the disk. */
+  /** This is the ID of the disk that Talos is installed on. */
   readonly systemDisk: string | null;
   readonly partitions: readonly Partition[] | null;
   readonly volumes: readonly VolumeStatus[] | null;
@@ -125,8 +121,8 @@ const counted = (id: string): string =>
   id.replace(/^([hsv]d|xvd)([a-z]+)$/, (_, kind: string, letters: string) => kind + letters.length + letters);
 
 /**
- * Every disk with its volumes, in kernel order. The kernel also shows an unlocked encrypted volume as a disk; that one
- * is left out.
+ * Lists every disk with its volumes, in kernel order. Unlocked encrypted volumes are omitted, although the kernel also
+ * shows them as disks.
  */
 export function viewDisks(readings: DiskReadings): readonly DiskView[] {
   const { disks, systemDisk, partitions, volumes } = readings;
@@ -151,7 +147,7 @@ export function viewDisks(readings: DiskReadings): readonly DiskView[] {
     });
 }
 
-/** Space outside all partitions, in bytes; null if there is none or it is unknown. */
+/** Returns null if the disk has no partitions or its size is unknown. */
 export function unpartitioned({ path, bytes, volumes }: DiskView): number | null {
   const partitions = volumes?.filter((volume) => volume.path !== path) ?? [];
   if (bytes === null || partitions.length === 0) return null;
@@ -166,5 +162,5 @@ export function isTroubled({ name, phase, error }: VolumeStatus): boolean {
   return phase !== 'ready' && !(phase === 'missing' && mayBeMissing.test(name));
 }
 
-/** A container has no disk of its own, so Talos waits for META there without end. */
+/** A container has no disk of its own, so Talos waits for META forever. */
 export const isNeverThere = (node: NodeRecord, { name }: VolumeStatus): boolean => name === 'META' && isContainer(node);

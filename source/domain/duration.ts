@@ -4,7 +4,7 @@ export const minute = 60 * second;
 export const hour = 60 * minute;
 export const day = 24 * hour;
 
-/** A duration in ms as text: "41 s", "2 min 41 s", "5 min", "1 h 2 min". */
+/** Returns e.g. "41 s", "2 min 41 s", "5 min" or "1 h 2 min". */
 export function durationText(ms: number): string {
   const whole = Math.max(0, Math.round(ms / second)) * second;
   if (whole < minute) return `${whole / second} s`;
@@ -13,22 +13,17 @@ export function durationText(ms: number): string {
   return `${Math.floor(whole / big)} ${bigWord}${rest > 0 ? ` ${rest} ${smallWord}` : ''}`;
 }
 
-/** A duration in ms, in coarse steps so that it rarely changes: "<10 s", "20 s", "3 min", "2 h". */
+/** Uses coarse steps so that the text rarely changes, e.g. "<10 s", "20 s", "3 min" or "2 h". */
 export function coarseDuration(ms: number): string {
   if (ms < 10 * second) return '<10 s';
   if (ms < minute) return `${Math.floor(ms / (10 * second)) * 10} s`;
   return ms < hour ? `${Math.floor(ms / minute)} min` : `${Math.floor(ms / hour)} h`;
 }
 
-/** A real API server is away for about 50 s, and each new image must then run for 30 to 120 s. */
+/** A real API server is down for about 50 s, and each new image must then run for 30 to 120 s. */
 const usualTimes = { reboot: '1 to 5 min', image: '1 to 3 min', setting: 'a few seconds' } as const;
 
-/**
- * How long a node takes from confirmation to verdict.
- *
- * @param durationsMs - of nodes already done in this run
- * @param isReboot - false if nodes usually stay up
- */
+/** Describes how long a node takes from confirmation to verdict, based on this run's finished nodes, if any. */
 export function usualTime(durationsMs: readonly number[], work: keyof typeof usualTimes = 'reboot'): string {
   if (durationsMs.length === 0) return `usually ${usualTimes[work]}`;
   const [shortest, longest] = [Math.min(...durationsMs), Math.max(...durationsMs)].map(durationText);
@@ -36,11 +31,7 @@ export function usualTime(durationsMs: readonly number[], work: keyof typeof usu
   return shortest === longest ? `earlier nodes took ${shortest} each` : `earlier nodes took ${shortest} to ${longest}`;
 }
 
-/**
- * For a node that is down.
- * @param answeredAt - when it last responded, in ms; null if never
- * @param isBackSoon - false if it is not expected back
- */
+/** Describes a node that is down. `respondedAt` is in epoch milliseconds, or null if it never responded. */
 export function lastSeenWords(answeredAt: number | null, now: number, isBackSoon: boolean): string {
   const seen = answeredAt === null ? 'not seen yet' : `last seen ${coarseDuration(now - answeredAt)} ago`;
   return isBackSoon ? `${seen} · usually back after 1–5 min` : seen;
@@ -52,7 +43,7 @@ export function formatWholeUnit(ms: number): string {
   return ms < day ? `${Math.floor(ms / hour)} h` : `${Math.floor(ms / day)} d`;
 }
 
-/** E.g. "2 minutes", "90 seconds". */
+/** Returns e.g. "2 minutes" or "90 seconds". */
 export function trialText(seconds: number): string {
   if (seconds % 60 !== 0) return `${seconds} seconds`;
   return seconds === 60 ? 'a minute' : `${seconds / 60} minutes`;

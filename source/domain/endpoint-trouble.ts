@@ -3,7 +3,7 @@ import { talosctlLine } from './command-line.ts';
 import type { Failure, FailureKind } from './failure.ts';
 import type { NodeRecord } from './node.ts';
 
-/** Problems of a single endpoint: another one may work. An expired certificate, in contrast, affects all endpoints. */
+/** After these failures, another endpoint may work. An expired certificate, in contrast, affects them all. */
 const ofOneKinds: readonly FailureKind[] = ['no-route', 'refused', 'timeout', 'name', 'unavailable', 'certificate'];
 
 const kubernetesPort = /:6443\/*$/;
@@ -15,15 +15,12 @@ const nameThem = (): string =>
 const checkIt = (): string =>
   `check the endpoint: --endpoints ADDRESS, or permanently \`${talosctlLine('config', 'endpoint', 'ADDRESS…')}\``;
 
-/** False for an endpoint that is used as a node because none was named. */
+/** Returns false for an endpoint that is used as a node only because no node was named. */
 const isNamed = ({ sources }: Pick<NodeRecord, 'sources'>): boolean => sources.some((source) => source !== 'endpoint');
 
 /**
- * The message if no endpoint works.
- *
- * @param failure - the first endpoint's failure
- * @param tried - the configured endpoints; empty if the failure is not about an endpoint
- * @param nodes - the nodes we wanted to reach
+ * Builds the failure to show if no endpoint works, from the first endpoint's `failure`. `tried` lists the configured
+ * endpoints, and is empty if the failure is not about an endpoint.
  */
 export function endpointTrouble(
   failure: Failure,
@@ -46,8 +43,8 @@ export function endpointTrouble(
 }
 
 /**
- * The failure of a node while no endpoint works. Only a node that is an endpoint itself has failed. The other nodes are
- * unknown, and so is an endpoint that nobody named as a node.
+ * Returns a node's failure while no endpoint works. Only an explicitly named node that is also an endpoint has failed
+ * itself. The state of all other nodes is unknown.
  */
 export function failureBehind(
   { trouble, endpoints }: { readonly trouble: Failure | null; readonly endpoints: readonly string[] },

@@ -4,31 +4,31 @@ import { type EtcdMember, type EtcdSummary, freshStatus, memberIdOf, memberName 
 import { isNotAllowed, type Loaded, lastValue } from './loaded.ts';
 import { type EtcdAlarm, type EtcdStatus, type NodeRecord, nodeName, roleOfNode, triesUntilUnhealthy } from './node.ts';
 
-/** State of a member. `not known`: there is no evidence either way, or the view of etcd is incomplete. */
+/** `not known` means that there is no evidence either way, or that the view of etcd is incomplete. */
 export type MemberStanding = 'healthy' | 'unhealthy' | 'not known' | 'not allowed' | 'reading';
 
 /** An etcd member, or a control plane without a known member, with everything reported about it. */
 export interface MemberView {
-  /** Unique key: the member id, otherwise the address. */
+  /** The key is the member ID or, if there is none, the address. */
   readonly key: string;
-  /** Sixteen hexadecimal digits; null for a control plane without a known member. */
+  /** The ID has sixteen hexadecimal digits. It is null for a control plane without a known member. */
   readonly id: string | null;
   readonly name: string;
-  /** Its node, as passed to `-n`; null if no known node runs this member. */
+  /** The address of the member's node, as passed to `-n`, or null if no known node runs it. */
   readonly address: string | null;
   readonly role: 'leader' | 'member' | 'learner';
   readonly standing: MemberStanding;
-  /** E.g. "is not responding"; null if healthy. */
+  /** A phrase such as "is not responding", or null if the member is healthy. */
   readonly reason: string | null;
-  /** The reason as it stands alone in a column, e.g. "not responding"; null if healthy. */
+  /** The reason worded for a table column, e.g. "not responding", or null if the member is healthy. */
   readonly label: string | null;
-  /** Last reported status; null if there never was one. */
+  /** The last reported status, or null if there never was one. */
   readonly status: EtcdStatus | null;
-  /** When the member went silent, in ms since the epoch; null if it is responding or the time is unknown. */
+  /** The epoch milliseconds when the member stopped responding, or null if it responds or the time is unknown. */
   readonly silentSince: number | null;
-  /** Raft entries behind the most advanced member; null if not reported now. */
+  /** The number of Raft entries behind the most advanced member, or null without a current status. */
   readonly lag: number | null;
-  /** Its own alarms, e.g. "NOSPACE". */
+  /** The member's own alarms, e.g. "NOSPACE". */
   readonly alarms: readonly string[];
   readonly peerHosts: readonly string[];
   readonly clientHosts: readonly string[];
@@ -37,13 +37,13 @@ export interface MemberView {
 interface Known {
   readonly summary: EtcdSummary;
   readonly members: readonly EtcdMember[];
-  /** Highest raft index of all members that report one now. */
+  /** Only the members with a current status are counted. */
   readonly furthest: number;
 }
 
 const indexOf = ({ raftIndex, raftAppliedIndex }: EtcdStatus): number => raftIndex ?? raftAppliedIndex;
 
-/** Unused share of the database, from 0 to 1; null if not reported. */
+/** Returns the unused share of the database from 0 to 1, or null if the sizes are not reported. */
 export function fragmentationOf({ dbBytes, inUseBytes }: EtcdStatus): number | null {
   if (dbBytes === null || inUseBytes === null || dbBytes === 0) return null;
   return Math.max(0, 1 - inUseBytes / dbBytes);
@@ -57,14 +57,14 @@ function mayRunEtcd(node: NodeRecord): boolean {
 interface Standing {
   readonly standing: MemberStanding;
   readonly reason: string | null;
-  /** Only if it differs from the reason. */
+  /** The label is only set if it differs from the reason. */
   readonly label?: string;
 }
 
 const notStarted: Standing = { standing: 'unhealthy', reason: 'has not started' };
 const silent: Standing = { standing: 'not known', reason: 'is not responding', label: 'not responding' };
 
-/** If etcd as a whole cannot be judged, use what the node reports about itself. */
+/** This is the fallback if etcd as a whole cannot be assessed. */
 function ownStanding(node: NodeRecord, { summary }: Known): Standing {
   const { etcdStatus } = node.facts;
   if (isNotAllowed(etcdStatus)) return { standing: 'not allowed', reason: 'not allowed' };
@@ -78,10 +78,10 @@ function ownStanding(node: NodeRecord, { summary }: Known): Standing {
   return trouble === null ? { standing: 'not known', reason: 'responds' } : { standing: 'unhealthy', reason: trouble };
 }
 
-/** A control plane that is missing from the member list, if that was read. */
+/** Assesses a control plane that is missing from a successfully read member list. */
 function strangerStanding(id: string | null, node: NodeRecord): Standing {
   if (id === null) return { standing: 'unhealthy', reason: 'is not an etcd member', label: 'not an etcd member' };
-  // The node's status and the member list were not read at the same moment: it may have just joined.
+  // The node may have just joined, since its status and the member list were read at different times.
   return freshStatus(node) === null
     ? { standing: 'unhealthy', reason: 'is no longer an etcd member', label: 'no longer an etcd member' }
     : { standing: 'not known', reason: 'is not in the member list', label: 'not in the member list' };
@@ -91,12 +91,12 @@ function standingOf(id: string | null, node: NodeRecord | null, known: Known): S
   const { members, list } = known.summary;
   const condition = members?.find((one) => one.id === id);
   if (condition?.healthy) return { standing: 'healthy', reason: null };
-  // A member that has started and reports no status.
+  // A member is silent if it has started but reports no status.
   const isSilent = !(node && freshStatus(node)) && known.members.some((one) => one.id === id && one.hostname !== '');
   if (condition && isSilent) return { ...silent, standing: 'unhealthy' };
   if (condition) return { standing: 'unhealthy', reason: condition.reason };
   if (node === null) return { standing: 'not known', reason: 'has no known node' };
-  // If the list is complete, there is no other member.
+  // If the list is complete, this node cannot be a member.
   return list === 'read' && members !== null ? strangerStanding(id, node) : ownStanding(node, known);
 }
 
@@ -141,13 +141,13 @@ function viewOf(id: string | null, member: EtcdMember | undefined, node: NodeRec
   };
 }
 
-/** A machine that was replaced, and is still listed elsewhere: nobody waits for it in etcd. */
+/** Detects a machine that was replaced but is still listed elsewhere. etcd no longer expects it. */
 const hasLeftEtcd = ({ contact }: NodeRecord, { members, list }: EtcdSummary): boolean =>
   list === 'read' && members !== null && contact.failures >= triesUntilUnhealthy;
 
 /**
- * Every etcd member that is listed or reports itself, and every control plane that responds without one, in node order. Members
- * without a known node come last. Silent members are included.
+ * Lists, in node order, every etcd member that is listed or reports itself, even a silent one, and every responding
+ * control plane without a member. Members without a known node come last.
  */
 export function memberViews(
   nodes: readonly NodeRecord[],
@@ -174,7 +174,7 @@ export function memberViews(
   return [...views.values(), ...others.map((member) => viewOf(member.id, member, null, known))];
 }
 
-/** Who to ask about etcd as a whole: the more certain a member's health, the earlier. */
+/** Members whose health is more certain are preferred for cluster-wide queries. */
 const byFitness: readonly ((view: MemberView) => boolean)[] = [
   ({ standing }) => standing === 'healthy',
   ({ standing, status, silentSince }) => standing === 'not known' && status !== null && silentSince === null,
@@ -182,8 +182,8 @@ const byFitness: readonly ((view: MemberView) => boolean)[] = [
 ];
 
 /**
- * The member to use for cluster-wide etcd commands and snapshots: the preferred one unless another is fitter, otherwise
- * the first of the fittest. A learner may lag far behind. undefined if no member can be asked.
+ * Picks the member for cluster-wide etcd commands and snapshots: `preferred` if it is in the best tier, else that
+ * tier's first member, else undefined. Learners are skipped because they may lag far behind.
  */
 export function memberToAsk(views: readonly MemberView[], preferred: MemberView | undefined): MemberView | undefined {
   const voters = views.filter(({ address, role }) => address !== null && role !== 'learner');
@@ -191,12 +191,12 @@ export function memberToAsk(views: readonly MemberView[], preferred: MemberView 
   return fittest.find(({ key }) => key === preferred?.key) ?? fittest[0];
 }
 
-/** Its etcd has no data, and waits until it may join others or is bootstrapped. */
+/** Returns true if the node's etcd has no data and is waiting to join or to be bootstrapped. */
 export function isEtcdEmpty(node: NodeRecord): boolean {
   return awaitsData(node) && freshStatus(node) === null;
 }
 
-/** Its health check needs a leader, and passes: only its status cannot be read. */
+/** Returns true if the status cannot be read but the health check, which needs a leader, passes. */
 export function isWellWithoutStatus(node: NodeRecord): boolean {
   const service = etcdServiceOf(node);
   return freshStatus(node) === null && service?.state === 'Running' && service.health === 'OK';
@@ -205,7 +205,10 @@ export function isWellWithoutStatus(node: NodeRecord): boolean {
 /** etcd raises CORRUPT with the member id 0 if it cannot tell whose data is wrong (etcdserver/corrupt.go). */
 export const isOfNoMember = ({ memberId }: Pick<EtcdAlarm, 'memberId'>): boolean => /^0+$/.test(memberId);
 
-/** Who has the alarm CORRUPT. `all`: every member that reports, including the leader. `unnamed`: etcd does not say who. */
+/**
+ * Returns which members have the CORRUPT alarm. `all` means every reporting member and the leader, and `unnamed` means
+ * that etcd names no member.
+ */
 export function corruptionOf(nodes: readonly NodeRecord[]): 'none' | 'some' | 'all' | 'unnamed' {
   const statuses = nodes.map(freshStatus).filter((status) => status !== null);
   const raised = statuses.flatMap(({ alarms }) => alarms.filter(({ alarm }) => alarm === 'CORRUPT'));
@@ -215,11 +218,11 @@ export function corruptionOf(nodes: readonly NodeRecord[]): 'none' | 'some' | 'a
   return raised.some(isOfNoMember) ? 'unnamed' : 'some';
 }
 
-/** Enough members agree on a leader. Unhealthy ones may do so, too: then nothing is lost. */
+/** Returns true if enough members agree on a leader. Even if they are unhealthy, nothing is then lost. */
 export const isEtcdAlive = (nodes: readonly NodeRecord[], { quorum }: Pick<EtcdSummary, 'quorum'>): boolean =>
   quorum?.held === true || nodes.some((node) => (freshStatus(node)?.leaderId ?? null) !== null);
 
-/** The control planes that respond, and all machines that may be others. */
+/** Returns the responding control planes, and all silent machines that may be control planes. */
 export function planesOf(nodes: readonly NodeRecord[]) {
   const isUp = ({ contact }: NodeRecord): boolean => contact.state === 'answering';
   return {
@@ -229,7 +232,7 @@ export function planesOf(nodes: readonly NodeRecord[]) {
   };
 }
 
-/** True if exactly one control plane is known: then no other can join it, or have old data. */
+/** With exactly one known control plane, no other one can join it or hold old data. */
 export function hasOnePlane(nodes: readonly NodeRecord[]): boolean {
   const { responding, silent } = planesOf(nodes);
   return responding.length + silent.length === 1;

@@ -2,13 +2,12 @@ import { type EtcdSummary, tooFewRead } from './etcd.ts';
 import { isOfNoMember } from './etcd-members.ts';
 import type { EtcdAlarm } from './node.ts';
 
-/** The state of etcd as a whole, and its severity. */
 export interface EtcdWords {
   readonly text: string;
   readonly gravity: 'fine' | 'warning' | 'grave' | 'not known';
 }
 
-/** E.g. "3 of 3 members healthy, can lose 1". */
+/** Returns e.g. "3 of 3 members healthy, can lose 1". */
 export function etcdWords(etcd: EtcdSummary): EtcdWords {
   const { members, quorum, healthyVoters, alarms, learners } = etcd;
   if (etcd.notAllowed) return { text: 'not allowed to read its status', gravity: 'not known' };
@@ -24,18 +23,18 @@ export function etcdWords(etcd: EtcdSummary): EtcdWords {
   const few = tooFewRead(etcd);
   if (few !== null) return { text: few, gravity: 'warning' };
   const healthy = `${healthyVoters} of ${voters} member${voters === 1 ? '' : 's'} healthy${besides}`;
-  // A learner is waiting to be promoted, or is stuck.
+  // A learner causes a warning, because it is either waiting to be promoted or stuck.
   const isFine = members.every(({ healthy: well, learner }) => well && !learner) && alarms?.length === 0;
   return { text: `${healthy}, can lose ${quorum.tolerates}`, gravity: isFine ? 'fine' : 'warning' };
 }
 
-/** Without a leader no member is healthy, so those that run are counted. */
+/** Without a leader no member is healthy, so the running members are counted instead. */
 function lostQuorum({ members, healthyVoters, list }: EtcdSummary, voters: number, needed: number): string {
   const leaderless = (members ?? []).filter(
     ({ learner, problem }) => !learner && (problem === 'leaderless' || problem === 'electing'),
   ).length;
   if (leaderless === 0 || healthyVoters !== 0) return `${healthyVoters} of ${voters} healthy, ${needed} needed`;
-  // The known control planes may be more or fewer than the members.
+  // There may be more or fewer known control planes than members.
   if (list !== 'read') return `${leaderless} running without a leader, member list unknown`;
   return `${leaderless} of ${voters} running, ${leaderless < needed ? `${needed} needed` : 'but no leader'}`;
 }
@@ -49,22 +48,22 @@ function whyUnknown({ error, memberCount }: EtcdSummary): string {
 export const statusNotAllowed =
   'The role of this talosconfig cannot read the etcd status: Talos up to 1.9.5, and 1.10.0, requires os:operator or os:admin. Only the member list is known.';
 
-/** Where an alarm is, e.g. "on intel". @param name - of its member, if that is listed */
+/** Returns e.g. "on intel". `name` is the name of the alarm's member, if that member is listed. */
 export const alarmPlace = (alarm: EtcdAlarm, name = alarm.memberId): string =>
   isOfNoMember(alarm) ? 'on the whole cluster' : `on ${name}`;
 
-/** For the alarm CORRUPT without a member. */
+/** This is for a CORRUPT alarm that names no member. */
 export const unnamedCorruption =
   'The data of the members differs, and etcd cannot tell whose is wrong. Start every member that is off, and compare their hashes in the etcd log of the leader. If only one member differs, remove it, wipe its etcd data and disarm the alarm. Otherwise, restore a snapshot from before the damage.';
 
-/** Then no member can give the others good data. */
+/** If every member is corrupt, none can give the others good data. */
 export const isCorruptEverywhere = ({ members, alarms }: EtcdSummary): boolean =>
   members?.every(({ id }) => alarms?.some(({ alarm, memberId }) => alarm === 'CORRUPT' && memberId === id)) ?? false;
 
 export const corruptEverywhere =
   'No member is known to have intact data, so do not reset one to make it join again. Restore a snapshot from before the alarm.';
 
-/** What an alarm means and how to fix it (etcd's operations guide, "Maintenance"). */
+/** Explains an alarm and how to fix it, following "Maintenance" in etcd's operations guide. */
 export function alarmAdvice(alarm: string, hasMember = true): string {
   if (alarm === 'NOSPACE') {
     return 'The database has reached its quota, so Kubernetes cannot write. Defragment every member; once there is space again, disarm the alarm.';
@@ -76,19 +75,18 @@ export function alarmAdvice(alarm: string, hasMember = true): string {
   return 'etcd keeps the alarm until you disarm it; the etcd log has more.';
 }
 
-/** The same, given the alarms of the other members. */
+/** Works like `getAlarmRemedy`, but also considers the alarms of the other members. */
 export const adviceOnAlarm = (raised: EtcdAlarm, etcd: EtcdSummary): string =>
   raised.alarm === 'CORRUPT' && isCorruptEverywhere(etcd)
     ? corruptEverywhere
     : alarmAdvice(raised.alarm, !isOfNoMember(raised));
 
-/** True if the user named only some nodes and there are etcd members on others. */
+/** Returns true if the user named only some nodes and there are etcd members on others. */
 function isPartlyAsked(etcd: EtcdSummary): boolean {
   const { members, memberCount, notAllowed, isPending, error } = etcd;
   return members === null && memberCount !== null && !notAllowed && !isPending && error === null;
 }
 
-/** Why the state of etcd is unknown. */
 export function unknownEtcd(etcd: EtcdSummary): string {
   const { notAllowed, isPending, error } = etcd;
   if (notAllowed) return 'this talosconfig is not allowed to read the etcd status';

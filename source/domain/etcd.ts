@@ -16,54 +16,53 @@ import { type Quorum, quorumOf } from './quorum.ts';
 
 /** One row of `talosctl etcd members`. */
 export interface EtcdMember {
-  /** Sixteen lower-case hexadecimal digits. */
+  /** The ID has sixteen lower-case hexadecimal digits. */
   readonly id: string;
-  /** Empty for a member that was added but has not started yet. */
+  /** This is empty for a member that was added but has not started yet. */
   readonly hostname: string;
-  /** Hosts from its peer URLs. */
+  /** The hosts from the member's peer URLs. */
   readonly hosts: readonly string[];
-  /** Hosts from its client URLs; empty before its first start. */
+  /** The hosts from the member's client URLs. There are none before its first start. */
   readonly clientHosts: readonly string[];
   readonly learner: boolean;
 }
 
-/** The known state of an etcd member. */
 export interface MemberCondition {
   readonly id: string;
-  /** The host name; the address if another member has the same host name; the id if there is neither. */
+  /** The host name, or the address if another member shares that name, or the ID if there is neither. */
   readonly name: string;
-  /** Its node, as passed to `-n`; null if no known node runs this member. */
+  /** The address of the member's node, as passed to `-n`, or null if no known node runs it. */
   readonly address: string | null;
   readonly learner: boolean;
   readonly healthy: boolean;
-  /** Why it is not healthy, e.g. "is not responding"; null if it is healthy. */
+  /** A phrase such as "is not responding", or null if the member is healthy. */
   readonly reason: string | null;
-  /** The same for rules; missing if it is healthy. `leaderless`: etcd itself reports that it has no leader. */
+  /** The reason as a code, unset if healthy. `leaderless` means that etcd itself reports having no leader. */
   readonly problem?: 'not-started' | 'silent' | 'leaderless' | 'error' | 'electing' | 'lagging';
 }
 
-/** etcd as a whole. Counts are null if they could not be read or the role may not read them. */
+/** The state of etcd as a whole. Counts are null if they could not be read or the role may not read them. */
 export interface EtcdSummary {
-  /** null until every member's state is known. */
+  /** This is null until every member's state is known. */
   readonly members: readonly MemberCondition[] | null;
-  /** All members, including learners. */
+  /** The count includes learners. */
   readonly memberCount: number | null;
   readonly learners: number | null;
   readonly healthyVoters: number | null;
-  /** Those whose nodes respond; missing until known. */
+  /** The number of voters whose nodes respond. It is undefined until known. */
   readonly readVoters?: number;
   readonly quorum: Quorum | null;
   readonly alarms: readonly EtcdAlarm[] | null;
   readonly leaderId: string | null;
-  /** True if the talosconfig's role may not read the status (os:reader before Talos 1.10.1). */
+  /** This is true if the talosconfig's role may not read the status (os:reader before Talos 1.10.1). */
   readonly notAllowed: boolean;
-  /** Why etcd could not be read, if it should have been readable. */
+  /** The reason why etcd could not be read, if it should have been readable. */
   readonly error: Failure | null;
-  /** True while a control plane may still report its first status. */
+  /** This is true while a control plane may still report its first status. */
   readonly isPending: boolean;
   /**
-   * Whether the member list was read; `loading` only while a control plane may still return it. Without the list,
-   * `members` only has those that report themselves, and others may have a vote.
+   * The member list is `loading` only while a control plane may still return it. Without the list, `members` has only
+   * those that report themselves, and there may be more voters.
    */
   readonly list: 'read' | 'loading' | 'failed';
 }
@@ -78,7 +77,7 @@ export const wipeEtcdCommand = (isApart: boolean): readonly string[] => [
   `--system-labels-to-wipe=${isApart ? 'ETCD' : 'EPHEMERAL'}`,
 ];
 
-/** What etcd is restored from. `isCopy`: it was copied from a disk, and has no checksum. */
+/** `isCopy` means that the file was copied from a disk and has no checksum. */
 export interface SnapshotToRestore {
   readonly file: string;
   readonly isCopy: boolean;
@@ -92,7 +91,7 @@ export const restoreEtcdCommand = ({ file, isCopy }: SnapshotToRestore): readonl
 /** A member is in sync if its applied index is this close to the highest (docs/dev/talos.md, "Quorum"). */
 export const inStepEntries = 1000;
 
-/** The member id of a node: from its own report, otherwise from the etcd member with its name or address. */
+/** Takes the ID from the node's own report, or else from the member with the node's address or name. */
 export function memberIdOf(node: NodeRecord, members: readonly EtcdMember[] | null): string | null {
   const own = lastValue(node.facts.etcdMemberId) ?? lastValue(node.facts.etcdStatus)?.memberId;
   if (own) return own;
@@ -100,44 +99,43 @@ export function memberIdOf(node: NodeRecord, members: readonly EtcdMember[] | nu
   const addresses = [hostOf(node.address), ...node.announced.addresses];
   const here = members?.find(({ hosts }) => hosts.some((host) => addresses.includes(hostOf(host))));
   if (here) return here.id;
-  // Its addresses are listed, and none is that of a member: one of its name is that of its successor.
+  // If the node's known addresses match no member, a member with the same name is its replacement.
   if (node.announced.addresses.length > 0) return null;
   const called = (members ?? []).filter((member) => hostname !== null && member.hostname === hostname);
   return called.length === 1 ? (called[0]?.id ?? null) : null;
 }
 
-/** The member's host name, or its address if another member has the same name; null if it has not started. */
+/** Returns the host name, or the address if another member shares it, or null if the member has not started. */
 export function memberName(member: EtcdMember, members: readonly EtcdMember[]): string | null {
   if (member.hostname === '') return null;
   const isShared = members.some(({ id, hostname }) => id !== member.id && hostname === member.hostname);
   return isShared ? (member.hosts[0] ?? member.id) : member.hostname;
 }
 
-/** The etcd status, if the node responds and the last read succeeded. */
+/** Returns the etcd status if the node responds and the last read succeeded. */
 export function freshStatus(node: NodeRecord): EtcdStatus | null {
   const loaded = node.facts.etcdStatus;
   return loaded.status === 'ok' && node.contact.failures < triesUntilUnhealthy ? loaded.value : null;
 }
 
-/** True for a responding node that is, or may be, a control plane. */
+/** Returns true for a responding node that is, or may be, a control plane. */
 function mayTell(node: NodeRecord): boolean {
   const role = roleOfNode(node);
   const mayRunEtcd = role === 'controlplane' || (role === null && node.facts.machineType.status === 'loading');
   return mayRunEtcd && node.contact.failures < triesUntilUnhealthy;
 }
 
-/** True if a node may still report its first status, so it is too early to assess. */
 function isPending(node: NodeRecord): boolean {
   return mayTell(node) && node.facts.etcdStatus.status === 'loading';
 }
 
-/** State of the member list. If no node is left to return it, stop waiting. */
+/** The list counts as failed once no node is left that could return it. */
 function listState(nodes: readonly NodeRecord[], listed: Loaded<readonly EtcdMember[]>): EtcdSummary['list'] {
   if (lastValue(listed)) return 'read';
   return listed.status === 'loading' && nodes.some(mayTell) ? 'loading' : 'failed';
 }
 
-/** The node's status may not be read, so the member is neither healthy nor lost. */
+/** If the role may not read a node's status, its member is neither healthy nor lost. */
 function isHidden(node: NodeRecord): boolean {
   return freshStatus(node) === null && isNotAllowed(node.facts.etcdStatus);
 }
@@ -150,7 +148,7 @@ function problemOf(
   if (!status && member.hostname === '') return { problem: 'not-started', reason: 'has not started' };
   if (!status) return { problem: 'silent', reason: 'is not responding' };
   const [error] = status.errors;
-  // etcd's own words: "etcdserver: no leader".
+  // etcd's message is "etcdserver: no leader".
   if (error) return { problem: error.includes('no leader') ? 'leaderless' : 'error', reason: error };
   if (status.leaderId === null) return { problem: 'electing', reason: 'sees no leader' };
   if (status.raftTerm !== highest.term || highest.index - status.raftAppliedIndex > inStepEntries) {
@@ -171,14 +169,14 @@ function furthest(statuses: readonly EtcdStatus[]): Progress {
   };
 }
 
-/** The member of a node; its address if that is unknown. */
+/** Returns the node's member ID, or its address if the ID is unknown. */
 const keyOf = (node: NodeRecord, listed: readonly EtcdMember[] | null): string =>
   memberIdOf(node, listed) ?? node.address;
 
 /**
- * The member list. If it cannot be read, use the members that report themselves, but only if every control plane did:
- * counting too few members would make the quorum too small. Without a leader, etcd never lists its members; then the silent
- * control planes count as members.
+ * Returns the member list. If it cannot be read, the members that report themselves are used, but only if every control
+ * plane did, since too few members would make the quorum too small. Without a leader, etcd never lists its members, so
+ * silent control planes then count as members.
  */
 function knownMembers(
   listed: readonly EtcdMember[] | null,
@@ -207,11 +205,11 @@ function knownMembers(
   return members.size > 0 ? [...members.values()] : null;
 }
 
-/** A member behind a lost jump host may be as healthy as ever. */
+/** A member behind an unreachable jump host may still be healthy. */
 const lostJumpHost = (node: NodeRecord | undefined): Failure | null =>
   node && isSilent(node) && node.contact.error?.kind === 'jump-host' ? node.contact.error : null;
 
-/** Everything known about etcd from the nodes' own statuses and the member list. */
+/** Summarises etcd from the nodes' own statuses and the member list. */
 export function summarizeEtcd(nodes: readonly NodeRecord[], listed: Loaded<readonly EtcdMember[]>): EtcdSummary {
   const list = lastValue(listed);
   const nodeOf = new Map(nodes.map((node) => [keyOf(node, list), node]));
@@ -231,9 +229,9 @@ export function summarizeEtcd(nodes: readonly NodeRecord[], listed: Loaded<reado
     isPending: nodes.some(isPending),
     list: listState(nodes, listed),
   };
-  // Only happens if the user named the nodes: the other members' nodes are not shown and not read.
+  // This only happens if the user named the nodes, so that those of other members are not read.
   const isPartial = members?.some((member) => !nodeOf.has(member.id)) ?? true;
-  // If not a single member reports, we lost the view. Whether etcd lost its quorum is unknown.
+  // If no member reports at all, it is unknown whether etcd has lost its quorum.
   if (!members || notAllowed || unknown.isPending || isPartial || statuses.length === 0) return unknown;
   const cutOff = members.map(({ id }) => lostJumpHost(nodeOf.get(id))).find(Boolean);
   if (cutOff) return { ...unknown, error: cutOff };
@@ -256,7 +254,7 @@ export function summarizeEtcd(nodes: readonly NodeRecord[], listed: Loaded<reado
   const healthyVoters = voters.filter((member) => member.healthy).length;
   const quorum = quorumOf(voters.length, healthyVoters);
   const readVoters = voters.filter(({ id }) => (nodeOf.get(id)?.contact.failures ?? 0) < triesUntilUnhealthy).length;
-  // There is no leader without a quorum: the others are up, and only not reachable from here.
+  // A leader implies a quorum, so the other members are up and merely unreachable from here.
   const isLed = seesLeaderNow(nodes) && readVoters < quorum.needed;
   return {
     ...unknown,
@@ -270,7 +268,7 @@ export function summarizeEtcd(nodes: readonly NodeRecord[], listed: Loaded<reado
   };
 }
 
-/** Whether a member has named a leader since others fell silent. What it said before proves nothing. */
+/** Returns true if a member has named a leader since others fell silent. Earlier reports prove nothing. */
 function seesLeaderNow(nodes: readonly NodeRecord[]): boolean {
   const silentSince = nodes
     .filter(({ contact, facts }) => contact.failures > 0 && lastValue(facts.machineStatus) !== null)
@@ -284,8 +282,8 @@ function seesLeaderNow(nodes: readonly NodeRecord[]): boolean {
 }
 
 /**
- * "only 1 of 3 etcd members could be read", if that is too few to judge the others; null if it is not. Those that respond
- * see a leader, so etcd has its quorum.
+ * Returns e.g. "only 1 of 3 etcd members could be read" if too few respond to assess the others, or else null. etcd
+ * still has its quorum in that case, because the responding members see a leader.
  */
 export function tooFewRead({ members, quorum, readVoters }: EtcdSummary): string | null {
   if (!members || !quorum?.held || readVoters === undefined || readVoters >= quorum.needed) return null;
@@ -293,7 +291,7 @@ export function tooFewRead({ members, quorum, readVoters }: EtcdSummary): string
   return `only ${readVoters} of ${voters} etcd members could be read`;
 }
 
-/** Why no status could be read: prefer the error of a control plane that otherwise responds, else why none responds. */
+/** Prefers the error of a control plane that otherwise responds over the reason why none responds. */
 function statusError(nodes: readonly NodeRecord[]): Failure | null {
   if (awaitsBootstrap(nodes)) {
     return { kind: 'unavailable', message: awaitsBootstrapWords, hint: bootstrapHint() };
@@ -304,7 +302,7 @@ function statusError(nodes: readonly NodeRecord[]): Failure | null {
   return [...refused, ...silent].find((error) => error !== null) ?? null;
 }
 
-/** The leader named by most of the fresh statuses. */
+/** Returns the leader that most of the statuses name. */
 function leaderOf(statuses: readonly EtcdStatus[]): string | null {
   const votes = new Map<string, number>();
   for (const { leaderId } of statuses) {
@@ -314,8 +312,8 @@ function leaderOf(statuses: readonly EtcdStatus[]): string | null {
 }
 
 /**
- * The last known leader while no member names one. Only if no member reports "no leader" and the last statuses agree;
- * one of them must come from a member other than the leader, unless there is only one member.
+ * Returns the last known leader, but only if no member has a fresh status and the last statuses agree. One of them must
+ * come from a member other than the leader, unless there is only one member.
  */
 function lastLeader(nodes: readonly NodeRecord[], fresh: readonly EtcdStatus[]): string | null {
   if (fresh.length > 0) return null;

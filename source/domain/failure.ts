@@ -1,21 +1,21 @@
 /**
- * Why a read failed, as plain data: kept in the store, shown in rows and printed by `--json`. `AppError`
- * (source/errors.ts) carries the same facts where something throws.
+ * The reason why a read failed, as plain data for the store, the tables and `--json`. Code that throws uses `AppError`
+ * (source/errors.ts), which carries the same information.
  */
 export type FailureKind =
   /** talosctl cannot be started. */
   | 'talosctl-missing'
-  /** No response within the time limit, or the connection attempt timed out. */
+  /** There was no response within the time limit, or the connection attempt timed out. */
   | 'timeout'
   /** The port refused the connection. */
   | 'refused'
-  /** No network route to the machine (no route, network unreachable, host is down). */
+  /** There is no route to the machine ("no route", "network unreachable" or "host is down"). */
   | 'no-route'
   /** A host name did not resolve. */
   | 'name'
   /** The client certificate in the talosconfig has expired. */
   | 'certificate-expired'
-  /** Any other failed TLS handshake: unknown authority, wrong name. */
+  /** The TLS handshake failed for another reason, such as an unknown authority or a wrong name. */
   | 'certificate'
   /** The talosconfig's role does not allow this. */
   | 'permission'
@@ -27,32 +27,32 @@ export type FailureKind =
   | 'parse'
   /** talosctl printed more than the limit. */
   | 'output-limit'
-  /** Cancelled by us: the program is quitting, or a newer call replaced this one. */
+  /** The call was cancelled because the program is quitting or a newer call replaced it. */
   | 'cancelled'
-  /** The configuration does not allow the call: no endpoint, no context, an unsafe command. */
+  /** The configuration does not allow the call, e.g. it has no endpoint or context, or the command is unsafe. */
   | 'configuration'
-  /** No endpoint works; says nothing about the nodes behind them. */
+  /** No endpoint works. This implies nothing about the nodes behind them. */
   | 'endpoint'
-  /** The jump host is unreachable or refuses; says nothing about the nodes behind it. */
+  /** The jump host is unreachable or refuses the connection. This implies nothing about the nodes. */
   | 'jump-host'
   /** A control plane refuses a bootstrap because it is still starting; it can be sent again. */
   | 'too-early'
   /** A control plane refuses a bootstrap because its etcd has data. */
   | 'bootstrapped'
-  /** Anything else: the message quotes talosctl. */
+  /** For any other failure, the message quotes talosctl. */
   | 'other';
 
 export interface Failure {
   readonly kind: FailureKind;
-  /** One line without control characters, with talosctl's last output if it printed any. */
+  /** The message is one line without control characters, and includes talosctl's last output, if any. */
   readonly message: string;
-  /** How to fix it; null if waiting is the best option. */
+  /** The suggested fix, or null if waiting is the best option. */
   readonly hint: string | null;
 }
 
 /**
- * "no route to host" for Go's "dial tcp ADDRESS:50000: connect: no route to host", for a place that names the node.
- * Any other address stays: it is that of an endpoint.
+ * Shortens Go's "dial tcp ADDRESS:50000: connect: no route to host" to "no route to host", for text that already names
+ * the node. Any other address belongs to an endpoint and is kept.
  */
 export function withoutDial(message: string, address: string): string {
   const dial = `dial tcp ${address.includes(':') ? `[${address}]` : address}:50000: `;

@@ -1,4 +1,4 @@
-/** A value with names, as JSON and YAML have them. */
+/** A JSON object or a YAML mapping. */
 export type Fields = Readonly<Record<string, unknown>>;
 
 export const isFields = (value: unknown): value is Fields =>

@@ -1,17 +1,17 @@
 /** One row of `talosctl mounts`. */
 export interface Mount {
-  /** E.g. "/dev/nvme0n1p4", "tmpfs", "overlay". */
+  /** Examples are "/dev/nvme0n1p4", "tmpfs" and "overlay". */
   readonly device: string;
-  /** E.g. "/var". */
+  /** The mount point, e.g. "/var". */
   readonly place: string;
-  /** Rounded to 10 MB, like the free space; null if unreadable. */
+  /** This and the free space are rounded to 10 MB. They are null if they cannot be read. */
   readonly totalBytes: number | null;
   readonly availableBytes: number | null;
-  /** 0 to 100. Space reserved for the system counts as used; null if unreadable. */
+  /** Space reserved for the system counts as used. This is null if it cannot be read. */
   readonly usedPercent: number | null;
 }
 
-/** `filling` and `full` need action; null: no action needed, or unknown. */
+/** `filling` and `full` need action. Null means that none is needed, or that the usage is unknown. */
 export type Fullness = 'filling' | 'full' | null;
 
 /** A file system with all its mount points. */
@@ -22,14 +22,14 @@ export interface FileSystem extends Omit<Mount, 'place'> {
 }
 
 /**
- * In percent. From 85 the kubelet evicts pods (KubeletConfiguration: evictionHard), if it finds no unused images to remove. It looks for
- * these from 85 as well, in Talos 1.15 from 75 (imageGCHighThresholdPercent): that alone needs no action.
+ * At 85 % the kubelet evicts pods (evictionHard) unless it can remove unused images. Image collection also starts at 85
+ * %, or at 75 % in Talos 1.15 (imageGCHighThresholdPercent), but that alone needs no action.
  */
 const limits = { filling: 85, full: 95 } as const;
 
 /**
- * Why fullness is not judged; null if the file system can fill up. `image`: read-only and always full; `overlay`: shows
- * the numbers of the file system below it, which is also listed.
+ * Returns why fullness does not apply, or null if the file system can fill up. An `image` is read-only and always full,
+ * and an `overlay` shows the numbers of the file system below it, which is also listed.
  */
 export function whyNotJudged({
   device,
@@ -39,20 +39,20 @@ export function whyNotJudged({
   return usedPercent === 100 && /^\/dev\/(?:loop|sr)\d+$/.test(device) ? 'image' : null;
 }
 
-/** Whether it needs action; the same for the disks tab, the doctor and upgrades. */
+/** The disks tab, the doctor and upgrades all use this rule. */
 export function fullnessOf(mount: Pick<Mount, 'device' | 'usedPercent'>): Fullness {
   if (mount.usedPercent === null || whyNotJudged(mount) !== null) return null;
   if (mount.usedPercent >= limits.full) return 'full';
   return mount.usedPercent >= limits.filling ? 'filling' : null;
 }
 
-/** /var is on EPHEMERAL, which has many mount points. */
+/** /var is the best known of EPHEMERAL's many mount points. */
 const knownFirst = (places: readonly string[]): readonly string[] =>
   places.toSorted((a, b) => Number(b === '/var') - Number(a === '/var'));
 
 /**
- * Every mounted file system once: first those that need action, then those on a disk, then the rest, each group fullest first.
- * A machine with many pods has hundreds of mounts, mostly of the same few file systems.
+ * Lists each file system once, since a machine with many pods mounts the same few hundreds of times. Those that need
+ * action come first, then those on a disk, then the rest, each group with the fullest first.
  */
 export function fileSystemsOf(mounts: readonly Mount[]): readonly FileSystem[] {
   const same = Map.groupBy(mounts, ({ device, totalBytes, availableBytes }) =>

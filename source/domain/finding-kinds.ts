@@ -1,26 +1,26 @@
 import type { Health } from './health.ts';
 
-/** What a kind of finding means to everything that judges the cluster. `npm run docs` copies it to docs/dev/findings.md. */
+/** Defines how a kind of finding affects health, plans and runs. `npm run docs` copies it to docs/dev/findings.md. */
 export interface FindingKind<Name extends string = string> {
   /**
-   * The worst health that such a problem gives the cluster. `apart`: it only changes the doctor's exit code.
-   * `notice`: it is never a problem.
+   * The worst health that this problem can give the cluster. `apart` changes only the doctor's exit code, and `notice`
+   * is never a problem.
    */
   readonly health: Exclude<Health, 'healthy'> | 'apart' | 'notice';
   /**
-   * `guard`: a check of its own decides, e.g. by what is left without the node. `block`: it blocks an upgrade, and other plans
-   * warn, because a reboot or a reset may be the cure.
+   * With `guard`, a dedicated check decides, e.g. from what remains without the node. `block` blocks an upgrade, but
+   * other plans only warn, because a reboot or a reset may be the fix.
    */
   readonly beforeDown: 'guard' | 'block' | 'warn' | 'ignore';
-  /** `wait`: the node is not verified while it has one. `stop`: the run stops if the node did not have it before. */
+  /** `wait` delays verifying the node while it has the finding. `stop` stops the run if the finding is new. */
   readonly afterStep: 'wait' | 'stop' | 'ignore';
-  /** `pause`: the run pauses if it begins on another node. */
+  /** `pause` pauses the run if the finding appears on another node. */
   readonly duringRun: 'pause' | 'ignore';
-  /** What can cause it, the most basic first. `canCause` judges the single case. */
+  /** The possible causes, with the most basic first. `canCause` decides each individual case. */
   readonly causes?: readonly Name[];
-  /** The mildest transition in which it is normal: a machine that boots also joins etcd and restarts its kubelet. */
+  /** The mildest transition in which the finding is normal. Booting includes joining etcd and restarting the kubelet. */
   readonly normalWhile?: 'reconfigured' | 'joining' | 'booting';
-  /** Clusters live with it for a long time, so it is listed after the others unless it has effects. */
+  /** Clusters often live with this problem for long, so it is listed last unless it causes others. */
   readonly isLasting?: true;
 }
 
@@ -46,7 +46,7 @@ const etcdFaults = ['etcd-split', 'etcd-data', 'etcd-peers'] as const;
 const etcd = [...etcdFaults, 'bootstrap', 'etcd-quorum', 'etcd-alarm', 'etcd-join', 'etcd-member'] as const;
 const controlPlane = [...etcd, 'static-pods', 'api-down'] as const;
 
-/** Causes stand before their effects. The names are those of `doctor.muted` in config.json. */
+/** Causes are listed before their effects. The names are those used by `doctor.muted` in config.json. */
 const table = {
   talosconfig: row('unknown', 'guard', 'ignore', 'ignore', lasting),
   access: row('unknown', 'guard', 'wait', 'ignore'),
@@ -201,7 +201,7 @@ const table = {
   'two-nodes': row('degraded', 'guard', 'ignore', 'ignore', lasting),
   'lost-node': row('degraded', 'guard', 'ignore', 'ignore'),
   'pod-security': row('degraded', 'ignore', 'ignore', 'ignore', lasting),
-  // It has no causes, so that neither a muted cause nor a restart hides it.
+  // This kind has no causes, so that neither a muted cause nor a restart hides it.
   'data-unavailable': row('unhealthy', 'guard', 'ignore', 'ignore'),
   'data-degraded': row('degraded', 'guard', 'ignore', 'ignore', { causes: away }),
   unknown: row('unknown', 'guard', 'wait', 'ignore', {
@@ -223,20 +223,19 @@ export const findingKinds: Readonly<Record<FindingName, FindingKind<FindingName>
 
 export const findingNames = Object.keys(table) as [FindingName, ...FindingName[]];
 
-/** What the table needs to know of a finding. */
 interface Classified {
   readonly name: FindingName;
   readonly gravity: 'bad' | 'warning' | 'notice';
 }
 
-/** Something does not work, or is about to stop working. Every other finding is a notice. */
+/** A problem means that something does not work or is about to fail. Every other finding is a notice. */
 export const isProblem = ({ name, gravity }: Classified): boolean =>
   gravity !== 'notice' && findingKinds[name].health !== 'notice';
 
-/** An application fails, and the cluster may be fine. */
+/** Returns true if an application fails while the cluster itself may be fine. */
 export const isApart = ({ name }: Pick<Classified, 'name'>): boolean => findingKinds[name].health === 'apart';
 
-/** The best health that a cluster with this finding can have. A mere warning makes it degraded. */
+/** Returns the best health that a cluster with this finding can have. A warning only degrades it. */
 export function healthWith({ name, gravity }: Classified): Health {
   const { health } = findingKinds[name];
   if (gravity === 'notice' || health === 'notice' || health === 'apart') return 'healthy';

@@ -1,4 +1,4 @@
-/** FNV-1a, 32 bits: gives different values even if texts differ by one letter. */
+/** Computes a 32-bit FNV-1a hash, which differs even for texts that differ by one letter. */
 export function hash(text: string): number {
   let value = 0x811c9dc5;
   for (let index = 0; index < text.length; index++) {

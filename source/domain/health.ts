@@ -5,20 +5,20 @@ import { errorOf, isNotAllowed, lastValue } from './loaded.ts';
 import type { NodeRecord, Service } from './node.ts';
 import { isSilent } from './node.ts';
 
-/** docs/dev/health.md explains these rules to users; every row there has a test. */
+/** docs/dev/health.md explains the health rules to users, and every row there has a test. */
 export type Health = 'healthy' | 'degraded' | 'unhealthy' | 'unknown';
 
 export interface HealthVerdict {
   readonly health: Health;
-  /** Reasons, most severe first; empty if healthy. */
+  /** The most severe reason comes first. The list is empty if healthy. */
   readonly reasons: readonly string[];
 }
 
-/** Why something is not healthy. */
+/** A reason why something is not healthy. */
 export interface HealthReason {
-  /** Stays the same while only the details change, e.g. "service kubelet Failed". */
+  /** The key, e.g. "service kubelet Failed", stays the same while only the details change. */
   readonly key: string;
-  /** Without the details, e.g. "kubelet failed". */
+  /** The text without its details, e.g. "kubelet failed". */
   readonly short: string;
   readonly text: string;
 }
@@ -37,12 +37,12 @@ export const healthReason = (key: string, short: string, details: string | null 
 
 const byGravity: readonly Health[] = ['healthy', 'unknown', 'degraded', 'unhealthy'];
 
-/** Severity as a number: higher is worse. */
+/** A higher number is worse. */
 export function gravityOf(health: Health): number {
   return byGravity.indexOf(health);
 }
 
-/** The most severe health; `unknown` for an empty list. */
+/** Returns `unknown` for an empty list. */
 export function worst(healths: readonly Health[]): Health {
   if (healths.length === 0) return 'unknown';
   return healths.reduce((a, b) => (gravityOf(b) > gravityOf(a) ? b : a));
@@ -53,12 +53,11 @@ function isOver(service: Service): boolean {
   return service.state === 'Finished' || service.state === 'Skipped';
 }
 
-/** Neither up nor finished. */
 export function isDown(service: Service): boolean {
   return !isOver(service) && !isUp(service);
 }
 
-/** Up: Running with health OK or `?` (no health check). */
+/** A health of `?` counts as up, because it means that the service has no health check. */
 function isUp(service: Service): boolean {
   return service.state === 'Running' && service.health !== 'Fail';
 }
@@ -71,18 +70,18 @@ export function countServices(services: readonly Service[]): { readonly up: numb
 /** Talos restarts a service that crashes, and lists it as Waiting in between, never as Failed (docs/dev/talos.md, "Reading"). */
 const restarts = /Error running .*?, going to restart (?:forever|until it succeeds): /;
 
-/** Whether it could not start, or has crashed. */
+/** Returns true if the service could not start or has crashed. */
 export const hasServiceFailed = ({ state, message }: Pick<Service, 'state' | 'message'>): boolean =>
   state === 'Failed' || (state === 'Waiting' && restarts.test(message));
 
-/** The state in lower case, but "failed" for a service that has crashed. */
+/** Returns the state in lower case, or "failed" for a service that has crashed. */
 export const serviceStateWord = (service: Service): string =>
   hasServiceFailed(service) ? 'failed' : service.state.toLowerCase();
 
-/** Talos appends the end of the log to an exit. Several lines of it are a usage text or a stack. */
+/** Talos appends the end of the log to an exit event. A multi-line one is usage text or a stack trace. */
 const longLog = / \(last log ".*\\n.*\\n.*/;
 
-/** The service's last event, without what Talos puts around the error of a process. */
+/** Returns the service's last event without the text that Talos wraps around a process error. */
 export const lastEventOf = ({ message }: Pick<Service, 'message'>): string =>
   message
     .replace(restarts, '')
@@ -99,10 +98,10 @@ function reasonOfService(service: Service): HealthReason {
   return healthReason(key, short, why || null);
 }
 
-/** E.g. "kubelet failed: exit code 1", for a service that is not up. */
+/** Returns e.g. "kubelet failed: exit code 1" for a service that is not up. */
 export const serviceReason = (service: Service): string => reasonOfService(service).text;
 
-/** Something that is wrong with a machine. The list of nodes only names it; the doctor says what to do about it. */
+/** Something that is wrong with a machine. The node list only names it, and the doctor gives the remedy. */
 export type Sign =
   | { readonly kind: 'stage'; readonly stage: string }
   | { readonly kind: 'service'; readonly service: Service }
@@ -114,7 +113,7 @@ export type Sign =
 const isNamed = (reason: string, down: readonly Service[]): boolean =>
   reason.split(', ').every((part) => down.some(({ id }) => part.startsWith(`${id} `)));
 
-/** All that the live view knows to be wrong with a machine that responds. Everything that judges one draws from it. */
+/** Lists everything that the live view shows to be wrong with a responding machine. All assessments use it. */
 export function signsOf(node: NodeRecord): readonly Sign[] {
   const status = lastValue(node.facts.machineStatus);
   const down = (lastValue(node.facts.services) ?? []).filter(isDown);
@@ -133,7 +132,7 @@ export function signsOf(node: NodeRecord): readonly Sign[] {
   ];
 }
 
-/** In a few words, for the list of nodes. */
+/** The text is kept short for the node list. */
 function reasonOfSign(sign: Sign): HealthReason {
   switch (sign.kind) {
     case 'stage':
@@ -151,7 +150,7 @@ function reasonOfSign(sign: Sign): HealthReason {
   }
 }
 
-/** Problems on our side. The nodes may be fine. */
+/** These failures are on the client's side, so the nodes may be fine. */
 const faultsOfTheView: readonly FailureKind[] = [
   'talosctl-missing',
   'jump-host',
@@ -160,12 +159,12 @@ const faultsOfTheView: readonly FailureKind[] = [
   'configuration',
 ];
 
-/** True if the failure prevents reading any node, whatever its state. */
+/** Returns true if the failure prevents reading any node, whatever its state. */
 export function isOfTheView({ kind }: Failure): boolean {
   return faultsOfTheView.includes(kind);
 }
 
-/** Data that a responding node no longer returns. The old value stays, but is not reliable. */
+/** Reports data that a responding node no longer returns. The old value is kept, but is not reliable. */
 function unreadReasons({ contact, facts }: NodeRecord): HealthReason[] {
   if (contact.failures > 0) return [];
   if (facts.services.status === 'loading') return [healthReason('loading', 'still loading')];
@@ -178,7 +177,7 @@ function unreadReasons({ contact, facts }: NodeRecord): HealthReason[] {
   });
 }
 
-/** The node's health from the data read. Age does not matter: stale data already shows up as a read error. */
+/** The age of the data is ignored, because stale data already shows up as a read error. */
 export function nodeAssessment(node: NodeRecord): Assessment {
   const { contact, facts } = node;
   if (isSilent(node)) {
@@ -195,7 +194,7 @@ export function nodeAssessment(node: NodeRecord): Assessment {
     };
   }
   const problem = apiServerProblemOf(node);
-  // One key, because a server in a crash loop alternates between its problems.
+  // All problems share one key, because a server in a crash loop alternates between them.
   const ofServer = problem ? [healthReason('api server', ...apiServerWords(problem))] : [];
   const isUnread = problem?.kind === 'unread';
   const degraded = [...signsOf(node).map(reasonOfSign), ...(isUnread ? [] : ofServer)];

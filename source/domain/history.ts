@@ -3,45 +3,45 @@ import { minute } from './duration.ts';
 import { identityOf } from './machine.ts';
 import type { NodeRecord } from './node.ts';
 
-/** What a command, or a request to Kubernetes, does. */
+/** Describes what a command or a Kubernetes request does. */
 export type Deed =
-  /** `version`: the tag of the image; null if that is not a version. */
+  /** `version` is the image's tag, or null if the tag is not a version. */
   | { readonly kind: 'upgrade'; readonly version: string | null }
-  /** `keepsConfiguration`: the machine rejoins without a new one. */
+  /** With `keepsConfiguration`, the machine rejoins without needing a new configuration. */
   | { readonly kind: 'reset'; readonly wipesEtcd: boolean; readonly keepsConfiguration: boolean }
-  /** `mode`: as talosctl names it, e.g. "try". `trialMs`: when a trial reverts. `summary`: see `AuditLine`. */
+  /** `mode` is talosctl's, e.g. "try". A trial reverts after `trialMs`. For `summary`, see `AuditLine`. */
   | {
       readonly kind: 'configure';
       readonly mode: string;
       readonly trialMs?: number;
       readonly summary?: string;
     }
-  /** A successor may have the same `name` and `hosts`. */
+  /** A replacement member may have the same `name` and `hosts`. */
   | { readonly kind: 'remove member'; readonly name: string | null; readonly hosts: readonly string[] }
-  /** `name`: that of the Node object, or NAMESPACE/POD. */
+  /** `name` is the name of the Node object, or NAMESPACE/POD. */
   | { readonly kind: 'delete node' | 'cordon' | 'uncordon' | 'evict'; readonly name: string }
-  /** Changes nothing that runs, e.g. an etcd snapshot, an image pull or a dry run. */
+  /** A read changes nothing that runs. Examples are an etcd snapshot, an image pull and a dry run. */
   | { readonly kind: 'read'; readonly isSnapshot?: true }
-  /** `install`: the first configuration. */
+  /** `install` applies a machine's first configuration. */
   | {
       readonly kind: 'reboot' | 'shutdown' | 'rollback' | 'install' | 'manifests' | 'restore' | 'other';
     };
 
 /** One change that was made with this program, from its audit log. */
 export type PastChange = Deed & {
-  /** When it began and ended, in ms since the epoch; null if no end is recorded. */
+  /** The start and the end are in epoch milliseconds. The end is null if none was recorded. */
   readonly at: number;
   readonly endedAt: number | null;
   readonly end: 'succeeded' | 'failed' | 'unknown';
-  /** The address; null if it concerns no single node. */
+  /** The node's address, or null if the change concerns no single node. */
   readonly node: string | null;
-  /** The node id of the machine and the `clusterKey` of its cluster; null in old lines, and if they were unknown. */
+  /** The machine's node ID and its cluster's key. Both are null in old lines, and if they were unknown. */
   readonly machine: string | null;
   readonly clusterKey: string | null;
-  /** Whether the machine restarts. `waits`: the command only succeeds once it is back. */
+  /** Whether the machine restarts. If `waits` is true, the command only succeeds once it is back. */
   readonly restarts: boolean;
   readonly waits: boolean;
-  /** For people only: "upgrade --image …", "cordoned". */
+  /** This text is for display only, e.g. "upgrade --image …" or "cordoned". */
   readonly what: string;
 };
 
@@ -55,14 +55,14 @@ export interface AuditLine {
   readonly machine?: string | undefined;
   /** A command with its program first, or the method, path and body of a request. */
   readonly what: readonly string[];
-  /** What a new machine config changes, for people: "API server to v1.34.5". */
+  /** Describes for display what a new machine config changes, e.g. "API server to v1.34.5". */
   readonly summary?: string | undefined;
   readonly member?: string | undefined;
   readonly hosts?: readonly string[] | undefined;
   readonly outcome: string;
 }
 
-/** The stored values of `outcome`. Any other text is a message for people, and leaves the end unknown. */
+/** These are the stored values of `outcome`. Any other text is a display message and leaves the result unknown. */
 export const outcomes = {
   begun: 'begun',
   done: 'done',
@@ -77,7 +77,7 @@ function endOf(outcome: string): PastChange['end'] {
 
 const isAddressing = (word: string | undefined): boolean => ['-e', '-n', '--nodes', '--endpoints'].includes(word ?? '');
 
-/** Every value of `--flag VALUE` and `--flag=VALUE`. */
+/** Returns every value of `--flag VALUE` and `--flag=VALUE`. */
 const valuesOf = (words: readonly string[], flag: string): readonly string[] =>
   words.flatMap((word, at) => {
     if (word === flag) return words.slice(at + 1, at + 2);
@@ -178,15 +178,14 @@ function commandIn(line: AuditLine): Meaning {
   };
 }
 
-/** Whose history is wanted. */
 export interface WhichCluster {
-  /** null if its talosconfig has no CA, as with Omni. */
+  /** This is null if the talosconfig has no CA, as with Omni. */
   readonly clusterKey: string | null;
-  /** The context, and the cluster's own name if that is known. */
+  /** The context's name, and the cluster's own name if that is known. */
   readonly names: readonly string[];
 }
 
-/** A line without a key belongs to the next cluster that wrote under its name; if none has, to whoever has that name now. */
+/** A line without a key belongs to the next cluster that logged under its name, or else to the name's current owner. */
 function linesOf(lines: readonly AuditLine[], { clusterKey, names }: WhichCluster): readonly AuditLine[] {
   const nextKey = new Map<string, string>();
   const isOwn = (line: AuditLine): boolean => {
@@ -197,13 +196,13 @@ function linesOf(lines: readonly AuditLine[], { clusterKey, names }: WhichCluste
   return lines.toReversed().filter(isOwn).reverse();
 }
 
-/** The changes of one cluster, oldest first, each with its end. */
+/** Returns the changes of one cluster with their outcomes, oldest first. */
 export function changesIn(lines: readonly AuditLine[], cluster: WhichCluster): readonly PastChange[] {
   const changes: PastChange[] = [];
   const begun = new Map<string, number>();
   for (const line of linesOf(lines, cluster)) {
     const { at, node, machine = null, clusterKey = null } = line;
-    // A step that is resumed ends in another process, so only the command tells which start it belongs to.
+    // A resumed step ends in another process, so only the command can link an end to its start.
     const command = JSON.stringify([node, line.what]);
     const index = begun.get(command) ?? -1;
     const change = changes[index];
@@ -216,7 +215,7 @@ export function changesIn(lines: readonly AuditLine[], cluster: WhichCluster): r
   return changes;
 }
 
-/** Finds a machine by the address it is listed with, or by another one of its own. */
+/** The finder accepts a machine's listed address or any other address that it has. */
 export function machineFinder(nodes: readonly NodeRecord[]): (address: string) => NodeRecord | undefined {
   const others = nodes.flatMap((node) => node.announced.addresses.map((one) => [hostOf(one), node] as const));
   const byOther = new Map(others);
@@ -225,8 +224,8 @@ export function machineFinder(nodes: readonly NodeRecord[]): (address: string) =
 }
 
 /**
- * The changes that still concern the cluster, each with the address that its machine is listed with now. Left out: what was done to a
- * machine whose address another one has now, and old lines about an address that is not listed, because those may be from another
+ * Returns the changes that still concern the cluster, each with its machine's current address. It drops changes to a
+ * machine whose address now belongs to another, and old lines about an unlisted address, which may come from another
  * cluster of the same name.
  */
 export function placeChanges(changes: readonly PastChange[], nodes: readonly NodeRecord[]): readonly PastChange[] {
@@ -238,17 +237,16 @@ export function placeChanges(changes: readonly PastChange[], nodes: readonly Nod
     const there = same ?? machineAt(change.node);
     if (!there) return change.clusterKey === null ? [] : [change];
     const isReplaced = !same && change.machine !== null && identityOf(there) !== null;
-    // A member stays removed, whichever machine has carried that out.
+    // A member stays removed, regardless of which machine removed it.
     return isReplaced && change.kind !== 'remove member' ? [] : [{ ...change, node: there.address }];
   });
 }
 
-/** No step takes longer. */
 export const longestStepMs = 30 * minute;
-/** The machine's clock dates its configuration, and ours the command. */
+/** A configuration is dated by the machine's clock, but a command by this computer's. */
 const clockErrorMs = 20_000;
 
-/** Whether this change of ours gave the machine a new configuration at that time. */
+/** Returns true if this change gave the machine a new configuration at the given time. */
 export function explainsConfiguration(change: PastChange, address: string, at: number): boolean {
   const isAround = (from: number, to: number): boolean => at > from - clockErrorMs && at < to + clockErrorMs;
   if (change.kind === 'manifests') return isAround(change.at, change.endedAt ?? change.at + longestStepMs);

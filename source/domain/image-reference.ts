@@ -2,33 +2,33 @@ import type { SchematicChange } from './schematic-change.ts';
 
 /** The parts of a reference, e.g. "harbor.lan:8443/talos/metal-installer/ID:v1.13.9@sha256:…". */
 export interface ImageReference {
-  /** With its port; null if missing (containerd then uses docker.io). */
+  /** The registry includes its port. If it is null, containerd uses docker.io. */
   readonly registry: string | null;
-  /** E.g. "siderolabs/installer". */
+  /** An example is "siderolabs/installer". */
   readonly repository: string;
-  /** null if missing (containerd then uses "latest", unless there is a digest). */
+  /** If this is null and there is no digest, containerd uses "latest". */
   readonly tag: string | null;
-  /** With its algorithm, e.g. "sha256:…". If there is a digest, the tag is ignored. */
+  /** The digest includes its algorithm, e.g. "sha256:…". If there is one, the tag is ignored. */
   readonly digest: string | null;
 }
 
-/** An installer whose name shows its content: from an Image Factory, or Sidero Labs' stock image. */
+/** Describes an installer whose name reveals its content: an Image Factory image or Sidero Labs' default one. */
 export interface Installer {
-  /** The schematic id; null for the stock image. */
+  /** The schematic ID, or null for the default image. */
   readonly schematic: string | null;
-  /** E.g. "metal-installer-secureboot". */
+  /** An example is "metal-installer-secureboot". */
   readonly name: string;
-  /** E.g. "metal"; null if not in the name ("installer", which the factory treats as metal). */
+  /** The platform, e.g. "metal". It is null for plain "installer", which the factory treats as metal. */
   readonly platform: string | null;
   readonly secureBoot: boolean;
   readonly isStock: boolean;
 }
 
-/** The schematic without extensions, kernel arguments or overlay (the id is a hash of its content). */
+/** This is the hash of the schematic without extensions, kernel arguments or overlay. */
 export const emptySchematic = '376567988ad370138ad8b2698212367b8edcb69b5fd68c80be1f2ec7d603b4ba';
 
 const longest = 512;
-/** The grammar of the distribution project (reference.go). */
+/** These patterns follow the grammar in reference.go of the distribution project. */
 const component = /[a-z0-9]+(?:(?:[._]|__|-+)[a-z0-9]+)*/.source;
 const host =
   /(?:[A-Za-z0-9](?:[A-Za-z0-9-]*[A-Za-z0-9])?(?:\.[A-Za-z0-9](?:[A-Za-z0-9-]*[A-Za-z0-9])?)*|\[[0-9a-fA-F:]+\])(?::\d+)?/
@@ -38,12 +38,12 @@ const remainder = new RegExp(
   `^(${component}(?:/${component})*)(?::([A-Za-z0-9_][A-Za-z0-9_.-]{0,127}))?(?:@([a-z0-9]+(?:[+._-][a-z0-9]+)*:[0-9a-f]{32,128}))?$`,
 );
 
-/** Parses an image reference; null if it is not valid (a URL with a scheme, spaces, capital letters in the path). */
+/** Returns null for an invalid reference, e.g. one with a URL scheme, spaces or capitals in its path. */
 export function parseImage(text: string): ImageReference | null {
   if (text.length > longest) return null;
   const slash = text.indexOf('/');
   const first = text.slice(0, Math.max(0, slash));
-  // Docker's rule: a first part with a dot or a port, or "localhost", is a registry.
+  // As in Docker, the first part is a registry if it has a dot or a port, or is "localhost".
   const hasRegistry = /[.:]/.test(first) || first === 'localhost';
   if (hasRegistry && !registryPattern.test(first)) return null;
   const [, repository, tag = null, digest = null] = remainder.exec(hasRegistry ? text.slice(slash + 1) : text) ?? [];
@@ -51,7 +51,7 @@ export function parseImage(text: string): ImageReference | null {
   return { registry: hasRegistry ? first : null, repository, tag, digest };
 }
 
-/** The text of a reference: the inverse of {@link parseImage}. */
+/** This is the inverse of {@link parseImage}. */
 export function formatImage({ registry, repository, tag, digest }: ImageReference): string {
   const name = registry === null ? repository : `${registry}/${repository}`;
   return `${name}${tag === null ? '' : `:${tag}`}${digest === null ? '' : `@${digest}`}`;
@@ -61,8 +61,8 @@ const installerName = /^(?:([a-z0-9-]+)-)?installer(-secureboot)?$/;
 const schematicPattern = /^[0-9a-f]{64}$/;
 
 /**
- * What the name of an installer shows; null for a custom image. Factory images are ".../NAME/SCHEMATIC"; the stock
- * image and its mirrors are ".../siderolabs/installer".
+ * Returns null for a custom image. Factory images are named ".../NAME/SCHEMATIC", and the default image and its mirrors
+ * ".../siderolabs/installer".
  */
 export function installerOf({ repository }: ImageReference): Installer | null {
   const parts = repository.split('/');
@@ -76,27 +76,26 @@ export function installerOf({ repository }: ImageReference): Installer | null {
   return { schematic: last, name, platform, secureBoot: suffix !== undefined, isStock: false };
 }
 
-/** The schematic that a repository is named after, also in a copy such as "registry.lan/talos/ID"; null if there is none. */
+/** Returns the schematic ID that ends the repository, even in a copy such as "registry.lan/talos/ID", or null. */
 export function schematicIn({ repository }: ImageReference): string | null {
   const last = repository.split('/').at(-1) ?? '';
   return schematicPattern.test(last) ? last : null;
 }
 
-/** The location of a factory's images: everything before NAME/SCHEMATIC, e.g. "harbor.lan:8443/talos". */
+/** Returns everything before NAME/SCHEMATIC, e.g. "harbor.lan:8443/talos". */
 export function factoryOf({ registry, repository }: ImageReference): string {
   const path = repository.split('/').slice(0, -2);
   return [...(registry === null ? [] : [registry]), ...path].join('/');
 }
 
-/** Sidero Labs' public Image Factory. */
 export const publicFactory = 'factory.talos.dev';
 
-/** The target of the upgrade. At least one of the two is set. */
+/** At least one of `version` and `image` is set. */
 export interface UpgradeTarget {
-  /** With the leading v, e.g. "v1.13.9"; null if only an image without a version is given. */
+  /** The version has a leading v, e.g. "v1.13.9". It is null if only an image without a version is given. */
   readonly version: string | null;
-  /** An image given by the user (`--image`, config.json); null: derived from what each node runs. */
+  /** The image from `--image` or config.json. If it is null, the image is derived from what each node runs. */
   readonly image: string | null;
-  /** The new schematics after a change of extensions or kernel arguments. It is never set together with `image`. */
+  /** The new schematics after extensions or kernel arguments changed. This is never set together with `image`. */
   readonly schematics?: readonly SchematicChange[] | undefined;
 }

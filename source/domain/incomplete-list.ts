@@ -4,14 +4,14 @@ import { type Loaded, lastValue } from './loaded.ts';
 import { identityOf } from './machine.ts';
 import { type NodeRecord, nodeName, roleOfNode } from './node.ts';
 
-/** Tells whether a node is one of these members: large clusters ask it of each node, again and again. */
+/** The sets are built once, because large clusters run this test for every node, many times. */
 function listOf(members: readonly Member[]): (node: NodeRecord) => boolean {
   const identities = new Set<string | null>(members.map(({ nodeId }) => nodeId));
   const hosts = new Set(members.flatMap(({ addresses }) => addresses.map(hostOf)));
   return (node) => identities.has(identityOf(node)) || hosts.has(hostOf(node.address));
 }
 
-/** If Kubernetes was read, its list decides, because it includes every worker. */
+/** If Kubernetes was read, its list is authoritative, because it includes every worker. */
 function missingIn(nodes: readonly NodeRecord[], machines: readonly KubernetesMachine[]): string | null {
   const missing = machines.find((machine) => !nodes.some((node) => isMachineOf(node, machine)));
   if (!missing) return null;
@@ -19,8 +19,8 @@ function missingIn(nodes: readonly NodeRecord[], machines: readonly KubernetesMa
 }
 
 /**
- * Why nodes may be missing: Talos discovery may be partial, and Kubernetes may be unreadable. null if nothing
- * suggests it or the user chose the nodes.
+ * Explains why nodes may be missing, as Talos discovery may be partial and Kubernetes unreadable. Returns null if
+ * nothing suggests that, or if the user chose the nodes.
  */
 export function whyIncomplete(
   nodes: readonly NodeRecord[],
@@ -32,7 +32,7 @@ export function whyIncomplete(
   const isChosen = nodes.every(({ sources }) => sources.includes('configuration'));
   if (isChosen) return null;
   if (machines !== null) return missingIn(nodes, machines);
-  // With discovery on, a node lists at least itself. So an empty list is the user's choice, and no sign of trouble.
+  // With discovery on, a node lists at least itself, so an empty list means that the user turned it off.
   if (members === null || members.length === 0) return null;
   const isListed = listOf(members);
   const unlisted = nodes.find(
@@ -42,9 +42,8 @@ export function whyIncomplete(
 }
 
 /**
- * Why workers may be missing without any sign of it: discovery is off or lists only control planes, and Kubernetes
- * is unreadable. This can be normal, so it does not interrupt any screen. null if no
- * node responds, because then there are bigger problems.
+ * Explains why workers may be missing unnoticed: discovery is off or lists only control planes, and Kubernetes is
+ * unreadable. This can be normal, so it interrupts no screen. A lack of workers is ignored if no node responds.
  */
 export function whyUncertain(
   nodes: readonly NodeRecord[],

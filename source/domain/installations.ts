@@ -7,10 +7,9 @@ import { compareVersions } from './versions.ts';
  * the default and reboots (docs/dev/talos.md, "Boot entries").
  */
 
-/** A boot of a machine. */
 export interface VersionBoot {
   readonly at: number;
-  /** null if nobody saw it. */
+  /** This is null if the version was not observed. */
   readonly version: string | null;
 }
 
@@ -23,9 +22,9 @@ export interface UnbootedUpgrade {
   readonly boots: readonly number[];
 }
 
-/** What this program's records say about the disk of a machine. */
+/** The installations on a machine's disk, according to this program's records. */
 export interface Installations {
-  /** The version of the installation that does not run; null if unknown. */
+  /** The version of the inactive installation, or null if it is unknown. */
   readonly other: string | null;
   readonly upgrade: UnbootedUpgrade | null;
 }
@@ -36,16 +35,15 @@ interface Replayed extends Installations {
 
 const nothingKnown: Replayed = { running: null, other: null, upgrade: null };
 
-/** Two records of the same boot agree this closely, in ms. */
 const sameBootMs = 60_000;
 
 function afterChange(known: Replayed, change: PastChange): Replayed {
   const hasFailed = change.end === 'failed';
   if (change.kind === 'upgrade') {
     const { version, at } = change;
-    // An upgrade that did not succeed may have replaced the other installation, or not.
+    // An upgrade that did not succeed may or may not have replaced the other installation.
     const other = change.end === 'succeeded' ? version : null;
-    // Nobody has seen whether the upgrade before it booted.
+    // If the previous upgrade was never observed to boot, the running version is unknown.
     const running = known.upgrade && !known.upgrade.hasFailed ? null : known.running;
     return { running, other, upgrade: version === null ? null : { version, at, hasFailed, boots: [] } };
   }
@@ -58,17 +56,13 @@ function afterChange(known: Replayed, change: PastChange): Replayed {
 function afterBoot({ running, other, upgrade }: Replayed, { at, version }: VersionBoot): Replayed {
   const open = upgrade && upgrade.version !== version ? { ...upgrade, boots: [...upgrade.boots, at] } : null;
   if (version === null || version === running) return { running, other, upgrade: open };
-  // If neither recorded version runs, somebody else has upgraded, and it is unknown from which.
+  // If neither recorded version runs, somebody else upgraded the machine from an unknown version.
   const isExplained = other === null || other === version;
   const left = running === null && !isExplained ? other : isExplained ? running : null;
   return { running: version, other: left, upgrade: open };
 }
 
-/**
- * @param changes - what was done to this machine
- * @param boots - its boots in the timeline
- * @param current - the boot that it is in
- */
+/** Replays one machine's changes and its boots from the timeline, up to the `current` boot. */
 export function installationsOf(
   changes: readonly PastChange[],
   boots: readonly VersionBoot[],
@@ -81,22 +75,24 @@ export function installationsOf(
   return { other, upgrade };
 }
 
-/** Why the next boot may start another version than the one that runs. */
+/** Explains why the next boot may start a different version from the running one. */
 export interface NextBoot {
   readonly version: string;
   /**
-   * `did not boot`: it is the default although the machine has come back without it. `installed`: it waits for its first boot.
-   * `either`: it is the default, and no record says why. `default unknown`: it did not boot, and the default cannot be read.
+   * - `did not boot`: the version is the default, but the machine came back without it.
+   * - `installed`: it awaits its first boot.
+   * - `either`: it is the default, and no record shows why.
+   * - `default unknown`: it did not boot, and the default cannot be read.
    */
   readonly state: 'did not boot' | 'installed' | 'either' | 'default unknown';
 }
 
-/** Whether the machine is in the boot that should have started the new version. A later one shows that the default works. */
+/** Only the first boot should have started the new version. A later one shows that the default works. */
 function isFirstBootAfter({ at, hasFailed, boots: [first, second] }: UnbootedUpgrade): boolean {
   return first !== undefined && second === undefined && first - at < (hasFailed ? hour : 24 * hour);
 }
 
-/** @param defaultVersion - that of the boot loader's default entry; null if unknown */
+/** `defaultVersion` is the version of the boot loader's default entry, or null if it is unknown. */
 export function nextBootOf(
   running: string,
   defaultVersion: string | null,

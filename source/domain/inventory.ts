@@ -12,7 +12,7 @@ export interface Nodes {
   readonly byId: Readonly<Record<string, NodeRecord>>;
 }
 
-/** Addresses are normalised hosts (address.ts). */
+/** The addresses are normalised hosts (see address.ts). */
 interface Announcement {
   readonly source: NodeSource;
   readonly hostname: string | null;
@@ -57,7 +57,7 @@ function announcements(lists: Lists): readonly Announcement[] {
   return [...discovered.sort(byRank), ...inEtcd, ...inKubernetes.sort(byRank)];
 }
 
-/** An endpoint that reaches a machine under an address that is not its own, e.g. a virtual IP or load balancer. */
+/** Detects an endpoint whose address is not a machine's own, e.g. a virtual IP or a load balancer. */
 function isStandIn(node: NodeRecord, lists: Lists): boolean {
   const onlyEndpoint = node.sources.length === 1 && node.sources[0] === 'endpoint';
   const members = lists.members ?? [];
@@ -68,7 +68,7 @@ function isStandIn(node: NodeRecord, lists: Lists): boolean {
   );
 }
 
-/** Hosts that several machines list. */
+/** Returns the hosts that several machines list. */
 function sharedHosts({ members, etcdMembers }: Lists): ReadonlySet<string> {
   const seen = new Map<string, string>();
   const shared = new Set<string>();
@@ -82,7 +82,7 @@ function sharedHosts({ members, etcdMembers }: Lists): ReadonlySet<string> {
   return shared;
 }
 
-/** Evidence about addresses: nodes that the user named or that respond are in a reachable network. */
+/** Nodes that the user named or that respond show which networks are reachable. */
 export function addressHints(nodes: readonly NodeRecord[], lists: Lists): AddressHints {
   const named = nodes.filter(isNamedByUser);
   const near = named.length > 0 ? named : nodes.filter(isReachable);
@@ -115,7 +115,6 @@ function nameOf({ hostname }: Announcement): string | null {
   return hostname === null ? null : hostOf(hostname);
 }
 
-/** Keep node objects that do not change, so that their rows do not re-render. */
 function withAnnouncement(node: NodeRecord, said: Announcement, isFirst: boolean): NodeRecord {
   // Addresses listed earlier may belong to another machine now.
   const others = isFirst ? [] : node.announced.addresses;
@@ -145,7 +144,7 @@ function unlessSame(before: NodeRecord | undefined, now: NodeRecord): NodeRecord
   return isSameAnnounced(before.announced, now.announced) ? before : now;
 }
 
-/** Whether an announcement updates or adds a row. */
+/** Returns true if a listed machine should update or add a row. */
 function isTaken(
   row: NodeRecord | undefined,
   said: Announcement,
@@ -155,7 +154,7 @@ function isTaken(
   return isPartial || mayBeOf(row, said);
 }
 
-/** The machine has left: it came only from the lists, is no longer in any of them and does not respond. */
+/** A machine has left if it came only from the lists, is no longer in any of them and does not respond. */
 function hasLeft(node: NodeRecord, said: readonly Announcement[], lists: Lists, hints: AddressHints): boolean {
   const onlyListed = node.sources.every((source) => listSources.includes(source));
   if (!onlyListed || node.contact.failures < triesUntilUnhealthy || !lists.members) return false;
@@ -173,7 +172,7 @@ function isNamedByUser({ sources }: NodeRecord): boolean {
   return sources.includes('configuration') || sources.includes('talosconfig');
 }
 
-/** Nodes that the user named stay, even if they are a second name of a machine (a virtual IP can move). */
+/** Nodes that the user named stay even if they are an alias of a machine, since a virtual IP can move. */
 function withoutSecondNames(nodes: readonly NodeRecord[]): readonly NodeRecord[] {
   const named = nodes.filter(isNamedByUser).map(({ facts }) => lastValue(facts.identity));
   const seen = new Set(named);
@@ -186,20 +185,20 @@ function withoutSecondNames(nodes: readonly NodeRecord[]): readonly NodeRecord[]
   });
 }
 
-/** Only listed, and has not identified itself: only its names suggest that it is a separate machine. */
+/** A node that is only listed and has not reported its identity may be an alias of another machine. */
 function isUnproven(node: NodeRecord): boolean {
   return !isNamedByUser(node) && lastValue(node.facts.identity) === null;
 }
 
-/** One address in two spellings is one node. */
+/** Two spellings of one address are the same node. */
 function withoutSpellings(nodes: readonly NodeRecord[]): readonly NodeRecord[] {
   const seen = new Set<string>();
   return nodes.filter(({ address }) => !seen.has(hostOf(address)) && seen.add(hostOf(address)));
 }
 
-/** Finds the rows of an announced machine by any of its names, without scanning all of them. */
+/** Finds the rows of a listed machine by any of its names, without scanning all rows. */
 interface Register {
-  /** In order: the first row represents the machine. */
+  /** The indexes are sorted, and the first row represents the machine. */
   find(said: Announcement): readonly number[];
   put(node: NodeRecord, index: number): void;
 }
@@ -236,12 +235,11 @@ function createRegister(nodes: readonly NodeRecord[], lists: Lists, hints: Addre
 }
 
 /**
- * The nodes to watch: those the user named and, unless `fixed`, those from discovery, etcd and Kubernetes. They are
- * merged by identity (`get identity` equals `members.spec.nodeId`), etcd member id, address or host name. The user's
- * nodes come first, in their order; then control planes, then workers, by name. An endpoint that was used because no
- * node was named is replaced by the member behind it.
- *
- * @param fixed - true if the user named the nodes on the command line or in config.json: then exactly these
+ * Returns the nodes to watch: those that the user named and, unless `fixed`, those from discovery, etcd and Kubernetes.
+ * They are merged by identity (`get identity` equals `members.spec.nodeId`), etcd member ID, address or host name. The
+ * user's nodes come first, then control planes and workers by name. An endpoint that was used because no node was named
+ * is replaced by the member behind it.
+ * @param fixed - true if the user named the exact nodes on the command line or in config.json
  */
 export function mergeInventory(nodes: Nodes, lists: Lists, fixed: boolean): Nodes {
   const hints = addressHints(

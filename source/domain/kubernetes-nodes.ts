@@ -8,11 +8,11 @@ export interface KubernetesMachine {
   readonly name: string;
   readonly role: Role;
   readonly ready: boolean;
-  /** Its internal addresses. */
+  /** The node's internal addresses. */
   readonly addresses: readonly string[];
-  /** Since when it is Ready, or is not, in ms since the epoch; null or missing if not reported. */
+  /** The time of the last change to Ready in epoch milliseconds. It is null or unset if not reported. */
   readonly changedAt?: number | null;
-  /** Conditions such as DiskPressure that hold now; missing if there are none. */
+  /** The active conditions such as DiskPressure. This is unset if there are none. */
   readonly problems?: readonly {
     readonly type: string;
     readonly message: string;
@@ -20,17 +20,16 @@ export interface KubernetesMachine {
   }[];
 }
 
-/** The node's name in Kubernetes, if known. */
 export function kubernetesNameOf(node: NodeRecord): string | null {
   return lastValue(node.facts.kubernetes)?.name ?? hostnameOf(node);
 }
 
 /**
- * What cordons or uncordons a Node object, as a merge patch. Talos and talosctl 1.15 mark their own cordons, to lift no others.
- * With such a mark left behind, they would lift the next one that somebody sets.
+ * Builds the merge patch that cordons or uncordons a Node. It removes the annotations with which Talos and talosctl
+ * 1.15 mark their own cordons, since a leftover one would make them lift somebody else's next cordon.
  */
 export const cordonPatch = (isCordoned: boolean): object => ({
-  // null takes a field away.
+  // In a merge patch, null removes a field.
   metadata: { annotations: { 'talos.dev/cordoned': null, 'talos.dev/client-cordoned': null } },
   spec: { unschedulable: isCordoned || null },
 });
@@ -43,14 +42,14 @@ export interface Member {
   readonly addresses: readonly string[];
 }
 
-/** The cluster's own lists of machines; null if not read yet or not allowed. */
+/** The cluster's own lists of machines. A list is null if it has not been read yet or may not be read. */
 export interface Lists {
   readonly members: readonly Member[] | null;
   readonly etcdMembers: readonly EtcdMember[] | null;
   readonly kubernetes?: readonly KubernetesMachine[] | null;
 }
 
-/** Node objects of machines that are in neither discovery nor etcd. */
+/** Returns the Node objects of machines that are in neither discovery nor etcd. */
 export function onlyInKubernetes({ kubernetes, members, etcdMembers }: Lists): readonly KubernetesMachine[] {
   if (!kubernetes) return [];
   const listed = new Set([
@@ -61,14 +60,13 @@ export function onlyInKubernetes({ kubernetes, members, etcdMembers }: Lists): r
 }
 
 /**
- * True if discovery is off or lists only some machines. Otherwise a Node that only Kubernetes has belongs to a machine
- * that left: its object stays until somebody deletes it.
+ * Returns true if discovery is off or lists only some machines. Otherwise, a Node that only Kubernetes has belongs to a
+ * machine that left, since the object stays until somebody deletes it.
  */
 export function isDiscoveryPartial(lists: Lists): boolean {
   return (lists.members ?? []).length === 0 || onlyInKubernetes(lists).some(({ ready }) => ready);
 }
 
-/** True if this row is the machine behind the Node object. */
 export function isMachineOf(node: NodeRecord, { name, addresses }: KubernetesMachine): boolean {
   const own = [hostOf(node.address), ...node.announced.addresses];
   return kubernetesNameOf(node) === name || addresses.some((address) => own.includes(hostOf(address)));

@@ -1,25 +1,24 @@
-/** What is known about one Kubernetes minor. */
 export interface KubernetesRelease {
-  /** E.g. "1.36". */
+  /** An example is "1.36". */
   readonly minor: string;
   /** The latest known patch, e.g. "v1.36.6". */
   readonly latest: string;
-  /** The last day of its support, e.g. "2027-06-28"; null if unknown. */
+  /** The last day of support, e.g. "2027-06-28", or null if it is unknown. */
   readonly endOfLife: string | null;
 }
 
 export interface KubernetesReleases {
   /** The list is complete up to this day, e.g. "2026-09-15". */
   readonly date: string;
-  /** The host that returned it on that day; missing for the built-in list. */
+  /** The host that returned the list. It is unset for the built-in list. */
   readonly source?: string | undefined;
-  /** Oldest first. */
+  /** The oldest release comes first. */
   readonly releases: readonly KubernetesRelease[];
 }
 
 /**
- * From data/releases/schedule.yaml and eol.yaml in kubernetes/website. v1.36.6 and v1.37.3 came after the date of the
- * list; public Talos clusters run them.
+ * The source is data/releases/schedule.yaml and eol.yaml in kubernetes/website. v1.36.6 and v1.37.3 are newer than the
+ * list's date, but public Talos clusters run them.
  */
 const rows = [
   ['1.24', 'v1.24.17', '2023-07-28'],
@@ -38,7 +37,6 @@ const rows = [
   ['1.37', 'v1.37.3', '2027-10-28'],
 ] as const;
 
-/** The built-in list. */
 export const kubernetesReleases: KubernetesReleases = {
   date: '2026-09-15',
   releases: rows.map(([minor, latest, endOfLife]) => ({ minor, latest, endOfLife })),

@@ -1,6 +1,6 @@
 export interface LabelRequirement {
   readonly key: string;
-  /** In, NotIn, Exists or DoesNotExist; anything else makes the selector invalid. */
+  /** Any operator other than In, NotIn, Exists or DoesNotExist makes the selector invalid. */
   readonly operator: string;
   readonly values: readonly string[];
 }
@@ -20,18 +20,13 @@ const operators: Readonly<Record<string, (value: string | null, values: readonly
   DoesNotExist: (value) => value === null,
 };
 
-/**
- * Whether Kubernetes would accept it: In and NotIn need values, the others must not have any (`labels.NewRequirement`).
- */
+/** As in Kubernetes' `labels.NewRequirement`, In and NotIn need values, and the others must have none. */
 function isValid({ operator, values }: LabelRequirement): boolean {
   if (operator === 'In' || operator === 'NotIn') return values.length > 0;
   return (operator === 'Exists' || operator === 'DoesNotExist') && values.length === 0;
 }
 
-/**
- * Whether the selector matches these labels, like `metav1.LabelSelectorAsSelector`: null and invalid selectors match
- * nothing, an empty one matches everything.
- */
+/** As in `metav1.LabelSelectorAsSelector`, a null or invalid selector matches nothing, and an empty one everything. */
 export function selects(selector: LabelSelector | null, labels: Labels): boolean {
   if (selector === null || !selector.matchExpressions.every(isValid)) return false;
   const labelled = (key: string) => (Object.hasOwn(labels, key) ? (labels[key] ?? null) : null);

@@ -1,10 +1,8 @@
 import type { Failure } from './failure.ts';
 
 /**
- * A remote value. Once read, it is kept: a failing read makes it `stale` with the old value.
- *
- * `at` is in ms since the epoch. For `ok`: when the current value was first read (an unchanged answer keeps the object,
- * so nothing re-renders). For `stale`: when reads started to fail.
+ * A remote value. Once read it is retained, and a failing read only makes it `stale`. `at` is in epoch milliseconds:
+ * for `ok`, when the current value was first read, and for `stale`, when reads started to fail.
  */
 export type Loaded<T> =
   | { readonly status: 'loading' }
@@ -14,28 +12,28 @@ export type Loaded<T> =
 
 export const loading: Loaded<never> = { status: 'loading' };
 
-/** The last value read, or null if there never was one. */
+/** Returns the last value that was read, or null if there never was one. */
 export function lastValue<T>(loaded: Loaded<T>): T | null {
   return loaded.status === 'ok' || loaded.status === 'stale' ? loaded.value : null;
 }
 
-/** The error of the last read, or null if it succeeded or is still running. */
+/** Returns the error of the last read, or null if it succeeded or is still running. */
 export function errorOf(loaded: Loaded<unknown>): Failure | null {
   return loaded.status === 'stale' || loaded.status === 'failed' ? loaded.error : null;
 }
 
-/** True if the talosconfig's role may not read this value: shown as "not allowed", not as an error. */
+/** A value that the talosconfig's role may not read is shown as "not allowed" rather than as an error. */
 export function isNotAllowed(loaded: Loaded<unknown>): boolean {
   return errorOf(loaded)?.kind === 'permission';
 }
 
-/** The next state after a successful read. Keeps the object if the value is unchanged. */
+/** Returns the state after a successful read. An unchanged value keeps its object, so nothing re-renders. */
 export function withValue<T>(previous: Loaded<T>, value: T, at: number, same: (a: T, b: T) => boolean): Loaded<T> {
   if (previous.status === 'ok' && same(previous.value, value)) return previous;
   return { status: 'ok', value, at };
 }
 
-/** The next state after a failed read. Keeps the object if the failure is unchanged. */
+/** Returns the state after a failed read. An unchanged failure keeps its object. */
 export function withError<T>(previous: Loaded<T>, error: Failure, at: number): Loaded<T> {
   const before = errorOf(previous);
   if (before && before.kind === error.kind && before.message === error.message) return previous;

@@ -4,20 +4,16 @@ import { type NodeRecord, nodeName } from './node.ts';
 /** The machine a command is meant for, even if its address now leads elsewhere. */
 export interface Machine {
   readonly name: string;
-  /** Its node id (`get identity`); null if unknown. */
+  /** The node ID from `get identity`, or null if it is unknown. */
   readonly identity: string | null;
 }
 
-/** The node id of the machine behind a node: its own answer, otherwise the one from discovery. */
+/** Returns the node ID that the machine reports itself, or else the one from discovery. */
 export function identityOf(node: NodeRecord): string | null {
   return lastValue(node.facts.identity) ?? node.announced.nodeId ?? null;
 }
 
-/**
- * Why a command must not go to an address: a different machine responds there. null if it is the right one.
- *
- * @param answering - the node id the address returns now
- */
+/** Returns a message if a different machine now responds at the address, or null if it is the expected one. */
 export function whyAnotherMachine(
   address: string,
   meant: Machine,
@@ -32,7 +28,7 @@ export function whyAnotherMachine(
 }
 
 /**
- * How it responds without credentials (`--insecure`). `configured`: it asks for a certificate; `occupied`: something else
- * than Talos uses the port.
+ * Describes how a machine responds without credentials (`--insecure`). `configured` means that it requires a
+ * certificate, and `occupied` that something other than Talos uses the port.
  */
 export type WithoutCredentials = 'answers' | 'configured' | 'too old' | 'occupied' | 'refused' | 'silent';

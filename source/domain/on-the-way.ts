@@ -3,25 +3,24 @@ import { isDown, serviceReason } from './health.ts';
 import { lastValue } from './loaded.ts';
 import type { NodeRecord, Service } from './node.ts';
 
-/** Stages of a machine that is changing its state, by whoever started that. */
+/** In these stages a machine is changing its state, regardless of who started the change. */
 const stages = ['upgrading', 'rebooting', 'installing', 'booting', 'shutting down', 'resetting'];
 
 export function isOnTheWay(stage: string): boolean {
   return stages.includes(stage);
 }
 
-/** A boot takes at most this long, unless something is wrong. In ms. */
+/** A boot takes at most this long, unless something is wrong. */
 export const freshBoot = 5 * 60_000;
 
-/** The remedy for a stuck machine. */
 export const notByWaiting = 'waiting does not help; fix the cause, or continue if this is the fix';
 
-/** Others may only wait for this one. */
+/** A service that only waits for another one is not the cause of a stuck boot. */
 const waitsForOthers = ({ message }: Service): boolean => message.includes('for service "');
 
 /**
- * When the machine booted, by our clock; its oldest service tells it if the machine's status does not. If that was not read, it is
- * unknown: a health check of a service is no boot.
+ * Returns the boot time by this computer's clock, falling back to the oldest service event. It is null until the
+ * machine's status has been read, because a service's health check could be mistaken for a boot.
  */
 export function bootedAt({ facts, clockDifferenceMs }: NodeRecord): number | null {
   const status = lastValue(facts.machineStatus);
@@ -33,8 +32,8 @@ export function bootedAt({ facts, clockDifferenceMs }: NodeRecord): number | nul
 }
 
 /**
- * Why a machine never gets beyond `booting`, e.g. "booting for 1 h: ext-iscsid waiting: …"; null if it still may. Talos
- * accepts a reboot, an upgrade and a new configuration then: they are the cure (`sequenceTakeOver` in its source).
+ * Returns e.g. "booting for 1 h: ext-iscsid waiting: …", or null if the boot may still finish. A stuck machine still
+ * accepts a reboot, an upgrade or a new configuration, which may fix it (`sequenceTakeOver` in Talos).
  */
 export function stuckOf(node: NodeRecord, now: number): string | null {
   const status = lastValue(node.facts.machineStatus);

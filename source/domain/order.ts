@@ -1,4 +1,4 @@
-/** Natural order: worker-9 before worker-10. */
+/** Natural order puts worker-9 before worker-10. */
 const natural = new Intl.Collator('en', { numeric: true });
 
 export const compareNames = natural.compare;

@@ -7,37 +7,32 @@ import { identityOf } from './machine.ts';
 import type { NodeRecord } from './node.ts';
 
 export interface OtherAddresses {
-  /** Addresses that the cluster lists for it and for no other machine, except the one in use; best first. */
+  /** The addresses that the cluster lists for this machine alone, best first, without the one in use. */
   readonly addresses: readonly string[];
-  /** True if the address in use may not belong to the machine: a virtual IP, or an old address. */
+  /** Whether the address in use may not belong to the machine, because it is a virtual IP or an old address. */
   readonly isDoubtful: boolean;
-  /** True if it is a virtual IP, which moves to another machine. */
+  /** Whether the address in use is a virtual IP, which can move to another machine. */
   readonly isVirtual: boolean;
   /**
-   * As far as the cluster's lists say, an address that belongs to this machine alone; the one in use if they say
-   * nothing. null: others have it, too. Only the machine itself is sure (`keptAddresses`).
+   * An address that belongs to this machine alone according to the cluster's lists, by default the one in use. It is
+   * null if there are only shared ones. Only the machine itself knows for sure (`findStableAddresses`).
    */
   readonly own: string | null;
 }
 
-/** Links with addresses of a single machine: tunnels, and what Talos calls the addresses that a cloud gives to a machine. */
+/** These links belong to one machine: tunnels, and "external", Talos' name for addresses that a cloud assigns. */
 const ofOneMachine = /^(external$|tailscale|wg|tun|kubespan)/;
 
-/** Every machine has 127.0.0.1. Azure also tells each machine the address of the load balancer before it. */
+/** Every machine has 127.0.0.1. Azure also gives each machine the address of its load balancer. */
 const isOfMany = (link: string, platform: string | null): boolean =>
   link === 'lo' || (link === 'external' && platform === 'azure');
 
 /**
- * The addresses that a machine keeps whatever happens to the others, as it says itself: the given one, if it is among
- * them, otherwise those of its kubelet.
- *
- * A virtual IP has no network of its own (192.168.1.100/32), nor have the addresses of some clouds. Talos never gives
- * the kubelet a virtual IP.
- *
- * @param host - where it responds now
- * @param listed - `get addresses`
- * @param ofKubelet - `get nodeips`
- * @param platform - as the machine calls it; null if unknown
+ * Returns the addresses that stay with a machine whatever happens to the others: `host`, where it responds now, if that
+ * is one, or else its kubelet's, which are never a virtual IP. A virtual IP has no network of its own
+ * (192.168.1.100/32), but neither have the addresses of some clouds.
+ * @param listed - the result of `get addresses`
+ * @param kubeletAddresses - the result of `get nodeips`
  */
 export function keptAddresses(
   host: string,
@@ -54,7 +49,7 @@ export function keptAddresses(
   return isKept || hosts.includes(host) ? [host] : hosts;
 }
 
-/** Finds the hosts under a key; none for null. */
+/** The lookup returns no hosts for a null key. */
 function hostsBy<T>(
   all: readonly T[] | null | undefined,
   keyOf: (one: T) => string,
@@ -69,7 +64,7 @@ function hostsBy<T>(
   return (key) => (key === null ? undefined : hosts.get(key)) ?? [];
 }
 
-/** Finds them by the machine's node id, etcd member id and Kubernetes name. One book serves many machines. */
+/** Finds addresses by a machine's node ID, etcd member ID and Kubernetes name. One lookup serves many machines. */
 export function addressBook(nodes: readonly NodeRecord[], lists: Lists): (node: NodeRecord) => OtherAddresses {
   const hints = addressHints(nodes, lists);
   const used = new Map(nodes.map((node) => [hostOf(node.address), identityOf(node)]));
@@ -95,7 +90,7 @@ export function addressBook(nodes: readonly NodeRecord[], lists: Lists): (node: 
     const listed = discovered(identity);
     const peers = inEtcd(memberIdOf(node, lists.etcdMembers));
     const known = [...peers, ...listed];
-    // etcd keeps the address that a machine had when etcd began there.
+    // etcd keeps the address that a machine had when its member first started.
     const current = peers.filter((peer) => listed.length === 0 || listed.includes(peer));
     // Talos never announces a virtual IP as the address of an etcd member.
     const isVirtual = (one: string): boolean =>

@@ -6,12 +6,10 @@ import type { OtherAddresses } from './other-addresses.ts';
 const loopback = /^(127\.|::1$)/;
 
 /**
- * True for an endpoint address that belongs to no node: a virtual IP, which moves between nodes and is briefly gone
- * when its node goes down, or a load balancer (Talos documentation, "Virtual (shared) IP": "don't use the VIP as the
- * endpoint in the talosconfig"). Excluded are loopback addresses (the user's own tunnel) and host names (unknown).
- *
- * @param members - the cluster's own list of machines, of which `nodes` may be a part. Call this only if the list was
- * read
+ * Detects an endpoint that is a load balancer or a virtual IP, which is briefly gone when its node goes down (Talos
+ * docs, "Virtual (shared) IP": "don't use the VIP as the endpoint in the talosconfig"). Loopback addresses (the user's
+ * own tunnel) and host names (unknown) do not count.
+ * @param members - the cluster's own list of machines, which must have been read. `nodes` may be a subset.
  */
 export function isForeignEndpoint(endpoint: string, nodes: readonly NodeRecord[], members: readonly Member[]): boolean {
   const host = hostOf(endpoint);
@@ -22,12 +20,12 @@ export function isForeignEndpoint(endpoint: string, nodes: readonly NodeRecord[]
   );
 }
 
-/** One that does not respond costs a few seconds. */
+/** Each endpoint that does not respond costs a few seconds. */
 const mostInstead = 2;
 
 /**
- * Control planes to send a command through instead of an endpoint that no single machine has: a virtual IP moves in the
- * middle of the command. Empty if the endpoint is one machine's own, or a tunnel or a name, which is the user's choice.
+ * Returns control planes to use instead of a shared endpoint, because a virtual IP can move during a command. The list
+ * is empty if the endpoint belongs to one machine, or is a tunnel or host name that the user chose.
  */
 export function endpointsInstead(
   endpoint: string,

@@ -1,26 +1,26 @@
-/** The user's own keys, by the name of the action. Keys are named as in `ui/input/keys.ts`. */
+/** Keys are named as in `ui/input/keys.ts`. */
 export type OwnKeys = Readonly<Partial<Record<string, string>>>;
 
-/** An action with its keys, and the places where it has them. */
+/** An action with its keys, and the focus areas in which they apply. */
 interface Keyed {
   readonly name?: string;
   readonly keys: readonly string[];
   readonly focus: readonly string[];
-  /** Leaves its keys to an action that the user has given them, because that was there first. */
+  /** If set, the action gives up a key that the user has assigned to another action, which had it first. */
   readonly yields?: true;
 }
 
-/** Enter, Space, Tab, Escape, arrows and the like do the same for everybody. */
+/** Enter, Space, Tab, Escape, the arrows and similar keys cannot be remapped. */
 const isFixed = (key: string): boolean => key === ' ' || /^[a-z]{2,}$/.test(key);
 
-/** The place in `keys` of the one that the user can change; -1 for none. An action without a name keeps one key. */
+/** Returns the index of the key that the user can change, or -1. An unnamed action always keeps one key. */
 function mainKey({ name, keys }: Keyed): number {
   return name === undefined && keys.some(isFixed) ? -1 : keys.findIndex((key) => !isFixed(key));
 }
 
 /**
- * The table with the user's own keys. Each replaces the first letter or Ctrl key of its action. Further letters stay,
- * unless they are now the key of another action in the same place.
+ * Each custom key replaces the first letter or Ctrl key of its action. The action's other letters stay, unless they now
+ * belong to another action in the same focus area.
  */
 export function withOwnKeys<Row extends Keyed>(table: readonly Row[], own: OwnKeys): readonly Row[] {
   if (Object.keys(own).length === 0) return table;
@@ -59,7 +59,7 @@ const symbols: Readonly<Record<string, string>> = {
   end: 'End',
 };
 
-/** A key in readable form: "ctrl+d" as "Ctrl+D". */
+/** Turns "ctrl+d" into "Ctrl+D". */
 export function keyLabel(key: string): string {
   const label = symbols[key];
   if (label !== undefined) return label;
@@ -68,10 +68,10 @@ export function keyLabel(key: string): string {
 
 let chosen: OwnKeys = {};
 
-/** Sets the keys that texts name from now on; once the settings are known. */
+/** Call this once the settings are known, so that texts name the user's own keys. */
 export function setOwnKeys(own: OwnKeys): void {
   chosen = own;
 }
 
-/** The key of an action for a text like "press s to sort". @param standard - its key in the key table */
+/** Returns an action's current key for a text such as "press s to sort". */
 export const userKey = (name: string, standard: string): string => keyLabel(chosen[name] ?? standard);

@@ -1,19 +1,14 @@
-/**
- * The quorum rule (docs/dev/talos.md, "Quorum"): v voting members need ⌊v/2⌋+1 of them. This is its only implementation.
- */
+/** With v voting members, quorum needs ⌊v/2⌋+1 (docs/dev/talos.md, "Quorum"). Only this file implements the rule. */
 export interface Quorum {
-  /** Number of members that must agree. */
+  /** This many members must agree. */
   readonly needed: number;
-  /** Whether enough voters are healthy now. */
+  /** This is true if enough voters are healthy now. */
   readonly held: boolean;
-  /** How many more healthy voters can be lost before quorum is. */
+  /** This many more healthy voters can fail without losing quorum. */
   readonly tolerates: number;
 }
 
-/**
- * @param voters - voting members, without learners
- * @param healthyVoters - started and healthy voters; one that cannot be reached does not count
- */
+/** `voters` excludes learners. `healthyVoters` counts only voters that are started, healthy and reachable. */
 export function quorumOf(voters: number, healthyVoters: number): Quorum {
   const needed = Math.floor(voters / 2) + 1;
   return {

@@ -4,43 +4,43 @@ import { type KubernetesReleases, kubernetesReleases } from './kubernetes-releas
 import { compareMinors, isStable, isVersion, minorOf } from './minors.ts';
 import { compareVersions } from './versions.ts';
 
-/** A range of Talos or Kubernetes minors, both ends included, e.g. "1.31" and "1.36". */
+/** This range of Talos or Kubernetes minors includes both ends, e.g. "1.31" and "1.36". */
 export interface MinorRange {
   readonly oldest: string;
   readonly newest: string;
 }
 
-/** What is known about one Talos minor. */
+/** This describes one Talos minor. A field is null if its value is unknown. */
 export interface Release {
-  /** E.g. "1.13". */
+  /** A minor is written like "1.13". */
   readonly minor: string;
-  /** The latest known patch, e.g. "v1.13.9"; a pre-release if there is nothing else. */
+  /** This is the latest known patch, e.g. "v1.13.9", or a pre-release if there is no stable one. */
   readonly latest: string;
-  /** Release date of that patch, e.g. "2026-08-18"; null if unknown. */
+  /** This is the release date of `latest`, e.g. "2026-08-18". */
   readonly tagged: string | null;
-  /** The etcd minor it contains, e.g. "3.6"; null if unknown. */
+  /** This is the bundled etcd minor, e.g. "3.6". */
   readonly etcd: string | null;
-  /** The Kubernetes version it installs by default, e.g. "v1.36.3"; null if unknown. */
+  /** This is the Kubernetes version that is installed by default, e.g. "v1.36.3". */
   readonly kubernetes: string | null;
-  /** The Kubernetes minors it supports; null if unknown. */
+  /** These are the supported Kubernetes minors. */
   readonly kubernetesRange: MinorRange | null;
-  /** The oldest Talos minor its installer can upgrade from, e.g. "1.11"; null if unknown. */
+  /** This is the oldest Talos minor that the installer can upgrade from, e.g. "1.11". */
   readonly oldestSource: string | null;
 }
 
 export interface ReleaseTable {
-  /** The date of the data, e.g. "2026-08-31". */
+  /** The data is current as of this date, e.g. "2026-08-31". */
   readonly date: string;
-  /** The Image Factory that returned it on that day; missing for the built-in table. */
+  /** This is the Image Factory that the data came from. The built-in table has no source. */
   readonly source?: string | undefined;
-  /** Oldest first. */
+  /** The releases are sorted oldest first. */
   readonly releases: readonly Release[];
-  /** The Talos versions that Sidero has withdrawn. */
+  /** Sidero has withdrawn these Talos versions. */
   readonly withdrawn: readonly string[];
   readonly kubernetes: KubernetesReleases;
 }
 
-/** An extension of the release table in config.json: a newer patch or a new minor. `latest` is a version of `minor`. */
+/** config.json can add a newer patch or a new minor to the table. `latest` must be a version of `minor`. */
 interface ReleaseExtension extends Pick<Release, 'minor' | 'latest'>, Partial<Omit<Release, 'minor' | 'latest'>> {}
 
 type Row = readonly [
@@ -55,9 +55,9 @@ type Row = readonly [
 ];
 
 /**
- * Patches, dates, etcd and default Kubernetes: the release notes of siderolabs/talos. Kubernetes ranges and oldest
- * sources: enforced by the installers, pkg/machinery/compatibility/talos1NN in its source. For 1.14 the documentation
- * starts at Kubernetes 1.33, the source at 1.32.
+ * Patches, dates, etcd and default Kubernetes versions come from the siderolabs/talos release notes. Kubernetes ranges
+ * and oldest sources are what the installers enforce (pkg/machinery/compatibility/talos1NN). For 1.14, the
+ * documentation starts the range at Kubernetes 1.33, but the source starts it at 1.32.
  */
 const rows: readonly Row[] = [
   ['1.5', 'v1.5.6', '2024-02-02', null, null, null, null, null],
@@ -78,16 +78,14 @@ function releaseFrom([minor, latest, tagged, etcd, kubernetes, oldest, newest, o
   return { minor, latest, tagged, etcd, kubernetes, kubernetesRange, oldestSource };
 }
 
-/** The built-in table. */
 export const releases: ReleaseTable = {
   date: '2026-12-21',
   releases: rows.map(releaseFrom),
-  // It broke kernel modules from extensions (siderolabs/talos#13312).
+  // v1.13.1 broke kernel modules from extensions (siderolabs/talos#13312).
   withdrawn: ['v1.13.1'],
   kubernetes: kubernetesReleases,
 };
 
-/** The release for a version or minor; null if it is not in the table. */
 export function releaseOf(table: ReleaseTable, versionOrMinor: string): Release | null {
   const minor = minorOf(versionOrMinor) ?? versionOrMinor;
   return table.releases.find((release) => release.minor === minor) ?? null;
@@ -97,7 +95,7 @@ export function isWithdrawn(table: ReleaseTable, version: string): boolean {
   return table.withdrawn.some((one) => compareVersions(one, version) === 0);
 }
 
-/** The latest known patch of a minor that was not withdrawn; null if the table has none, or only a pre-release. */
+/** Skips withdrawn patches. Returns null if the table has no stable patch of the minor. */
 export function latestStable(table: ReleaseTable, minor: string): string | null {
   const latest = releaseOf(table, minor)?.latest ?? '';
   if (!isStable(latest)) return null;
@@ -107,14 +105,14 @@ export function latestStable(table: ReleaseTable, minor: string): string | null 
   return before.findLast((version) => !isWithdrawn(table, version)) ?? null;
 }
 
-/** What to say about a Talos version that somebody has asked for; null if it was not withdrawn. */
+/** Returns null if the Talos version was not withdrawn. */
 export function withdrawal(table: ReleaseTable, version: string): { reason: string; remedy: string } | null {
   if (!isWithdrawn(table, version)) return null;
   const instead = latestStable(table, version) ?? 'another release';
   return { reason: `Sidero has withdrawn Talos ${version} as broken`, remedy: `use ${instead} instead` };
 }
 
-/** The latest known patch of a Kubernetes minor; null if no stable one is known. A Talos default may be ahead of the list. */
+/** Only stable patches count. Talos' defaults are included because they may be newer than the Kubernetes list. */
 export function kubernetesPatchOf(table: ReleaseTable, minor: string): string | null {
   const defaults = table.releases.map(({ kubernetes }) => kubernetes ?? '');
   const all = [...defaults, ...table.kubernetes.releases.map(({ latest }) => latest)];
@@ -130,7 +128,7 @@ const unknownRelease = {
   oldestSource: null,
 } satisfies Partial<Release>;
 
-/** Fields missing from the extension keep their known values, except the date, which belonged to another patch. */
+/** Fields that the override omits keep their known values, except the date, which belonged to another patch. */
 function extended(known: Release | null, extension: ReleaseExtension): Release {
   // An old config.json may be behind the table of a newer talos-tui.
   if (known && compareVersions(extension.latest, known.latest) < 0) return known;
@@ -139,7 +137,7 @@ function extended(known: Release | null, extension: ReleaseExtension): Release {
   return { ...unknownRelease, ...known, tagged, ...extension };
 }
 
-/** The table with newer patches and minors. An extension older than the table changes nothing. */
+/** Adds newer patches and minors to the table. An entry that is older than the table's is ignored. */
 export function extendReleases(table: ReleaseTable, extra: readonly ReleaseExtension[]): ReleaseTable {
   const byMinor = new Map(table.releases.map((release) => [release.minor, release]));
   for (const extension of extra) {
@@ -149,13 +147,10 @@ export function extendReleases(table: ReleaseTable, extra: readonly ReleaseExten
   return { ...table, releases: sorted };
 }
 
-/** Each supported minor gets a patch about once a month. In ms. */
+/** Each supported minor gets a patch about once a month. */
 const oldAfter = 30 * day;
 
-/**
- * E.g. "releases as of 2026-08-31, 84 days ago: newer patches may be out".
- * @param now - in ms since the epoch
- */
+/** Returns e.g. "releases as of 2026-08-31, 84 days ago: newer patches may be out". */
 export function releasesText({ date, source }: Pick<ReleaseTable, 'date' | 'source'>, now: number): string {
   const age = now - Date.parse(date);
   const old = age > oldAfter ? `, ${Math.floor(age / day)} days ago: newer patches may be out` : '';
@@ -163,9 +158,8 @@ export function releasesText({ date, source }: Pick<ReleaseTable, 'date' | 'sour
 }
 
 /**
- * The version a user typed: "1.13.9" gets its v, "1.13" becomes its latest known patch.
- *
- * @returns 'no version' if it is not a version, 'no release' for a minor without a known stable patch
+ * Turns "1.13.9" into "v1.13.9", and "1.13" into its latest known patch.
+ * @returns 'no version' if the text is not a version, or 'no release' for a minor without a known stable patch
  */
 export function typedVersion(
   text: string,

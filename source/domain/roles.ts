@@ -1,4 +1,4 @@
-/** Commands that depend on the role: reads, and commands that change something or return more than a read does. */
+/** Whether these commands are allowed depends on the roles in the talosconfig. */
 export type GuardedCommand =
   | 'read'
   | 'read etcd'
@@ -25,15 +25,14 @@ export type GuardedCommand =
   | 'drain'
   | 'uncordon';
 
-/** What the session's context and talosconfig allow. */
 export interface Allowed {
   readonly readOnly: boolean;
-  /** Roles in the client certificate; null if unknown, then Talos itself refuses. */
+  /** These roles come from the client certificate. If they are unknown (null), the check is left to Talos. */
   readonly roles: readonly string[] | null;
 }
 
 export interface RoleRule {
-  /** E.g. "a reboot". */
+  /** This names the command in a message, e.g. "a reboot". */
   readonly noun: string;
   readonly roles: readonly string[];
   readonly changes: boolean;
@@ -44,13 +43,13 @@ const [admin, operator, reader, backup] = ['os:admin', 'os:operator', 'os:reader
 const change = (noun: string, ...roles: readonly string[]): RoleRule => ({ noun, roles, changes: true });
 const read = (noun: string, ...roles: readonly string[]): RoleRule => ({ noun, roles, changes: false });
 
-/** The roles a talosconfig can have, least privileged first (pkg/machinery/role of siderolabs/talos). */
+/** The roles are sorted least privileged first (pkg/machinery/role in siderolabs/talos). */
 export const talosRoles = [reader, backup, operator, admin] as const;
 
 /**
- * Which role may run what: the `rules` of internal/app/machined/pkg/system/services/machined.go (Talos 1.10.1 and
- * newer; older versions allow less and refuse themselves). Changing a Node object needs the kubeconfig, which only
- * os:admin gets. A support bundle only reads: what the role may not read is missing from it.
+ * This follows `rules` in internal/app/machined/pkg/system/services/machined.go of Talos 1.10.1 and newer. Older
+ * versions allow less and refuse the call themselves. Changing a Node object needs the kubeconfig, which only os:admin
+ * gets. A support bundle simply omits whatever the role may not read.
  */
 export const roleRules: Readonly<Record<GuardedCommand, RoleRule>> = {
   read: read('reading what runs, logs and events', reader, operator, admin),
@@ -79,10 +78,7 @@ export const roleRules: Readonly<Record<GuardedCommand, RoleRule>> = {
   uncordon: change('uncordoning a node', admin),
 };
 
-/**
- * Why the session may not run it, e.g. "the talosconfig has os:reader, a reboot needs os:operator or os:admin"; null if
- * it may.
- */
+/** Returns e.g. "the talosconfig has os:reader, a reboot needs os:operator or os:admin", or null if allowed. */
 export function whyNotAllowed({ readOnly, roles }: Allowed, what: GuardedCommand): string | null {
   const rule = roleRules[what];
   if (readOnly && rule.changes) return 'this context is read-only';
@@ -91,7 +87,7 @@ export function whyNotAllowed({ readOnly, roles }: Allowed, what: GuardedCommand
   return `the talosconfig has ${own}, ${rule.noun} needs ${rolesText(rule.roles)}`;
 }
 
-/** E.g. "os:etcd:backup, os:operator or os:admin". */
+/** Returns e.g. "os:etcd:backup, os:operator or os:admin". */
 export function rolesText(roles: readonly string[]): string {
   const [last, ...others] = roles.toReversed();
   return others.length === 0 ? `${last}` : `${others.toReversed().join(', ')} or ${last}`;

@@ -3,13 +3,13 @@ import type { Nodes } from './inventory.ts';
 import { lastValue } from './loaded.ts';
 import { hostnameOf, type NodeRecord } from './node.ts';
 
-/** Two addresses of one machine share its name without any confusion. */
+/** Two addresses of the same machine share a host name, which is not a conflict. */
 function isOneMachine(nodes: readonly NodeRecord[]): boolean {
   const identities = new Set(nodes.map(({ facts }) => lastValue(facts.identity)));
   return identities.size === 1 && !identities.has(null);
 }
 
-/** Addresses of nodes whose host name another machine also has. */
+/** Returns the addresses of nodes whose host name another machine also has. */
 function sharedNames({ ids, byId }: Nodes): ReadonlySet<string> {
   const known = ids.flatMap((id) => byId[id] ?? []).filter((node) => hostnameOf(node) !== null);
   const byName = Map.groupBy(known, (node) => hostOf(hostnameOf(node) ?? ''));
@@ -17,7 +17,7 @@ function sharedNames({ ids, byId }: Nodes): ReadonlySet<string> {
   return new Set(shared.flat().map(({ address }) => address));
 }
 
-/** Sets on each node whether it shares its host name. Keeps objects that do not change. */
+/** Updates `sharesName` on each node. Objects that do not change keep their identity. */
 export function withSharedNames(nodes: Nodes): Nodes {
   const shared = sharedNames(nodes);
   const changed = nodes.ids

@@ -1,21 +1,20 @@
-/** One change to a schematic. */
 export interface SchematicEdit {
   readonly kind: 'extension' | 'argument';
-  /** An extension as the factory lists it, e.g. "siderolabs/iscsi-tools", or a kernel argument. */
+  /** This is an extension as the factory lists it, e.g. "siderolabs/iscsi-tools", or a kernel argument. */
   readonly name: string;
   readonly isAdded: boolean;
 }
 
-/** The schematic that replaces another one. Its text is left out, because that may contain secrets and a run stores this. */
+/** The schematic's text is left out because it may contain secrets, and a run stores this object. */
 export interface SchematicChange {
-  /** null for the stock image. */
+  /** This is null for the default image. */
   readonly from: string | null;
   readonly to: string;
-  /** Only the edits that change this schematic. */
+  /** Only edits that actually change this schematic are listed. */
   readonly edits: readonly SchematicEdit[];
 }
 
-/** The change for a node that runs this schematic. It has no edits if the node has already got the result. */
+/** Finds the change for a node with this schematic. It has no edits if the node already runs the result. */
 export function changeFor(changes: readonly SchematicChange[], schematic: string | null): SchematicChange | null {
   const isResult = schematic !== null && changes.some(({ to }) => to === schematic);
   return (
@@ -23,7 +22,7 @@ export function changeFor(changes: readonly SchematicChange[], schematic: string
   );
 }
 
-/** Older names that nodes report and the factory still accepts (siderolabs/image-factory, ExtensionNameAlias). */
+/** Nodes report these older names, and the factory still accepts them (ExtensionNameAlias in image-factory). */
 const renamed: ReadonlyMap<string, string> = new Map([
   ['amdgpu-firmware', 'amdgpu'],
   ['gasket', 'gasket-driver'],
@@ -38,17 +37,17 @@ const renamed: ReadonlyMap<string, string> = new Map([
   ['xe-guest-utilities', 'xen-guest-agent'],
 ]);
 
-/** The one name of an extension, whether it comes from a node, a schematic or the factory's list. */
+/** Returns the same name whether the extension comes from a node, a schematic or the factory's list. */
 export function extensionName(name: string): string {
   const short = name.replace(/^siderolabs\//, '').replace('fabric-manager', 'fabricmanager');
   return renamed.get(short) ?? short;
 }
 
-/** The names of the extensions that these edits add, or of those that they remove. */
+/** Returns the extensions that the edits add if `isAdded` is true, and otherwise those that they remove. */
 export const editedExtensions = (edits: readonly SchematicEdit[], isAdded: boolean): readonly string[] =>
   edits.filter((one) => one.kind === 'extension' && one.isAdded === isAdded).map(({ name }) => extensionName(name));
 
-/** The extensions of a node after these edits. A name may be followed by its version. */
+/** Returns a node's extension names after the edits. A name in `extensions` may be followed by its version. */
 export function extensionsAfterEdits(
   extensions: readonly string[],
   edits: readonly SchematicEdit[],
@@ -58,7 +57,7 @@ export function extensionsAfterEdits(
   return [...names.filter((name) => !removed.includes(extensionName(name))), ...editedExtensions(edits, true)];
 }
 
-/** E.g. "add iscsi-tools, remove the kernel argument nomodeset". */
+/** Returns e.g. "add iscsi-tools, remove the kernel argument nomodeset". */
 export const editsText = (edits: readonly SchematicEdit[]): string =>
   edits
     .map(({ kind, name, isAdded }) => {

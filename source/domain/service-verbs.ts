@@ -6,16 +6,17 @@ interface ServiceRule {
 }
 
 /**
- * What the Talos API can do to a service. It needs APIStartableService, APIStoppableService or APIRestartableService
- * (internal/app/machined/pkg/system/services of Talos 1.6 to 1.13: only kubelet.go and extension.go have them). All
- * others return "service … doesn't support … operation via API" (recorded with apid).
+ * The Talos API controls only services that implement APIStartableService, APIStoppableService or
+ * APIRestartableService. In Talos 1.6 to 1.13, only kubelet.go and extension.go do
+ * (internal/app/machined/pkg/system/services). All others return "service … doesn't support … operation via API"
+ * (recorded with apid).
  */
 const rules: readonly ServiceRule[] = [
   { matches: (service) => service === 'kubelet', verbs: ['start', 'restart'] },
   { matches: (service) => service.startsWith('ext-'), verbs: ['start', 'stop', 'restart'] },
 ];
 
-/** Why Talos refuses this for the service, and what to do instead; null if it does not refuse. */
+/** Says why Talos refuses the verb for this service and what to do instead. Returns null if it is supported. */
 export function whyTalosDoesNot(service: string, verb: ServiceVerb): string | null {
   const verbs = rules.find(({ matches }) => matches(service))?.verbs ?? [];
   if (verbs.includes(verb)) return null;

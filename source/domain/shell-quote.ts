@@ -1,5 +1,5 @@
 const plain = /^[A-Za-z0-9_@+:,./-][A-Za-z0-9_@+:,./=…-]*$/;
-/** At the start of a line these are no command but words of the shell's own language, or an assignment. */
+/** As the first word of a line, these would be read as a shell keyword or an assignment, not as a command. */
 const meansMore = /^(?:case|do|done|elif|else|esac|fi|for|if|in|then|until|while|.*=.*)$/;
 
 function quoted(word: string, index: number): string {
@@ -8,23 +8,21 @@ function quoted(word: string, index: number): string {
 }
 
 /**
- * A command as a POSIX shell reads it back, word for word: for showing and copying what is started without any shell.
- * Words that mean nothing to a shell stay as they are.
+ * Formats a command for display and copying, so that a POSIX shell would parse it into the same arguments. Words
+ * without special characters stay unquoted.
  */
 export function quoteForShell(words: readonly string[]): string {
   return words.map(quoted).join(' ');
 }
 
-/** Characters without a meaning in any shell. At the start, `=` is special in zsh, and `%` was in fish. */
+/** These characters have no special meaning in any shell. A leading `=` is special in zsh, and `%` was in fish. */
 const plainInAnyShell = /^[A-Za-z0-9_@+:,./-][A-Za-z0-9_@%+=:,./-]*$/;
 
 /**
- * Quotes one word for the shell at the other end of an SSH connection: sh, bash, zsh, fish and csh read it
- * alike, csh only without line breaks. Apostrophes, backslashes and exclamation marks stand outside of the
- * quotes, for between them fish takes a backslash for more than itself, and csh an exclamation mark for an
- * earlier command.
- *
- * @throws Error for a NUL, which no argument can have
+ * Quotes one word so that a remote sh, bash, zsh, fish or csh reads it the same way (csh only without line breaks).
+ * Apostrophes, backslashes and exclamation marks go outside the quotes, because inside them fish treats a backslash as
+ * an escape and csh treats an exclamation mark as history expansion.
+ * @throws Error if the word contains a NUL, which no argument can have
  */
 export function quoteWord(word: string): string {
   if (word.includes('\0')) throw new Error('an argument cannot have a NUL');
@@ -34,7 +32,7 @@ export function quoteWord(word: string): string {
 
 const quotePiece = (piece: string): string => (/['\\!]/.test(piece) ? `\\${piece}` : `'${piece}'`);
 
-/** A command line for that shell, as from an argument array. @throws Error as `quoteWord` */
+/** Joins the arguments into a command line for the remote shell. Throws an Error if one contains a NUL. */
 export function quoteLine(words: readonly string[]): string {
   return words.map(quoteWord).join(' ');
 }

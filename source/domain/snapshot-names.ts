@@ -1,14 +1,14 @@
-/** The cluster that snapshots belong to. Names may be shared and may change; the CA proves it. */
+/** This identifies the cluster that a snapshot belongs to. Names can be shared or change, so only the CA is proof. */
 export interface SnapshotOwner {
-  /** For new files; safe as part of a file name. */
+  /** This name is used for new files and is safe in a file name. */
   readonly name: string;
-  /** From the CA of the talosconfig, see `clusterKeyOf`; null if it has none. */
+  /** This is derived from the talosconfig's CA (see `clusterKeyOf`), and is null if there is no CA. */
   readonly key: string | null;
-  /** What else a file without a fingerprint may be named after, e.g. the context. */
+  /** A file without a fingerprint may also be named after one of these, e.g. the context. */
   readonly aliases: readonly string[];
 }
 
-/** The part of the cluster's key that file names have. */
+/** The fingerprint is the part of the cluster's key that appears in file names. */
 export const fingerprintOf = ({ key }: Pick<SnapshotOwner, 'key'>): string | null => key?.slice(0, 8) ?? null;
 
 function suffixOf(owner: Pick<SnapshotOwner, 'key'>): string {
@@ -16,47 +16,49 @@ function suffixOf(owner: Pick<SnapshotOwner, 'key'>): string {
   return fingerprint === null ? '' : `-${fingerprint}`;
 }
 
-/** "2026-12-21T08-20-06.123Z": names sort by time. */
+/** Returns e.g. "2026-12-21T08-20-06.123Z", so that names sort by time. */
 const exactTime = (at: number): string => new Date(at).toISOString().replaceAll(':', '-');
 
 const startOf = ({ name }: SnapshotOwner, at: number): string => `etcd-${name}-${exactTime(at).replace(/\.\d+/, '')}`;
 
-/** The changes that save a snapshot first. Its name says so, which tells it from those that users save. */
+/** These changes save a snapshot first. The reason in its name distinguishes it from the user's own snapshots. */
 export type SnapshotOccasion = 'replace' | 'wipe';
 
-/** "etcd-homelab-2026-12-21T08-20-06.123Z-r1199-3fa91c07-before-wipe.db". Several may be saved within a second. */
+/**
+ * Returns e.g. "etcd-homelab-2026-12-21T08-20-06.123Z-r1199-3fa91c07-before-wipe.db". The time has milliseconds because
+ * several may be saved within a second.
+ */
 export const occasionName = (
   owner: SnapshotOwner,
   { at, revision }: { readonly at: number; readonly revision: number },
   before: SnapshotOccasion,
 ): string => `etcd-${owner.name}-${exactTime(at)}-r${revision}${suffixOf(owner)}-before-${before}.db`;
 
-/** "etcd-homelab-2026-12-21T08-20-06Z-r1199-3fa91c07.db": the only kind of name that `--keep` deletes. */
+/** Returns e.g. "etcd-homelab-2026-12-21T08-20-06Z-r1199-3fa91c07.db". `--keep` deletes only such files. */
 export const backupName = (
   owner: SnapshotOwner,
   { at, revision }: { readonly at: number; readonly revision: number },
   isEncrypted: boolean,
 ): string => `${startOf(owner, at)}-r${revision}${suffixOf(owner)}.db${isEncrypted ? '.age' : ''}`;
 
-/** The name of a backup until it is verified and its revision is known. */
+/** A backup has this name until it is verified and its revision is known. */
 export const unfinishedName = (owner: SnapshotOwner, at: number): string =>
   `${startOf(owner, at)}${suffixOf(owner)}.unfinished`;
 
-/** "etcd-homelab-apply-2026-12-21T08-20-06.123Z-3fa91c07.db": a snapshot before a run, or a suggested path. */
+/** Returns e.g. "etcd-homelab-apply-2026-12-21T08-20-06.123Z-3fa91c07.db", for a run or as a suggested path. */
 export const singleName = (owner: Pick<SnapshotOwner, 'name' | 'key'>, at: number): string =>
   `etcd-${owner.name}-${exactTime(at)}${suffixOf(owner)}.db`;
 
-/** What the name of a file says. */
 export interface SnapshotName {
   readonly file: string;
   readonly kind: 'backup' | 'single' | 'unfinished';
-  /** The name of the cluster, without the task of a run. */
+  /** This is the name of the cluster, without the suffix that a run adds. */
   readonly cluster: string;
-  /** Null if an earlier version wrote the file, or the talosconfig had no CA. */
+  /** This is null if an earlier version wrote the file or the talosconfig had no CA. */
   readonly fingerprint: string | null;
-  /** In ms since the epoch. */
+  /** The time is in ms since the epoch. */
   readonly at: number;
-  /** Of etcd; 0 if it is unknown. */
+  /** This is the etcd revision, or 0 if it is unknown. */
   readonly revision: number;
   readonly before?: SnapshotOccasion;
 }
@@ -64,10 +66,10 @@ export interface SnapshotName {
 const pattern =
   /^etcd-(.+)-(\d{4}-\d\d-\d\dT\d\d)-(\d\d)-(\d\d(?:\.\d{3})?Z)(?:-r(\d{1,15}))?(?:-([\da-f]{8}))?(?:-before-(replace|wipe))?\.(?:db(?:\.age)?|(unfinished)(?:\..+)?)$/;
 
-/** What a run adds to the name of the cluster: its task, or the version that it upgrades from. */
+/** A run appends its task, or the version that it upgrades from, to the cluster's name. */
 const ofRun = /-(?:apply|reboot|shutdown|rollback|reset|upgrade|v\d+\.\d+\.\d+[\w.-]*)$/;
 
-/** Null for a name that this program did not make. */
+/** Returns null for a name that talos-tui did not generate. */
 export function readSnapshotName(file: string): SnapshotName | null {
   const [, name, hour, minute, second, revision, fingerprint = null, before, unfinished] = pattern.exec(file) ?? [];
   const at = Date.parse(`${hour}:${minute}:${second}`);
@@ -85,13 +87,13 @@ export function readSnapshotName(file: string): SnapshotName | null {
   };
 }
 
-/** Talos calls the context of `config new` "ROLE@CLUSTER", e.g. "etcd:backup@homelab" (v1alpha1_server.go). */
+/** `talosctl config new` names its context "ROLE@CLUSTER", e.g. "etcd:backup@homelab" (v1alpha1_server.go). */
 export const withoutRole = (context: string): string => context.replace(/^(?:admin|operator|reader|etcd:backup)@/, '');
 
-/** The same prefix in the names of files that were named after such a context. */
+/** This matches the role prefix in files that were named after a "ROLE@CLUSTER" context. */
 const roleInFile = /^(?:admin|operator|reader|etcd-backup)-/;
 
-/** `likely`: only the name of the cluster matches, and another cluster may have the same one. */
+/** `likely` means that only the cluster name matches, which another cluster may share. */
 export type Ownership = 'proven' | 'likely' | 'other' | 'unknown';
 
 export function ownershipOf({ cluster, fingerprint }: SnapshotName, owner: SnapshotOwner): Ownership {

@@ -1,19 +1,18 @@
-/** A snapshot among others of the same cluster. */
 export interface DatedSnapshot {
   readonly file: string;
-  /** By the clock of the computer that saved it, in ms since the epoch. */
+  /** The time is in ms since the epoch, by the clock of the computer that saved the snapshot. */
   readonly at: number;
-  /** Of etcd; 0 if it is unknown. */
+  /** This is the etcd revision, or 0 if it is unknown. */
   readonly revision: number;
 }
 
-/** The clocks of two computers that save to one directory may differ by this much. In ms. */
+/** The clocks of two computers that save to one directory may differ by this much. */
 const clockSlack = 5 * 60_000;
 
-/** Whether a clock was wrong, then or now. */
+/** A date in the future means that a clock was or is wrong. */
 export const isInFuture = ({ at }: Pick<DatedSnapshot, 'at'>, now: number): boolean => at > now + clockSlack;
 
-/** Splits after the last snapshot that has a higher revision than the next known one. Revisions only grow otherwise. */
+/** Revisions only grow unless etcd is restored, so the list is split at the last drop in revision. */
 function splitAtRestore<T extends DatedSnapshot>(all: readonly T[]): readonly [readonly T[], readonly T[]] {
   const last = all.findLastIndex(({ revision }, index) => {
     const next = all.slice(index + 1).find((one) => one.revision > 0);
@@ -24,7 +23,7 @@ function splitAtRestore<T extends DatedSnapshot>(all: readonly T[]): readonly [r
 
 const byTime = (one: DatedSnapshot, other: DatedSnapshot): number => one.at - other.at;
 
-/** The date of a snapshot from the future says nothing, so its revision gives it its place. */
+/** The date of a snapshot from the future is meaningless, so its revision decides its position. */
 function merged<T extends DatedSnapshot>(past: readonly T[], future: readonly T[]): readonly T[] {
   return future.reduce((all, one) => {
     const index = all.findLastIndex(({ revision }) => revision > 0 && revision < one.revision);
@@ -32,7 +31,7 @@ function merged<T extends DatedSnapshot>(past: readonly T[], future: readonly T[
   }, past);
 }
 
-/** The oldest first. */
+/** The oldest snapshot comes first. */
 export function inOrderOfAge<T extends DatedSnapshot>(all: readonly T[], now: number): readonly T[] {
   const sorted = all.toSorted(byTime);
   const future = sorted.filter((one) => isInFuture(one, now));
@@ -42,19 +41,17 @@ export function inOrderOfAge<T extends DatedSnapshot>(all: readonly T[], now: nu
 }
 
 export interface Outdated {
-  /** To be deleted. */
+  /** These files are to be deleted. */
   readonly expired: readonly string[];
-  /** From before etcd was restored or created again: only the user can say whether they are still needed. */
+  /** These files predate a restore or re-creation of etcd. Only the user can say whether they are still needed. */
   readonly earlier: readonly string[];
 }
 
 /**
- * What is deleted once a new snapshot is verified. If the revision went back, etcd was restored, or is a new and perhaps empty
- * one: the last good snapshots must not be replaced by those of a cluster that has lost everything.
- *
- * @param others - without the new one
- * @param newest - the one that was just saved; it stays, whatever the clock said
- * @param keep - including the new one
+ * Finds what to delete once `newest` is verified. If the revision went back, etcd was restored or is new and perhaps
+ * empty, so the last good snapshots must not be replaced by its own.
+ * @param newest - the snapshot just saved; it is not in `others` and always stays, whatever its date
+ * @param keep - the number of snapshots to retain, including `newest`
  */
 export function outdated(others: readonly DatedSnapshot[], newest: DatedSnapshot, keep: number): Outdated {
   const sorted = others.toSorted(byTime);

@@ -1,11 +1,10 @@
 import { talosctlLine, talosTuiLine } from './command-line.ts';
 
-/** How a new talosconfig is called in a command that is only shown. */
+/** This stands for the file name of a new talosconfig in a command that is only displayed. */
 export const newFile = 'NEW-TALOSCONFIG';
 
 /**
- * Creates a talosconfig with these roles, valid for a year. Needs os:admin and a certificate that has not expired.
- *
+ * The command creates a talosconfig that is valid for a year. It needs os:admin and an unexpired certificate.
  * @param file - must not exist yet
  */
 export const newTalosconfigCommand = (roles: readonly string[], file: string): readonly string[] => [
@@ -18,30 +17,28 @@ export const newTalosconfigCommand = (roles: readonly string[], file: string): r
   file,
 ];
 
-/** The same as text. */
 export function newTalosconfig(role: string, controlPlane: string | null = null): string {
   const node = controlPlane === null ? [] : ['-n', controlPlane];
   return talosctlLine(...node, ...newTalosconfigCommand([role], newFile));
 }
 
-/** Makes one from the cluster's secrets. */
+/** This talos-tui command creates a talosconfig from the cluster's secrets. */
 export const talosconfigCommand = (): string => talosTuiLine('talosconfig');
 
-/** The remaining option after the certificate has expired. */
+/** This is the only option left once the certificate has expired. */
 export const talosconfigFromSecrets = (): string =>
   `create a new talosconfig from the cluster’s secrets: ${talosconfigCommand()}`;
 
-/** A file with the secrets of a cluster. */
 export interface SecretsFile {
   readonly path: string;
-  /** By SOPS. */
+  /** This is true if the file is encrypted with SOPS. */
   readonly isEncrypted: boolean;
-  /** The configuration of a control plane; else what `talosctl gen secrets` writes. */
+  /** This is true for a control plane configuration, and false for the output of `talosctl gen secrets`. */
   readonly isConfiguration: boolean;
-  /** The certificate that a talosconfig has as its `ca`; null if it is encrypted. */
+  /** This is the certificate that a talosconfig uses as its `ca`, or null if it is encrypted. */
   readonly authority: string | null;
-  /** What is written beside it about the cluster; null if unknown. */
+  /** The name comes from the cluster details stored with the secrets. It is null if unknown. */
   readonly clusterName: string | null;
-  /** Where control planes probably respond, the likeliest first. */
+  /** Control planes probably respond at these addresses. The most likely one comes first. */
   readonly addresses: readonly string[];
 }

@@ -1,8 +1,8 @@
-// The whole package takes twice as long to load, and every start needs this.
+// Only `parse` is imported, because every start needs it and all of semver takes twice as long to load.
 import parse from 'semver/functions/parse.js';
 import { compareNames } from './order.ts';
 
-/** Older versions first. Anything that is not a version comes last, by name. */
+/** Sorts older versions first. Strings that are not versions come last, in name order. */
 export function compareVersions(a: string, b: string): number {
   const [left, right] = [parse(a), parse(b)];
   if (left && right) return left.compare(right);

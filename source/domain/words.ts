@@ -1,14 +1,14 @@
-/** E.g. "1 pod" and "2 pods". */
+/** Returns text such as "1 pod" or "2 pods". */
 export function counted(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? '' : 's'}`;
 }
 
-/** E.g. "both nodes" and "all 5 nodes". */
+/** Returns text such as "both nodes" or "all 5 nodes". */
 export function allOf(count: number, noun: string): string {
   return count === 1 ? `the ${noun}` : `${count === 2 ? 'both' : `all ${count}`} ${noun}s`;
 }
 
-/** E.g. "2 of 3 nodes"; if there is only one, "1 node" or "no node". */
+/** Returns text such as "2 of 3 nodes". If the total is one, it returns "1 node" or "no node". */
 export function outOf(count: number, total: number, noun: string): string {
   return total === 1 ? `${count === 0 ? 'no' : count} ${noun}` : `${count} of ${counted(total, noun)}`;
 }
@@ -27,7 +27,7 @@ export const joinFirst = (names: readonly string[], max: number): string =>
 /** Joins up to four names. A longer list is cut to three, and the rest are counted. */
 export const listed = (names: readonly string[]): string => joinFirst(names, names.length > 4 ? 3 : 4);
 
-/** As in "a, b, c"; of more than so many the first, and how many others there are. */
+/** Returns "a, b, c", or "a, b and 3 others" if there are more than `maxItems`. */
 export function someOf(texts: readonly string[], most: number): string {
   const left = texts.length - most;
   const others = left > 0 ? ` and ${left} other${left === 1 ? '' : 's'}` : '';

@@ -4,17 +4,17 @@ import { kubernetesNameOf } from '../kubernetes-nodes.ts';
 import { type NodeRecord, nodeName } from '../node.ts';
 
 /*
- * A silent Talos API does not prove that a machine is dead: a firewall or a hung apid looks the same. Its Node object is a second
- * witness, because the kubelet reports over another connection.
+ * An unresponsive Talos API does not prove that a machine is dead, as a firewall or a hung apid looks the same. The
+ * Node object is independent evidence, because the kubelet reports over another connection.
  */
 
-/** The names and addresses by which a silent machine is known. */
+/** The names and addresses that identify an unresponsive machine. */
 interface SilentMachine {
   readonly names: readonly string[];
   readonly hosts: readonly string[];
 }
 
-/** Of the addresses in discovery, only the listed one certainly belongs to no other machine. */
+/** Only the node's listed address is used, because its other discovered addresses may belong to another machine. */
 export const silentMachineOf = (node: NodeRecord | null, member: MemberView | null): SilentMachine => ({
   names: [...(node ? [kubernetesNameOf(node) ?? nodeName(node)] : []), ...(member ? [member.name] : [])],
   hosts: [...(node ? [node.address] : []), ...(member?.peerHosts ?? [])],
@@ -26,9 +26,9 @@ interface NodeObjectFacts {
 }
 
 /**
- * Its Node objects, the one with its name first. The address counts too, because Kubernetes may use another name, e.g. without
- * the domain. An object that belongs to a responding machine is left out: the successor may already have its name.
- *
+ * Finds the machine's Node objects, with name matches first. Addresses match too, because Kubernetes may use another
+ * name, e.g. without the domain. Objects of responding machines are excluded, because a replacement may already use the
+ * name.
  * @param nodes - all known machines
  */
 export function nodeObjectsOf<T extends NodeObjectFacts>(
@@ -48,6 +48,6 @@ export const stillReady = (name: string): string =>
 
 export const stillChecking = (name: string): string => `still checking whether ${name} responds; try again in a moment`;
 
-/** @param why - the reason why Kubernetes cannot be read */
+/** `reason` explains why Kubernetes cannot be read. */
 export const deathUnconfirmed = (name: string, why: string): string =>
   `Kubernetes cannot be read (${why}), so ${name} may still be running behind a silent Talos API; continue only if you know that it is dead`;

@@ -12,8 +12,8 @@ const again = 'the response was lost; checked again: ';
 const told = (words: string, { isLost }: Looked): string => (isLost ? `${again}${words}` : words);
 
 /**
- * Passes if the member is healthy and its database did not grow. If the response was lost, only a smaller database
- * proves anything.
+ * Passes once the member is healthy. If the response was lost, only a smaller database proves that the defragmentation
+ * ran.
  */
 function judgeDefragmented(looked: Looked): Judgement {
   const { now, before, isLost } = looked;
@@ -60,27 +60,27 @@ function judgeRemoved(memberId: string, looked: Looked): Judgement {
     : so(told(`etcd has ${listed.length} member${listed.length === 1 ? '' : 's'} now`, looked));
 }
 
-/** How the live view opens the log of a service that has failed. */
+/** Tells the user how to open the log of a failed service in the live view. */
 export const logHint = (): string => `press ${userKey('service-log', 'l')} for its log`;
 
-/** A service without a health check counts as healthy after running this long, in ms. */
+/** A service without a health check counts as healthy after it has run for this long. */
 const quietMs = 5000;
 
-/** These have a health check, so an unknown health means that its first result is still missing. */
+/** For these services, an unknown health means that the first check has no result yet. */
 const alwaysChecked: readonly string[] = ['etcd', 'kubelet'];
 
-/** Talos reports ages in whole seconds. In ms. */
+/** The tolerance is needed because Talos reports ages in whole seconds. */
 const toleranceMs = 1500;
 
-/** E.g. "Preparing: Running pre state". */
+/** Returns text such as "Preparing: Running pre state". */
 function eventText({ state, message }: Service): string {
   if (message === '') return state;
   return message.startsWith(`${state}: `) ? message : `${state}: ${message}`;
 }
 
 /**
- * True if the state changed after the command, i.e. later than what was seen before it. The service's start time
- * depends on the node's clock, so it only counts if nothing was seen before or the response was lost.
+ * Returns true if the state changed later than the observation before the command. The command's start time is compared
+ * only if there is no such observation or the response was lost, as it depends on the node's clock.
  */
 function isNewer({ changedAt }: Service, { before, startedAt, isLost }: Looked): boolean {
   if (changedAt === null) return false;
@@ -89,7 +89,7 @@ function isNewer({ changedAt }: Service, { before, startedAt, isLost }: Looked):
   return (old !== null && !isLost) || changedAt >= startedAt - toleranceMs;
 }
 
-/** The last change is known and happened before the command. */
+/** Returns false if the time of the last change is unknown. */
 const isOlder = (service: Service, looked: Looked): boolean => service.changedAt !== null && !isNewer(service, looked);
 
 function stopped(service: Service): Judgement {
@@ -98,7 +98,7 @@ function stopped(service: Service): Judgement {
   return state === 'Failed' ? so(`${id} is stopped, but failed: ${service.message}`) : notYet(eventText(service));
 }
 
-/** E.g. "kubelet runs and is healthy: since 12 s after the request". */
+/** Returns text such as "kubelet is running and healthy". */
 function wellWords(service: Service, verb: ServiceVerb, looked: Looked): string {
   const { id, health, changedAt } = service;
   const how = health === 'OK' ? 'is running and healthy' : 'is running (no health check)';
@@ -118,7 +118,7 @@ function running(service: Service, verb: ServiceVerb, looked: Looked): Judgement
     return notYet(`${id} has not changed yet: ${eventText(service)}`);
   }
   if (state !== 'Running') return notYet(eventText(service));
-  // Unknown whether the command arrived, and unknown when the service last changed.
+  // It is unknown both whether the command arrived and when the service last changed.
   if (looked.isLost && verb === 'restart' && service.changedAt === null) {
     return notYet(`${id} is running; unknown whether it was restarted`);
   }
@@ -128,7 +128,7 @@ function running(service: Service, verb: ServiceVerb, looked: Looked): Judgement
   return notYet(health === '?' ? `${eventText(service)}; its health is still unknown` : eventText(service));
 }
 
-/** Whether the service reached the requested state. */
+/** Checks whether the service has reached the requested state. */
 function judgeService(name: string, verb: ServiceVerb, looked: Looked): Judgement {
   const { service, answers } = looked.now;
   if (!answers) return notYet('its node is not responding');
@@ -146,7 +146,6 @@ function judgeDeleted(name: string, { now, isLost }: Looked): Judgement {
   return so(isLost ? 'the response was lost; checked again: the Node object is deleted' : 'the Node object is deleted');
 }
 
-/** @param isWanted - whether the node should be cordoned */
 function judgeCordon(name: string, isWanted: boolean, { now, isLost }: Looked): Judgement {
   if (now.cordoned === null) return notYet('the Kubernetes API does not list its nodes');
   if (now.cordoned.includes(name) !== isWanted)
@@ -155,7 +154,7 @@ function judgeCordon(name: string, isWanted: boolean, { now, isLost }: Looked): 
   return so(isLost ? `the response was lost; checked again: ${words}` : words);
 }
 
-/** Its pods were gone when the command ended. */
+/** The pods were already gone when the command ended, so only the cordon is checked. */
 function judgeDrained(name: string, { now }: Looked): Judgement {
   if (now.cordoned === null) return notYet('the Kubernetes API does not list its nodes');
   return now.cordoned.includes(name)
@@ -163,12 +162,12 @@ function judgeDrained(name: string, { now }: Looked): Judgement {
     : never('the node was drained, but somebody has uncordoned it');
 }
 
-/** An etcd with data does not prepare its start for so long, and one that cannot run has ended by then. In ms. */
+/** An etcd with data does not stay in Preparing for this long, and one that cannot run has exited by then. */
 const settledMs = 10_000;
-/** Nothing of a reset takes so long while the machine still responds, in ms. */
+/** No part of a reset takes this long while the machine still responds. */
 const hangsMs = 5 * 60_000;
 
-/** It has restarted, and has nothing to start with. A wipe that fails ends in a restart, too. */
+/** Passes if the node has restarted and etcd has no data. A restart is no proof, as a failed wipe also restarts. */
 function judgeWiped(looked: Looked): Judgement {
   const { now, heldMs } = looked;
   const { answers, service } = now;
@@ -205,7 +204,7 @@ export function serviceTargetOf(request: ActionRequest, step: ActionStep): Servi
   );
 }
 
-/** Whether the step reached its goal. */
+/** Checks whether the step has reached its goal. */
 export function judge(request: ActionRequest, step: ActionStep, looked: Looked): Judgement {
   switch (request.kind) {
     case 'service': {
@@ -235,11 +234,7 @@ export function judge(request: ActionRequest, step: ActionStep, looked: Looked):
   }
 }
 
-/**
- * The message after a step timed out.
- * @param limitMs - how long we waited
- * @param forLog - how to open the log of the service
- */
+/** `forLog` tells the user how to open the service's log. */
 export function lateWords(request: ActionRequest, last: Judgement, limitMs: number, forLog = logHint()): string {
   const words = `not done after ${durationText(limitMs)}: ${last.words}`;
   return request.kind === 'service' ? `${words}; ${forLog}` : words;

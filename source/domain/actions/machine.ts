@@ -23,8 +23,7 @@ export function isUnderWay(state: ActionState): boolean {
 }
 
 /**
- * The request before its first event.
- *
+ * Returns the state and effects of a request before its first event.
  * @throws RangeError if two steps have the same key
  */
 export function startAction(plan: ActionPlan): ActionAdvance {
@@ -36,7 +35,7 @@ export function startAction(plan: ActionPlan): ActionAdvance {
 
 type Phase = ActionProgress['state'];
 
-/** The phase of the current step in which an event is valid; null: any phase. */
+/** Lists the phases of the current step in which each event is valid. Null means any phase. */
 const phases: Readonly<Record<ActionEvent['type'], readonly Phase[] | null>> = {
   checked: ['checking'],
   confirmed: ['confirming'],
@@ -56,10 +55,7 @@ function isExpected(state: ActionState, event: ActionEvent): boolean {
   return phases[event.type]?.includes(ownOf(state).state) ?? true;
 }
 
-/**
- * The next state and effects after an event.
- * @param now - in ms since the epoch
- */
+/** Returns the next state and its effects. `now` is in ms since the epoch. */
 export function advanceAction(state: ActionState, event: ActionEvent, now: number): ActionAdvance {
   if (!isExpected(state, event)) return stay(state);
   switch (event.type) {
@@ -88,7 +84,7 @@ function withOwn(state: ActionState, patch: Partial<ActionProgress>): ActionStat
   return { ...state, progress };
 }
 
-/** Checks the current step again. The request ends if no step is left or the rest was cancelled. */
+/** Starts checking the current step. The request ends if no step is left or the rest was cancelled. */
 function toCheck(state: ActionState): ActionAdvance {
   if (state.isOver || state.at >= state.plan.steps.length) {
     return stay({ ...state, ticket: state.ticket + 1, isOver: true });
@@ -111,7 +107,7 @@ function checked(state: ActionState, { step }: Of<'checked'>): ActionAdvance {
   return stay(withOwn({ ...next, ticket: next.ticket + 1 }, { state: 'confirming', words: null }));
 }
 
-/** A step without a command or a replacement for it cannot be shown, so it must not run. */
+/** A step with neither a command nor an equivalent to show cannot be reviewed, so it must not run. */
 function whyNot({ blocked, command, instead, word }: ActionStep): readonly string[] {
   if (blocked.length > 0) return blocked;
   if (command === null && instead === null) return ['no command for this action'];
@@ -165,7 +161,7 @@ function closed(state: ActionState, now: number): ActionAdvance {
     const isLeft = index >= from && (one.state !== 'failed' || one.startedAt === null);
     return isLeft ? { ...one, state: 'skipped', words: null, endedAt: now } : one;
   });
-  // A new ticket discards pending answers. A running command keeps its ticket.
+  // A new ticket discards pending responses. A running command keeps its ticket.
   const ticket = isUnderWay(state) ? state.ticket : state.ticket + 1;
   return stay({ ...state, progress, ticket, isOver: true });
 }

@@ -11,15 +11,14 @@ import { quorumOf } from '../quorum.ts';
 import { type GuardedCommand, whyNotAllowed } from '../roles.ts';
 import type { ActionStep } from './types.ts';
 
-/** A step with defaults for everything not given. */
 export function actionStep(step: Pick<ActionStep, 'key' | 'name' | 'word'> & Partial<ActionStep>): ActionStep {
   const empty = { address: null, about: null, command: null, machine: null, instead: null } as const;
   return { ...empty, does: [], blocked: [], warnings: [], ...step };
 }
 
 /**
- * The exact command, with the configured talosctl and through another control plane if there is one; null if no
- * endpoint reaches the node.
+ * Builds the exact command with the configured talosctl, going through another control plane if possible. Returns null
+ * if no endpoint reaches the node.
  */
 export function commandFor(input: PlanInput, node: NodeRecord, command: readonly string[]): PlannedCommand | null {
   const { endpoint } = endpointFor(node.address, input);
@@ -28,19 +27,19 @@ export function commandFor(input: PlanInput, node: NodeRecord, command: readonly
   return { program: path, command, endpoint, node: node.address };
 }
 
-/** Why this session may not run it; empty if it may. */
+/** Returns the reason that this session may not run the command, or an empty list if it may. */
 export function forbidden(input: PlanInput, what: GuardedCommand): readonly string[] {
   const reason = whyNotAllowed(input, what);
   return reason === null ? [] : [reason];
 }
 
 /**
- * Machines in these stages are about to go down or belong to no cluster yet. `booting` is missing on purpose: a boot
- * may need this very command to finish.
+ * Machines in these stages are about to go down or are not in a cluster yet. `booting` is deliberately missing, because
+ * a boot may need the command in order to finish.
  */
 const leaving = ['installing', 'maintenance', 'rebooting', 'shutting down', 'resetting', 'upgrading'];
 
-/** Why the node cannot take commands now; empty if it can. */
+/** Returns the reason that the node cannot take commands now, or an empty list if it can. */
 export function notReachable(input: PlanInput, node: NodeRecord): readonly string[] {
   const name = nodeName(node);
   const { contact } = node;
@@ -63,7 +62,7 @@ export function notReachable(input: PlanInput, node: NodeRecord): readonly strin
   return [];
 }
 
-/** The exact confirmation text: "y" only if the node is certainly a worker, and not in production. */
+/** The word is "y" for a known worker outside production, and the node's name otherwise. */
 export function wordFor({ production }: PlanInput, node: NodeRecord): string {
   return roleOfNode(node) === 'worker' && !production ? 'y' : nodeName(node);
 }
@@ -72,7 +71,7 @@ export function nodeAt({ nodes }: PlanInput, address: string): NodeRecord | null
   return nodes.find((node) => node.address === address) ?? null;
 }
 
-/** The step for a node that is unknown or has gone. */
+/** Creates a blocked step for a node that is unknown or has gone. */
 export function unknownNode(key: string, what: string, address: string): ActionStep {
   return actionStep({
     key,
@@ -83,14 +82,14 @@ export function unknownNode(key: string, what: string, address: string): ActionS
   });
 }
 
-/** etcd when the state of every member is known. Changing a member needs no less. */
+/** The state of etcd once every member's status is known, which any change to a member requires. */
 export interface KnownEtcd {
   readonly members: readonly MemberCondition[];
   readonly voters: readonly MemberCondition[];
   readonly healthyVoters: number;
 }
 
-/** @returns the reason if the state is unknown */
+/** Returns a reason instead if the state of any member is unknown. */
 export function knownEtcd({ etcd }: PlanInput): KnownEtcd | { readonly reason: string } {
   const { members, list } = etcd;
   if (list !== 'read') return { reason: `${unlisted}; run: ${talosctlLine('etcd', 'members')}` };
@@ -99,24 +98,24 @@ export function knownEtcd({ etcd }: PlanInput): KnownEtcd | { readonly reason: s
   return { members, voters, healthyVoters: voters.filter(({ healthy }) => healthy).length };
 }
 
-/** E.g. "m1mac is not responding; intel lags behind". */
+/** Returns text such as "m1mac is not responding; intel lags behind". */
 export function conditionsText(members: readonly MemberCondition[]): string {
   return members.map(({ name, reason }) => `${name} ${reason ?? 'is not healthy'}`).join('; ');
 }
 
-/** E.g. "2 of 3 members, can lose 0". */
+/** Returns text such as "2 of 3 members, can lose 0". */
 export function quorumText(healthy: number, voters: number): string {
   const { held, tolerates } = quorumOf(voters, healthy);
   return `${healthy} of ${voters} member${voters === 1 ? '' : 's'}, ${held ? `can lose ${tolerates}` : 'no quorum'}`;
 }
 
-/** The etcd member on this node, with the status it reports. */
+/** The etcd member on a node, with the status that it reports. */
 interface OwnMember {
   readonly member: MemberCondition;
   readonly status: EtcdStatus | null;
 }
 
-/** What blocks a command to this node's member, and the member itself if known. */
+/** Returns the node's etcd member if it is known, and any blockers for a command to that member. */
 export function ownMember(
   input: PlanInput,
   node: NodeRecord,

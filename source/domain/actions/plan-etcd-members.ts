@@ -22,11 +22,9 @@ import {
 } from './part.ts';
 import type { ActionStep } from './types.ts';
 
-/* Which machines etcd runs on, and which of them leads. */
-
 interface Standing {
   readonly leader: MemberCondition | null;
-  /** All other members, in etcd's order. */
+  /** All members except the one on this node, in etcd's order. */
   readonly others: readonly MemberCondition[];
 }
 
@@ -57,7 +55,7 @@ function warningsOfLeader({ others: [heir] }: Standing): readonly string[] {
   return [`the next leader would be ${heir.name}, which ${why}, so this may fail`];
 }
 
-/** Moves etcd leadership away from this node. */
+/** Plans moving the etcd leadership away from this node. */
 export function planLeadership(input: PlanInput, address: string): ActionStep {
   const key = `forfeit leadership ${address}`;
   const node = nodeAt(input, address);
@@ -84,14 +82,14 @@ export function planLeadership(input: PlanInput, address: string): ActionStep {
   });
 }
 
-/** A control plane with a healthy member to send the request to; never the member being removed. */
+/** Finds a responding control plane with a healthy member, other than the member that is being removed. */
 function askedNode(input: PlanInput, { voters }: KnownEtcd, memberId: string): NodeRecord | null {
   const well = voters.filter(({ id, healthy }) => healthy && id !== memberId);
   const nodes = well.map(({ address }) => (address === null ? null : nodeAt(input, address)));
   return nodes.find((node) => node?.contact.state === 'answering') ?? null;
 }
 
-/** etcd certainly does not run there: its data was wiped, or it cannot start. */
+/** Returns true if etcd is certainly not running on the node, because its data was wiped or it cannot start. */
 function isWithoutEtcd({ facts }: NodeRecord): boolean {
   const service = lastValue(facts.services)?.find(({ id }) => id === 'etcd');
   const isStopped = facts.services.status === 'ok' && service?.state !== 'Running';
@@ -133,14 +131,14 @@ function againstLife(member: MemberCondition, node: NodeRecord | null): readonly
   return isWithoutEtcd(node) ? [] : [`${name} ${member.reason ?? 'is not healthy'}, but its node responds; ${instead}`];
 }
 
-/** A booting machine can be silent this long, in ms; most need less. */
+/** A booting machine can be unresponsive for this long, although most need less. */
 const bootMs = 15 * 60_000;
 
-/** A node that went silent recently may still come back. */
+/** A node that stopped responding recently may still come back. */
 function shortSilence(node: NodeRecord | null, now: number): readonly string[] {
   const since = node?.contact.state === 'failing' ? node.contact.since : null;
   if (!node || since === null || now - since >= bootMs) return [];
-  // If it has never responded to this session, `since` is only the time of the first attempt.
+  // If the node has never responded in this session, `since` is only the time of the first attempt.
   const hasResponded = Object.values(node.facts).some(({ status }) => status === 'ok' || status === 'stale');
   const words = hasResponded
     ? `${nodeName(node)} stopped responding ${timeSince(since, now)} ago`
@@ -178,7 +176,7 @@ function doesWords(member: MemberCondition, { voters }: KnownEtcd): readonly str
   ];
 }
 
-/** Removes a permanently dead member from etcd. */
+/** Plans the removal of a permanently dead member from etcd. */
 export function planRemoveMember(input: PlanInput, memberId: string): ActionStep {
   const key = `remove member ${memberId}`;
   const base = { key, name: `etcd member ${memberId}`, word: memberId };

@@ -19,12 +19,12 @@ import {
 } from './part.ts';
 import type { ActionStep } from './types.ts';
 
-/* What gives etcd room again: a defragmentation, and disarming its alarm afterwards. */
+/* Plans the actions that free space in etcd: defragmenting, and disarming the alarm afterwards. */
 
-/** Above this share in use, defragmenting frees little. */
+/** If more than this share of the database is in use, defragmenting frees little. */
 const wellUsed = 0.9;
 
-/** Database size and the part in use; null if unknown. */
+/** Returns the size of the database and of its used part in bytes, or null if they are unknown. */
 function roomOf(status: EtcdStatus | null): { readonly db: number; readonly inUse: number } | null {
   const [db, inUse] = [status?.dbBytes ?? null, status?.inUseBytes ?? null];
   return db === null || inUse === null || db <= 0 ? null : { db, inUse: Math.min(db, inUse) };
@@ -55,7 +55,7 @@ function warningsFor(input: PlanInput, node: NodeRecord, status: EtcdStatus | nu
   ];
 }
 
-/** No other voter may be unhealthy while this one is unavailable. A learner answers "rpc not supported for learner". */
+/** All other voters must be healthy while this one is unavailable. A learner fails with "rpc not supported for learner". */
 function againstIt(input: PlanInput, memberId: string | null, name: string): readonly string[] {
   const known = knownEtcd(input);
   if ('reason' in known) return [];
@@ -96,7 +96,7 @@ function planOne(input: PlanInput, address: string): ActionStep {
   });
 }
 
-/** One member at a time in the given order, but the leader last, because each leader change costs an election. */
+/** Plans one step per member in the given order. The leader goes last, as each leader change costs an election. */
 export function planDefragment(input: PlanInput, addresses: readonly string[]): readonly ActionStep[] {
   const leader = leaderAddressOf(input.nodes, input.etcd);
   const each = [...new Set(addresses)];
@@ -107,7 +107,7 @@ export function planDefragment(input: PlanInput, addresses: readonly string[]): 
 const nameOfMember = ({ members }: EtcdSummary, id: string): string =>
   members?.find((member) => member.id === id)?.name ?? id;
 
-/** Explains a NOSPACE alarm by the database size, if that is known. */
+/** Explains a NOSPACE alarm using the database size, if that is known. */
 function noSpaceWarning(input: PlanInput, { memberId }: EtcdAlarm): string {
   const name = nameOfMember(input.etcd, memberId);
   const node = input.nodes.find((one) => memberOn(one, input.etcd) === memberId);
@@ -138,7 +138,7 @@ function againstAlarms(etcd: EtcdSummary): readonly string[] {
     );
 }
 
-/** Disarms all etcd alarms through one node. */
+/** Plans disarming all etcd alarms through one node. */
 export function planDisarm(input: PlanInput, address: string): ActionStep {
   const key = `disarm ${address}`;
   const node = nodeAt(input, address);
@@ -158,7 +158,7 @@ export function planDisarm(input: PlanInput, address: string): ActionStep {
     blocked: [...forbidden(input, 'etcd disarm'), ...ownMember(input, node).blocked, ...againstAlarms(etcd)],
     warnings: alarms.flatMap((one) => {
       if (one.alarm === 'NOSPACE') return [noSpaceWarning(input, one)];
-      // It stays after the damaged member was replaced, so it cannot block.
+      // This alarm remains after the damaged member has been replaced, so it only warns.
       return one.alarm === 'CORRUPT' && isOfNoMember(one) ? [unnamedCorruption] : [];
     }),
     word: wordFor(input, node),

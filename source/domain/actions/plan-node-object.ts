@@ -14,23 +14,23 @@ import { stillChecking, stillReady } from './dead-machine.ts';
 import { actionStep, forbidden, nodeAt, unknownNode } from './part.ts';
 import type { ActionStep } from './types.ts';
 
-/* What is done to a Node object of Kubernetes: cordon, drain, uncordon, delete. */
+/* Plans the actions on a Kubernetes Node object: cordon, drain, uncordon and delete. */
 
-/** What Kubernetes reports right before the cordon. */
+/** Checks the nodes that Kubernetes reports immediately before the cordon. */
 export function againstCordon(name: string, nodes: KubernetesReport['nodes']): readonly string[] {
   const found = nodes.find((node) => node.name === name);
   if (!found) return [`Kubernetes has no node ${name}`];
   return found.cordoned ? [`${name} is already cordoned`] : [];
 }
 
-/** True if new pods have certainly nowhere to go while this node is cordoned. */
+/** Returns true if it is certain that no other node can take new pods while this one is cordoned. */
 function isLastOpen({ nodes }: PlanInput, address: string): boolean {
   const others = nodes.filter((node) => node.address !== address).map(({ facts }) => facts.kubernetes);
   const isRead = others.every(({ status }) => status !== 'loading' && status !== 'failed');
   return isRead && !others.some((told) => lastValue(told)?.ready && !lastValue(told)?.cordoned);
 }
 
-/** Cordons a node like `kubectl cordon`. */
+/** Plans the equivalent of `kubectl cordon`. */
 export function planCordon(input: PlanInput, address: string): ActionStep {
   const key = `cordon ${address}`;
   const node = nodeAt(input, address);
@@ -48,7 +48,7 @@ export function planCordon(input: PlanInput, address: string): ActionStep {
   });
 }
 
-/** What Kubernetes reports right before the uncordon. */
+/** Checks the nodes that Kubernetes reports immediately before the uncordon. */
 export function againstUncordon(name: string, nodes: KubernetesReport['nodes']): readonly string[] {
   const found = nodes.find((node) => node.name === name);
   if (!found) return [`Kubernetes has no node ${name}`];
@@ -56,9 +56,8 @@ export function againstUncordon(name: string, nodes: KubernetesReport['nodes']):
 }
 
 /**
- * Uncordons a node like `kubectl uncordon`.
- *
- * @param isAnyones - false: only if one of our runs left the cordon; an administrator's cordon stays
+ * Plans the equivalent of `kubectl uncordon`.
+ * @param includesManualCordons - if false, only a cordon left by a talos-tui run is removed
  */
 export function planUncordon(input: PlanInput, address: string, isAnyones: boolean): ActionStep {
   const key = `uncordon ${address}`;
@@ -83,7 +82,7 @@ export function planUncordon(input: PlanInput, address: string, isAnyones: boole
   });
 }
 
-/** Names of pods without a controller: kubectl evicts them only with `--force`. */
+/** Lists the node's pods that have no controller, which kubectl evicts only with `--force`. */
 const unmanagedOn = ({ unmanaged = [] }: KubernetesReport, name: string): readonly string[] =>
   unmanaged.flatMap(({ node, pod }) => (node === name ? [pod] : []));
 
@@ -108,7 +107,7 @@ function doesWords(name: string, report: KubernetesReport | null): readonly stri
 function warningsOf(report: KubernetesReport, name: string, address: string, timeout: number): readonly string[] {
   const isAway = report.nodes.some((node) => node.name === name && !node.ready);
   const node = { address, kubernetes: name, isDrained: true, drainsItself: false };
-  // A drain can be undone, and may be the very cure: some drain policies move replicas away. So storage only warns.
+  // Storage findings only warn, as a drain is reversible and may be the fix: some policies move replicas away.
   const ofData = [
     ...storageFindingsOf(report, [node], false),
     ...uncheckedFindings(report, false),
@@ -130,7 +129,7 @@ function warningsOf(report: KubernetesReport, name: string, address: string, tim
   ];
 }
 
-/** Cordons a node and evicts its pods, like `kubectl drain`. */
+/** Plans the equivalent of `kubectl drain`, which cordons a node and evicts its pods. */
 export function planDrain(input: PlanInput, address: string): ActionStep {
   const key = `drain ${address}`;
   const node = nodeAt(input, address);
@@ -150,7 +149,6 @@ export function planDrain(input: PlanInput, address: string): ActionStep {
   });
 }
 
-/** The machine behind a Node object, if known. */
 function machineOf({ nodes }: PlanInput, name: string): NodeRecord | null {
   const called = nodes.filter(
     (node) => (lastValue(node.facts.kubernetes)?.name ?? hostnameOf(node) ?? node.address) === name,
@@ -159,7 +157,7 @@ function machineOf({ nodes }: PlanInput, name: string): NodeRecord | null {
   return called.find(({ contact }) => contact.state === 'answering') ?? called[0] ?? null;
 }
 
-/** What Kubernetes reports right before deletion: the Node is missing, or its kubelet is alive. */
+/** Immediately before the deletion, checks that the Node object exists and its kubelet is not alive. */
 export function againstNodeObject(name: string, nodes: KubernetesReport['nodes']): readonly string[] {
   const found = nodes.find((node) => node.name === name);
   if (!found) return [`Kubernetes has no Node ${name}`];
@@ -175,13 +173,13 @@ function againstMachine(name: string, machine: NodeRecord | null): readonly stri
   return contact.failures < triesUntilUnhealthy ? [stillChecking(name)] : [];
 }
 
-/** Discovery usually drops a machine on reset, and a lost one after half an hour. */
+/** Discovery usually drops a machine when it is reset, and an unreachable machine after half an hour. */
 function isListed(machine: NodeRecord | null, { memberAddresses }: PlanInput): boolean {
   const own = machine ? [hostOf(machine.address), ...machine.announced.addresses] : [];
   return memberAddresses.flat().some((address) => own.includes(hostOf(address)));
 }
 
-/** Deletes the Node object of a machine that is gone, like `kubectl delete node`. */
+/** Plans the equivalent of `kubectl delete node` for a machine that is gone. */
 export function planDeleteNode(input: PlanInput, name: string): ActionStep {
   const machine = machineOf(input, name);
   const member = (input.etcd.members ?? []).find((one) => one.name === name);

@@ -5,14 +5,14 @@ import type { PlanInput } from '../preflight/plan.ts';
 import { actionStep, commandFor, forbidden, nodeAt, notReachable, unknownNode } from './part.ts';
 import type { ActionRequest, ActionStep } from './types.ts';
 
-/* After etcd has lost its quorum for good. */
+/* Plans the steps that restore etcd after it has permanently lost its quorum. */
 
 type Of<Kind extends ActionRequest['kind']> = Extract<ActionRequest, { readonly kind: Kind }>;
 
 const againstLife = ({ nodes, etcd }: PlanInput): readonly string[] =>
   isEtcdAlive(nodes, etcd) ? ['etcd has a leader again, so nothing is lost'] : [];
 
-/** Wipes what etcd has on one control plane: with old data, it would refuse the restore, or be a second cluster. */
+/** Plans wiping one control plane's etcd data, with which it would refuse the restore or form a second cluster. */
 export function planWipeEtcd(input: PlanInput, { address, isApart, isCorrupt }: Of<'wipe etcd'>): ActionStep {
   const key = `wipe etcd ${address}`;
   const node = nodeAt(input, address);
@@ -43,7 +43,7 @@ export function planWipeEtcd(input: PlanInput, { address, isApart, isCorrupt }: 
   });
 }
 
-/** Starts etcd again, on exactly one control plane. */
+/** Plans starting etcd from a snapshot on exactly one control plane. */
 export function planRestoreEtcd(input: PlanInput, { address, ...snapshot }: Of<'restore etcd'>): ActionStep {
   const key = `restore etcd ${address}`;
   const node = nodeAt(input, address);

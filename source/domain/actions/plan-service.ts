@@ -7,12 +7,12 @@ import { whyTalosDoesNot } from '../service-verbs.ts';
 import { actionStep, commandFor, forbidden, nodeAt, notReachable, unknownNode, wordFor } from './part.ts';
 import type { ActionStep, ServiceTarget } from './types.ts';
 
-/** A stopped or exited service. Both start and restart bring it up. */
+/** Both start and restart bring up a service that is in one of these states. */
 const ended = ['Finished', 'Failed', 'Skipped'];
 
 const isRunning = ({ state }: Service): boolean => !ended.includes(state);
 
-/** Why this cannot be done to the service in its current state. */
+/** Returns the reasons that the verb cannot be applied to the service in its current state. */
 function againstService(
   name: string,
   { service }: ServiceTarget,
@@ -67,7 +67,7 @@ function warningsAbout(name: string, service: string, node: NodeRecord): readonl
   ];
 }
 
-/** Starts, stops or restarts one service on one node. */
+/** Plans starting, stopping or restarting one service on one node. */
 export function planService(input: PlanInput, target: ServiceTarget, verb: ServiceVerb): ActionStep {
   const { address, service } = target;
   const key = `${verb} ${service} ${address}`;

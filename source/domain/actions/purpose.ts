@@ -1,6 +1,6 @@
 import type { ActionPlan, ActionStep } from './types.ts';
 
-/** What the confirmation of a step allows, e.g. "restart kubelet on intel". */
+/** Describes what confirming the step will do, e.g. "restart kubelet on intel". */
 export function stepPurpose({ request, title }: ActionPlan, { name }: ActionStep): string {
   switch (request.kind) {
     case 'service':

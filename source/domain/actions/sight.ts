@@ -1,27 +1,26 @@
 import type { MemberCondition } from '../etcd.ts';
 import type { EtcdAlarm, EtcdStatus, Service } from '../node.ts';
 
-/** The observed state of a step's target at one moment; null for anything not reported. */
+/** The observed state of a step's target at one moment. Anything that was not reported is null. */
 export interface Sight {
-  /** In ms since the epoch. */
+  /** The time of the observation, in ms since the epoch. */
   readonly at: number;
-  /** Whether the node that gets the command responds. */
+  /** This is true if the node that receives the command responds. */
   readonly answers: boolean;
   readonly service: Service | null;
-  /** Status of the member on that node. */
+  /** The status of the etcd member on that node. */
   readonly status: EtcdStatus | null;
   readonly members: readonly MemberCondition[] | null;
   readonly leaderId: string | null;
   readonly alarms: readonly EtcdAlarm[] | null;
-  /** Ids of all members in etcd's list. */
+  /** The IDs of all members in etcd's member list. */
   readonly listed: readonly string[] | null;
-  /** Names of all Node objects. */
+  /** The names of all Node objects. */
   readonly nodeNames: readonly string[] | null;
-  /** Names of the cordoned Node objects. */
+  /** The names of the cordoned Node objects. */
   readonly cordoned: readonly string[] | null;
 }
 
-/** A sight without any data. */
 export function blindSight(at: number): Sight {
   return {
     at,
@@ -37,25 +36,25 @@ export function blindSight(at: number): Sight {
   };
 }
 
-/** Whether the goal was reached. `never` is final: waiting longer does not help. */
+/** Says whether a step has reached its goal. `so` means yes, and `never` means that waiting will not help. */
 export interface Judgement {
   readonly is: 'so' | 'not yet' | 'never';
-  /** What was found, or what we are waiting for. */
+  /** Describes the result, or what the step is still waiting for. */
   readonly words: string;
 }
 
-/** What a sight is compared with. */
+/** The current observation, with everything that it is compared with. */
 export interface Looked {
   readonly now: Sight;
-  /** The state at the time of the checks; null if nothing was seen then. */
+  /** The observation from the checks before the command, or null if there was none. */
   readonly before: Sight | null;
-  /** When the command started, in ms since the epoch. */
+  /** The time at which the command started, in ms since the epoch. */
   readonly startedAt: number;
-  /** True if the response to the command was lost. */
+  /** This is true if the response to the command was lost. */
   readonly isLost: boolean;
-  /** How long the service has been in its current state, in ms. */
+  /** The time that the service has been in its current state. */
   readonly heldMs: number;
-  /** How to open the log of the service. Default: with the key of the live view. */
+  /** Tells the user how to open the service's log. The default names the key of the live view. */
   readonly forLog?: string | undefined;
 }
 

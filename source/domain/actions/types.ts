@@ -8,26 +8,27 @@ export interface ServiceTarget {
   readonly service: string;
 }
 
-/** A short command that changes something, for one or more targets in turn. */
+/** A request for a short command that changes one or more targets in turn. */
 export type ActionRequest =
   | { readonly kind: 'service'; readonly verb: ServiceVerb; readonly targets: readonly ServiceTarget[] }
-  /** Frees unused space in the etcd database. The member is unavailable meanwhile. By address. */
+  /** Frees unused space in the etcd database on these nodes. Each member is unavailable meanwhile. */
   | { readonly kind: 'defragment'; readonly addresses: readonly string[] }
-  /** Moves etcd leadership away from this node. */
+  /** Plans moving the etcd leadership away from this node. */
   | { readonly kind: 'forfeit leadership'; readonly address: string }
   /** Disarms all etcd alarms through this node. */
   | { readonly kind: 'disarm'; readonly address: string }
-  /** Removes a permanently dead member from etcd. Sixteen hexadecimal digits. */
+  /** Removes a permanently dead member from etcd. `memberId` has sixteen hexadecimal digits. */
   | { readonly kind: 'remove member'; readonly memberId: string }
-  /** Deletes the Node object of a machine that is gone, through the Kubernetes API. By Node name. */
+  /** Deletes the Node object with this name through the Kubernetes API, once its machine is gone. */
   | { readonly kind: 'delete node'; readonly name: string }
-  /** Through the Kubernetes API, like kubectl. A drain also cordons. */
+  /** Both use the Kubernetes API, as kubectl does. A drain also cordons the node. */
   | { readonly kind: 'cordon' | 'drain'; readonly address: string }
-  /** Removes cordons through the Kubernetes API: those that our runs left, or with `isAnyones` any other, too. */
+  /** Removes the cordons that talos-tui runs left behind, or any cordon if `isAnyones` is set. */
   | { readonly kind: 'uncordon'; readonly addresses: readonly string[]; readonly isAnyones?: boolean }
   /**
-   * Wipes the etcd data of a control plane for a restore. `isApart`: it is on a partition of its own. `isCorrupt`: etcd has a leader,
-   * but no sound data; the step ends once the machine goes down, so that the next one can follow before this one rejoins.
+   * Wipes a control plane's etcd data for a restore. `isApart` means that the data has its own partition. If
+   * `isCorrupt` (a leader exists, but no sound data), the step ends as soon as the machine goes down, so that the next
+   * machine can be wiped before this one rejoins.
    */
   | {
       readonly kind: 'wipe etcd';
@@ -35,7 +36,7 @@ export type ActionRequest =
       readonly isApart: boolean;
       readonly isCorrupt?: boolean;
     }
-  /** Starts etcd on one control plane from a snapshot. `isCopy`: the file was copied from a disk, and has no checksum. */
+  /** Starts etcd on one control plane from a snapshot. `isCopy` marks a file copied from disk, with no checksum. */
   | {
       readonly kind: 'restore etcd';
       readonly address: string;
@@ -43,88 +44,88 @@ export type ActionRequest =
       readonly isCopy: boolean;
     };
 
-/** One target of a request, as it would run now. */
+/** The plan for one target of a request, based on the current state. */
 export interface ActionStep {
-  /** Unique within the request, and the same after planning again. */
+  /** The key is unique within the request, and stays the same if the request is planned again. */
   readonly key: string;
-  /** The node that gets the command; null if talosctl is not used. */
+  /** The node that receives the command, or null if talosctl is not used. */
   readonly address: string | null;
-  /** The dead node this is about, if another node (or none) gets the command; otherwise null. */
+  /** The node that the step concerns if it does not receive the command itself (e.g. a dead node), or null. */
   readonly about: string | null;
-  /** E.g. "kubelet on intel". */
+  /** A display name, such as "kubelet on intel". */
   readonly name: string;
-  /** null if it uses the Kubernetes API or no endpoint reaches the node. */
+  /** This is null if the step uses the Kubernetes API or no endpoint reaches the node. */
   readonly command: PlannedCommand | null;
-  /** The machine the command is meant for; null without a command. */
+  /** The machine that the command is meant for, or null if there is no command. */
   readonly machine: Machine | null;
-  /** The equivalent command if talosctl is not used, e.g. "kubectl delete node intel"; otherwise null. */
+  /** The equivalent command if talosctl is not used, e.g. "kubectl delete node intel", or else null. */
   readonly instead: string | null;
-  /** What happens and what stays available, one sentence each. */
+  /** Each entry is one sentence about what happens or what stays available. */
   readonly does: readonly string[];
-  /** Why it is blocked, and how to fix that. */
+  /** Each entry gives a reason that the step is blocked, and how to fix it. */
   readonly blocked: readonly string[];
-  /** Risks that do not block it. */
+  /** These risks do not block the step. */
   readonly warnings: readonly string[];
-  /** The exact text to type as confirmation: "y" or a name. */
+  /** The exact text to type as confirmation, which is "y" or a name. */
   readonly word: string;
 }
 
 export interface ActionPlan {
   readonly request: ActionRequest;
-  /** E.g. "restart kubelet". */
+  /** A short title, such as "restart kubelet". */
   readonly title: string;
   readonly steps: readonly ActionStep[];
 }
 
 export interface ActionProgress {
   readonly state: 'waiting' | 'checking' | 'confirming' | 'working' | 'watching' | 'done' | 'failed' | 'skipped';
-  /** What the step is waiting for, or its result; null if there is nothing to say. */
+  /** Describes what the step is waiting for, or its result. It is null if there is nothing to report. */
   readonly words: string | null;
-  /** Why Talos refused the command, if the step failed that way. */
+  /** The kind of failure, if the step failed because Talos refused the command. */
   readonly refusal?: FailureKind | undefined;
-  /** In ms since the epoch; null if not started. */
+  /** The time is in ms since the epoch, or null if the step has not started. */
   readonly startedAt: number | null;
   readonly endedAt: number | null;
 }
 
-/** A running request. Steps run one at a time: check again, confirm, run, verify. */
+/** The state of a running request. Each step in turn is checked again, confirmed, run and verified. */
 export interface ActionState {
   readonly plan: ActionPlan;
-  /** Index of the current step; the number of steps when all are done. */
+  /** The index of the current step. It equals the number of steps once all are done. */
   readonly at: number;
-  /** One entry per step, in order. */
+  /** There is one entry per step, in the same order. */
   readonly progress: readonly ActionProgress[];
-  /** Counts the questions. An answer with an older ticket is ignored. */
+  /** The ticket increases with each question or effect, and an answer with an older ticket is ignored. */
   readonly ticket: number;
-  /** True if nothing is left to do or the rest was cancelled. */
+  /** This is true if nothing is left to do or the remaining steps were cancelled. */
   readonly isOver: boolean;
 }
 
-/** How the command ended: accepted, refused or unknown. */
+/** The command was accepted (`taken`) or refused, or its outcome is unknown (`lost`). */
 export type CommandEnd =
   | { readonly kind: 'taken' }
   | { readonly kind: 'refused'; readonly words: string; readonly refusal?: FailureKind }
-  /** The response was lost, so the command may have run. Check the result, never guess. */
+  /** The response was lost, so the command may have run. Its result must be checked, never guessed. */
   | { readonly kind: 'lost'; readonly words: string };
 
-/** What happened. An event with a ticket answers the effect or question with the same ticket. */
+/** An event with a ticket answers the effect or question that has the same ticket. */
 export type ActionEvent =
-  /** The step, planned again from fresh data, including what blocks it. */
+  /** The step has been planned again from fresh data, including its blockers. */
   | { readonly type: 'checked'; readonly ticket: number; readonly step: ActionStep }
   /** The user typed something. Only the exact confirmation text counts. */
   | { readonly type: 'confirmed'; readonly ticket: number; readonly typed: string }
-  /** The checks made before the question are outdated. */
+  /** The checks that were made before the question are now outdated. */
   | { readonly type: 'outdated'; readonly ticket: number }
   | { readonly type: 'ended'; readonly ticket: number; readonly end: CommandEnd }
-  /** Watching ended: the goal was reached or the time ran out. */
+  /** Watching has ended, because the goal was reached or the time ran out. */
   | { readonly type: 'watched'; readonly ticket: number; readonly isSo: boolean; readonly words: string }
-  /** What the step is waiting for. */
+  /** This event reports what the step is waiting for. */
   | { readonly type: 'told'; readonly ticket: number; readonly words: string }
   | { readonly type: 'retried' }
   | { readonly type: 'skipped' }
   | { readonly type: 'closed' };
 
-/** What the caller should do, as data. */
+/** Describes work that the caller of the state machine must perform. */
 export type ActionEffect =
   | { readonly type: 'check'; readonly ticket: number; readonly index: number }
   | { readonly type: 'start'; readonly ticket: number; readonly step: ActionStep }
@@ -132,9 +133,9 @@ export type ActionEffect =
       readonly type: 'watch';
       readonly ticket: number;
       readonly step: ActionStep;
-      /** Why it is unknown whether the command ran; null if it was accepted. */
+      /** The reason that it is unknown whether the command ran, or null if it was accepted. */
       readonly lost: string | null;
-      /** Start time in ms since the epoch. */
+      /** The time at which the command started, in ms since the epoch. */
       readonly startedAt: number;
     };
 

@@ -2,37 +2,36 @@ import type { Difference } from '../drift/difference.ts';
 import type { UpgradeTarget } from '../image-reference.ts';
 
 /**
- * How a new configuration reaches a node. `trial`: at once, and it reverts unless it is kept. `staged`: with a reboot. `written`: at
- * once and without a trial, because only an installation or upgrade uses what changes.
+ * `trial` applies immediately and reverts unless it is confirmed. `staged` applies with a reboot. `written` applies
+ * immediately without a trial, because only an installation or upgrade uses the changed settings.
  */
 export type Method = 'trial' | 'staged' | 'written';
 
-/** What only the node has and keeps, by place, e.g. "machine.nodeLabels.gpu". */
+/** The paths of settings that exist only on the node and are retained, e.g. "machine.nodeLabels.gpu". */
 type Stays = readonly string[];
 
-/** What a new configuration changes on one node. Without secrets, and safe to show. */
+/** The changes that a new configuration makes on one node. They contain no secrets and are safe to show. */
 export interface NodeChange {
-  /** In each, `folder` is the new value and `node` the present one. */
+  /** In each difference, `folder` is the new value and `node` is the current one. */
   readonly differences: readonly Difference[];
-  /** The same, a line each. */
+  /** The differences as text, one line each. */
   readonly lines: readonly string[];
-  /** If settings move to new documents: all differences, the moves included. A move can restart a pod, too. */
+  /** If settings move to new documents, this lists the differences including moves, which can also restart a pod. */
   readonly withMoves?: readonly Difference[] | undefined;
-  /** What may do harm; and what is not applied, with what brings it instead. A sentence each. */
+  /** Each note is a sentence about a risk, or about a setting that is not applied and how to apply it. */
   readonly notes: readonly string[];
   readonly stays?: Stays | undefined;
   readonly method: Method;
-  /** What an upgrade would install instead. */
+  /** The target of an upgrade, if some differences need one instead of a new configuration. */
   readonly upgrade?: UpgradeTarget | undefined;
 }
 
-/** After an upgrade of Kubernetes: the talosctl command that brings its manifests, or why there is none. */
+/** The talosctl command that updates the manifests after a Kubernetes upgrade, or the reason there is none. */
 export type Manifests = { readonly command: readonly string[] } | { readonly problem: string };
 
-/** What is known about the new configuration of a node. */
 export type ChangeStanding =
   | { readonly kind: 'reading' }
-  /** It needs none, or there is none for it. */
+  /** The node needs no new configuration, or there is none for it. */
   | {
       readonly kind: 'left out';
       readonly reason: string;
@@ -43,36 +42,35 @@ export type ChangeStanding =
       readonly kind: 'blocked';
       readonly reason: string;
       readonly remedy: string | null;
-      /** The folder or the node could not be read whole, so nobody knows what the node should get. */
+      /** This is true if the folder or the node could not be read fully, so the desired configuration is unknown. */
       readonly isUnread?: boolean;
     }
   | { readonly kind: 'ready'; readonly change: NodeChange };
 
 /**
- * What talosctl reads the configuration from: a file without a name, which nobody else can open. It is full of secrets, so it stands in
- * no folder and in no argument.
+ * talosctl reads the configuration from an unnamed file that no other process can open. It is full of secrets, so it
+ * must not appear in any folder or argument.
  */
 export const configurationFile = '/dev/fd/3';
 
 const modes: Readonly<Record<Exclude<Method, 'trial'>, string>> = { staged: 'staged', written: 'no-reboot' };
 
 /**
- * The command that gives a node its new configuration. The mode is always named: by default, Talos up to 1.13 reboots at once where
- * that is needed, without a drain.
- *
- * @param trial - how long a trial lasts, in seconds
+ * The mode is always explicit, because by default Talos 1.13 and older reboots immediately if necessary, without a
+ * drain.
+ * @param trial - the duration of a trial, in seconds
  */
 export function applyCommand(method: Method, trial: number): readonly string[] {
   const mode = method === 'trial' ? ['try', '--timeout', `${trial}s`] : [modes[method]];
   return ['apply-config', '--file', configurationFile, '--mode', ...mode];
 }
 
-/** Makes a configuration permanent that is on trial. */
+/** This command makes a configuration that is on trial permanent. */
 export const keepCommand: readonly string[] = applyCommand('written', 0);
 
-/** How long a new image of Kubernetes may take until it runs well, in seconds. */
+/** A new Kubernetes image may take this long to become healthy. */
 export const imageTrial = 300;
 
-/** A static pod needs as long as a new image: a shorter trial would end before it has proven itself. In seconds. */
+/** A changed static pod needs as long as a new image, or the trial would end before the pod is proven healthy. */
 export const trialWith = (trial: number, changedPods: readonly string[] = []): number =>
   changedPods.length === 0 ? trial : Math.max(trial, imageTrial);

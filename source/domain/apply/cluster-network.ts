@@ -4,14 +4,14 @@ import { valueAt } from '../drift/facts-of.ts';
 
 type Documents = readonly ConfigurationDocument[];
 
-/** Settings that Kubernetes has handed out parts of, and what stays behind if they change. */
+/** Kubernetes has already assigned addresses or names from these settings, and they remain after a change. */
 const handedOut = {
   podSubnets: 'nodes and pods keep addresses of the old pod subnet',
   serviceSubnets: 'Services keep addresses of the old service subnet',
   dnsDomain: 'pods and CoreDNS keep the old DNS domain',
 } as const;
 
-/** In either form, else what Talos uses. */
+/** Reads the field from the new or the old configuration format, and falls back to the Talos default. */
 function valuesOf(documents: Documents, field: string): readonly unknown[] {
   const places = [
     valueAt(documents, 'KubeNetworkConfig', field),
@@ -22,8 +22,8 @@ function valuesOf(documents: Documents, field: string): readonly unknown[] {
 }
 
 /**
- * Warns if the cluster's network loses a subnet or its domain, a sentence each. Talos accepts that, and the harm shows only when pods
- * start anew. One more subnet, as for IPv6, takes nothing away.
+ * Warns if the cluster network loses a subnet or its domain. Talos accepts that, and the harm shows only when pods
+ * restart. Adding a subnet, e.g. for IPv6, removes nothing and gives no warning.
  */
 export function clusterNetworkNotes(before: Documents, after: Documents): readonly string[] {
   return Object.entries(handedOut).flatMap(([field, left]) => {

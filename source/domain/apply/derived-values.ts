@@ -5,28 +5,27 @@ import { isVirtualLink } from '../tabs/network.ts';
 import { hiddenMark, shownField } from '../tabs/secrets.ts';
 import { type Derived, podInputs } from './derived.ts';
 
-/** What is used of a resource, as `talosctl get` prints it. */
+/** The parts of a resource from `talosctl get` that are used here. */
 export interface PrintedResource {
   readonly id: string;
   readonly spec: unknown;
 }
 
-/** Of one type. More are left out. */
+/** Any further values are dropped. */
 const mostValues = 5000;
-/** In characters. */
 const longestText = 100;
 
-/** Judged field by field: by name, and by what the value looks like. The ID is a name, too, e.g. of a kernel parameter. */
+/** Each field is checked for secrets by its name and value. The ID counts as a name, e.g. of a kernel parameter. */
 const anyField: KnownField = { rule: 'any', fields: null };
 const withoutSecrets = ({ id, spec }: PrintedResource): PrintedResource => ({
   id,
   spec: shownField(anyField, id, spec),
 });
 
-/** Where a value came from, and how often a file was written, also when a certificate is renewed. */
+/** These fields record a value's origin, or count file writes, which also happen when a certificate is renewed. */
 const skippedEverywhere = /^talos\.dev\/[\w-]*version$|^layer$/;
 
-/** Fields that change without a new configuration, or say nothing new. */
+/** These fields change without a new configuration, or add no information. */
 const skipped: Readonly<Record<string, RegExp>> = {
   kernelmodulestatuses: /^(address|dependencies|referenceCount|size|type)$/,
   loadedkernelmodules: /^(address|dependencies|referenceCount|size)$/,
@@ -43,16 +42,16 @@ const checksum = (text: string): string => `#${hash(text).toString(16).padStart(
 const cut = (text: string): string =>
   text.length <= longestText ? text : `${text.slice(0, longestText)}… ${checksum(text)}`;
 
-/** What identifies an entry of a list; else its number. */
+/** Labels a list entry by its identifying field, or else by its index. */
 const labelOf = (entry: Fields, index: number): string => String(entry.name ?? entry.key ?? entry.mountPath ?? index);
 
-/** `--name=value` of a list of arguments, as a value of its own. */
+/** Turns `--name=value` in an argument list into a separate path and value. */
 function argumentOf(path: string, entry: unknown): [string, string] {
   const [, name, value] = /^(--?[\w.-]+)=(.*)$/s.exec(String(entry)) ?? [];
   return name === undefined ? [path, String(entry)] : [`${path} ${name}`, value ?? ''];
 }
 
-/** All values with their paths. */
+/** Lists all nested values with their paths. */
 function valuesIn(value: unknown, path: string, skips: RegExp | undefined): readonly [string, string][] {
   if (value === null || value === undefined || value === '') return [];
   if (Array.isArray(value)) {
@@ -70,21 +69,21 @@ function valuesIn(value: unknown, path: string, skips: RegExp | undefined): read
 
 type Values = readonly (readonly [place: string, text: string])[];
 
-/** Several values at one place are a list. */
+/** Joins values that share a path into one comma-separated list. */
 const withLists = (values: Values): Values =>
   [...Map.groupBy(values, ([place]) => place)].map(([place, own]) => [place, own.map(([, text]) => text).join(', ')]);
 
-/** All values of a resource by their places. The type may be written with its group, e.g. "nodelabelspecs.k8s.talos.dev". */
+/** The type may include its group, e.g. "nodelabelspecs.k8s.talos.dev". */
 const valuesOf = (type: string, { spec }: PrintedResource): Values =>
   withLists(valuesIn(spec, '', skipped[type.split('.', 1)[0] ?? '']));
 
-/** The same with something else in the place of each value that has a secret in it. */
+/** Like `flattenResource`, but replaces each value that contains a secret with the result of `mask`. */
 export function valuesWithout(type: string, resource: PrintedResource, standIn: (secret: string) => string): Values {
   const shown = new Map(valuesOf(type, withoutSecrets(resource)));
   return valuesOf(type, resource).map(([place, text]) => [place, shown.get(place) === text ? text : standIn(text)]);
 }
 
-/** One value for each Kubernetes object: it may hold anything, so none of it is shown. */
+/** Each Kubernetes object is reduced to one opaque value, because it may contain anything. */
 function objectsIn(spec: unknown): Values {
   return (Array.isArray(spec) ? spec : [spec]).filter(isFields).map((object) => {
     const { name, namespace } = isFields(object.metadata) ? object.metadata : {};
@@ -94,14 +93,14 @@ function objectsIn(spec: unknown): Values {
   });
 }
 
-/** Links and routes of pods come and go. */
+/** The links and routes of pods come and go, so they are ignored. */
 function isOfPods(type: string, { id, spec }: PrintedResource): boolean {
   if (!isFields(spec)) return false;
   if (type === 'linkstatuses') return isVirtualLink({ name: id, type: '', kind: String(spec.kind) });
   return type === 'routestatuses' && isVirtualLink({ name: String(spec.outLinkName), type: '', kind: '' });
 }
 
-/** Talos restarts a pod of the control plane by counting up an annotation, e.g. for a new audit policy. */
+/** Talos restarts a control plane pod by incrementing an annotation, e.g. for a new audit policy. */
 function inputsOf({ spec }: PrintedResource): Values {
   const { annotations } = isFields(spec) && isFields(spec.metadata) ? spec.metadata : {};
   const counters = Object.entries(isFields(annotations) ? annotations : {}).filter(([name]) =>
@@ -115,12 +114,12 @@ function shownValues(type: string, resource: PrintedResource): Values {
   const inputs = type === 'staticpods' ? inputsOf(resource) : [];
   return [...valuesOf(type, withoutSecrets(resource)), ...inputs].map(([place, text]) => [
     place,
-    // It only says that something was written.
+    // The version only shows that something was written, so it is formatted like a checksum.
     place === 'specVersion' ? `#${text}` : text,
   ]);
 }
 
-/** The values of all resources of a type, without secrets. */
+/** Returns the values of all resources of one type, without secrets. */
 export function derivedValues(type: string, resources: readonly PrintedResource[]): Derived {
   const found = resources
     .filter((resource) => !isOfPods(type, resource))

@@ -7,8 +7,8 @@ const links = 'linkstatuses nodeaddresses routestatuses';
 const controlPlane = 'staticpods controllermanagerconfigs schedulerconfigs';
 
 /**
- * Fields of the configuration, and the types of resources that show what Talos makes of them. A field may match several lines. Talos
- * renamed `kernelmodules` twice, see `derivedTypes`.
+ * Maps configuration fields to the resource types that Talos derives from them. A field may match several entries.
+ * Talos renamed `kernelmodules` twice (see `getKernelModuleResourceType`).
  */
 const shownBy: readonly (readonly [place: RegExp, types: string])[] = [
   [/^(v1alpha1 machine\.sys(ctls|fs)|Sys(ctl|fs)Config)\b/, 'kernelparamstatuses'],
@@ -35,7 +35,7 @@ const shownBy: readonly (readonly [place: RegExp, types: string])[] = [
     controlPlane,
   ],
   [/^Kube(A|Cluster|ControllerManager|EtcdEncryption|Network|Scheduler|ServiceAccount)\w*Config\b/, controlPlane],
-  // KubePrism is in the kubeconfigs of these pods, and an unregistered node advertises no address.
+  // KubePrism appears in these pods' kubeconfigs, and an unregistered node advertises no address.
   [/^(v1alpha1 machine\.features\.kubePrism|KubePrismConfig)\b/, controlPlane],
   [/^(v1alpha1 machine\.kubelet\.|KubeNodeConfig )skipNodeRegistration\b/, controlPlane],
   [/^v1alpha1 cluster\.(coreDNS|externalCloudProvider|network|proxy|token|\w+Manifests)\b/, 'manifests'],
@@ -47,12 +47,12 @@ const shownBy: readonly (readonly [place: RegExp, types: string])[] = [
 ];
 
 /**
- * What Talos made of a configuration: "kernelparamstatuses proc.sys.vm.swappiness: current" → "60". Without secrets, so a secret
- * that changes is not seen. At most 5000 values of each type.
+ * The values that Talos derives from a configuration, e.g. "kernelparamstatuses proc.sys.vm.swappiness: current" →
+ * "60". Secrets are hidden, so their changes are not detected. Each type has at most 5000 values.
  */
 export type Derived = ReadonlyMap<string, string>;
 
-/** The place of a value that changes whenever Talos rewrites the files that a static pod reads. */
+/** The value at this path changes whenever Talos rewrites the files that a static pod reads. */
 export const podInputs = 'inputs';
 
 function moduleType(talosVersion: string | null): string {
@@ -62,9 +62,8 @@ function moduleType(talosVersion: string | null): string {
 }
 
 /**
- * The types of resources that show the effect of these differences, as `talosctl get` takes them. Older versions lack some.
- *
- * @param talosVersion - of the node; null if unknown
+ * Returns the `talosctl get` types that show the effect of these differences. Older Talos versions lack some.
+ * @param talosVersion - the node's version, or null if it is unknown
  */
 export function derivedTypes(differences: readonly Difference[], talosVersion: string | null): readonly string[] {
   const places = differences.flatMap(placesOf);
@@ -73,10 +72,10 @@ export function derivedTypes(differences: readonly Difference[], talosVersion: s
   return [...types].map((type) => (type === 'kernelmodules' ? moduleType(talosVersion) : type));
 }
 
-/** Static pods: those that Talos makes for Kubernetes, and those that the configuration lists. */
+/** `control plane` means the static pods that Talos creates, and `own` those listed in the configuration. */
 export type ChangedPods = readonly ('control plane' | 'own')[];
 
-/** The static pods that the trial of a change may restart. */
+/** Returns the static pods that a trial of the change may restart. */
 export function podsChangedBy({ differences, withMoves, method }: NodeChange, role: Role | null): ChangedPods {
   const places = method === 'trial' ? (withMoves ?? differences).flatMap(placesOf) : [];
   const shows = (wanted: string): boolean =>
@@ -87,7 +86,7 @@ export function podsChangedBy({ differences, withMoves, method }: NodeChange, ro
   ];
 }
 
-/** What a resource of this type is called in a change; others are called by their type. */
+/** A type that is not listed here is shown under its own name. */
 const titles: Readonly<Record<string, string>> = {
   certsans: 'certificate',
   controllermanagerconfigs: 'settings of',
@@ -116,7 +115,7 @@ const titles: Readonly<Record<string, string>> = {
   volumestatuses: 'volume',
 };
 
-/** Fields that need no name: the resource has no other. */
+/** These field names are not shown, because each is the only field of its resource. */
 const onlyField = /^(current|specVersion|state|value)?$/;
 
 const resourceOf = (key: string): string => key.slice(0, key.indexOf(': '));
@@ -128,11 +127,11 @@ function subjectOf(key: string): string {
   return [titles[type] ?? type, name, isNamed ? '' : field].filter((part) => part !== '').join(' ');
 }
 
-/** A kernel parameter that nobody sets is not among the resources: it has its default, which the other side may know. */
+/** An unset kernel parameter has no resource, so its default is taken from the other reading if it is there. */
 const valueAt = (derived: Derived, other: Derived, key: string): string | undefined =>
   derived.get(key) ?? (key.endsWith(': current') ? other.get(key.replace(/current$/, 'default')) : undefined);
 
-/** Stands for a text that is not shown, or behind its beginning. */
+/** Matches a checksum that replaces a hidden text, or follows the start of a truncated one. */
 const checksum = /(?:^|(?<=… ))#[\da-f]+$/;
 
 function changeText(key: string, was = '', is = ''): string {
@@ -145,9 +144,8 @@ function changeText(key: string, was = '', is = ''): string {
 }
 
 /**
- * What Talos derives differently now, e.g. "vm.swappiness: 60 → 10".
- *
- * @param before - two readings, older first. What differs between them changes by itself, and is left out
+ * Lists the derived values that have changed, e.g. "vm.swappiness: 60 → 10".
+ * @param before - two readings, older first. Values that differ between them change on their own and are ignored.
  */
 export function derivedChanges(before: readonly [Derived, Derived], now: Derived): readonly string[] {
   const [older, last] = before;

@@ -9,21 +9,21 @@ import { userKey } from '../own-keys.ts';
 import { listed } from '../words.ts';
 import type { Method } from './change.ts';
 
-/** A new value in a document. A secret may be in it: only for the text that the node gets. */
+/** A new value in a document. It may contain a secret, so use it only in the text that is sent to the node. */
 export interface ValueChange {
   readonly kind: string;
   readonly name: string | null;
-  /** Empty for the whole document. */
+  /** An empty path means the whole document. */
   readonly path: readonly string[];
-  /** undefined: it is removed. */
+  /** If this is undefined, the value is removed. */
   readonly value: unknown;
-  /** For what is removed: how many steps of the path the wanted documents have. */
+  /** For a removal, this is the number of leading path segments that exist in the desired documents. */
   readonly kept?: number;
 }
 
 /**
- * The values to set so that these differences are gone. A difference hides secrets, so they are taken from the wanted documents. Lists
- * are replaced as a whole.
+ * Returns the values to set in order to remove these differences. Differences hide secrets, so the values come from the
+ * desired documents. Lists are replaced as a whole.
  */
 export function valueChanges(
   differences: readonly Difference[],
@@ -44,29 +44,29 @@ export function valueChanges(
   return [...changes.values()];
 }
 
-/** What only an upgrade brings to a node, with the next step. */
+/** A change that only an upgrade can make on a node. */
 interface NeededUpgrade {
   readonly target: UpgradeTarget;
-  /** A sentence. */
+  /** A sentence that says what differs and how to start the upgrade. */
   readonly note: string;
 }
 
-/** The id of a schematic has 64 digits. */
+/** A schematic ID has 64 hex digits, of which the first 8 are shown. */
 const shortest = (value: unknown): string => String(value).replace(/^([\da-f]{8})[\da-f]{56}$/, '$1…');
 
-/** Whether an upgrade changes it: Talos itself, with its extensions and kernel arguments. */
+/** Returns true if only an upgrade can change this: the Talos version, extensions or kernel arguments. */
 export const isOfUpgrade = ({ kind, path }: Difference): boolean => kind === 'running' && path[0] !== 'Kubernetes';
 
-/** Whether an upgrade has left the folder behind: its version would be a downgrade. */
+/** Returns true if the folder's version is older than the node's, so applying it would be a downgrade. */
 const isBehind = (difference: Difference): boolean => behindOf(difference) === 'folder';
 
-/** The same image of another version; null if it names one by its digest. */
+/** Returns the image with another tag, or null if the image is pinned by digest. */
 function withTag(image: string | null, tag: string): string | null {
   const found = image === null ? null : parseImage(image);
   return found && found.digest === null ? formatImage({ ...found, tag }) : null;
 }
 
-/** @param written - the image that the folder installs; null if it does not say */
+/** `installerImage` is the image that the folder installs, or null if it sets none. */
 export function neededUpgrade(differences: readonly Difference[], written: string | null): NeededUpgrade | null {
   const found = differences.filter((one) => isOfUpgrade(one) && !isBehind(one));
   if (found.length === 0) return null;
@@ -83,11 +83,11 @@ export function neededUpgrade(differences: readonly Difference[], written: strin
 
 interface Selected {
   readonly applied: readonly Difference[];
-  /** About Kubernetes versions that are not applied: what brings them instead, a sentence each. */
+  /** Each note is a sentence about a Kubernetes version that is not applied, and how to get it instead. */
   readonly notes: readonly string[];
 }
 
-/** Whether an upgrade of Kubernetes changes it, on all nodes and in the right order: the version of a Kubernetes component. */
+/** Returns true for a Kubernetes component's version, which `upgrade-k8s` changes on all nodes in order. */
 function isKubernetesVersion(difference: Difference): boolean {
   const { kind, path } = difference;
   const [top, component] = path;
@@ -98,7 +98,6 @@ function isKubernetesVersion(difference: Difference): boolean {
   return isComponent && path.at(-1) === 'image' && behindOf(difference) !== null;
 }
 
-/** Why a version stays as it is. */
 function whyStays(difference: Difference): string {
   const { folder, node } = difference;
   const [new_, old] = [versionIn(folder), versionIn(node)];
@@ -107,7 +106,7 @@ function whyStays(difference: Difference): string {
     : `stays at ${old}: run ${talosTuiLine('upgrade-k8s', '--to', new_.replace(/^v/, ''))}`;
 }
 
-/** A control plane has five images of Kubernetes: one sentence is enough. */
+/** Notes are grouped by reason, because a control plane has five Kubernetes images and one note is enough. */
 const notesOn = (left: readonly Difference[]): readonly string[] =>
   [...Map.groupBy(left, whyStays)].map(([why, [first, ...others]]) => {
     const place = first && (first.kind === 'running' ? first.path[0] : placeText(first));
@@ -115,8 +114,8 @@ const notesOn = (left: readonly Difference[]): readonly string[] =>
   });
 
 /**
- * Which differences a new configuration brings. What runs is changed by an upgrade, and Kubernetes versions only if the user asks for
- * them: most folders are behind after an upgrade.
+ * Selects the differences that a new configuration applies. The running system is changed only by an upgrade, and
+ * Kubernetes versions are applied only on request, because most folders are out of date after an upgrade.
  */
 export function selectDifferences(differences: readonly Difference[], withKubernetes: boolean): Selected {
   const isLeft = (one: Difference): boolean => one.kind === 'running' || (!withKubernetes && isKubernetesVersion(one));
@@ -126,11 +125,7 @@ export function selectDifferences(differences: readonly Difference[], withKubern
   };
 }
 
-/**
- * How these differences reach a node.
- *
- * @param talosVersion - of the node; null if unknown
- */
+/** `talosVersion` is the node's version, or null if it is unknown. */
 export function methodOf(differences: readonly Difference[], talosVersion: string | null): Method {
   const effects = new Set(differences.map((difference) => effectOf(difference, talosVersion)));
   if (effects.has('reboot')) return 'staged';

@@ -6,13 +6,13 @@ import { type Fields, isFields } from '../fields.ts';
 
 type Documents = readonly ConfigurationDocument[];
 
-/** The fields that lead to a value, without list entries. */
+/** A document kind and the field names that lead to a value, without list indexes. */
 type Place = readonly [kind: string, ...path: string[]];
 
-/** Lists without an order, to which anybody may add an entry that stands for itself. */
+/** These lists have no order, and their entries are independent of each other. */
 const collections: readonly unknown[] = ['certSANs', 'acceptedCAs', 'extraManifests', 'manifests'];
 
-/** What names a thing of its own, e.g. a network interface or a mount. An address is a value that may be replaced. */
+/** Returns the name of an entry such as an interface or a mount. An address is a value, not an identity. */
 function thingName(entry: unknown): string | null {
   const name = entryName(entry);
   return name === null || /^(address|ip) /.test(name) ? null : name;
@@ -47,13 +47,13 @@ function withoutDeleted(
   return [{ ...document, value: value as Fields }];
 }
 
-/** Where a static host name is, in the old form and in the new one. */
+/** Looks for a static host name in both the new and the old configuration form. */
 const nameOf = (documents: Documents): unknown =>
   valueAt(documents, 'HostnameConfig', 'hostname') ?? valueAt(documents, 'v1alpha1', 'machine', 'network', 'hostname');
 
 /**
- * The folder's documents, with the node's own host name if they have none: `gen config` then writes `auto: stable`, which would give the
- * machine another name.
+ * Adds the node's host name if the folder sets none. In that case `gen config` writes `auto: stable`, which would
+ * rename the machine.
  */
 export function withOwnName(folder: Documents, node: Documents): Documents {
   const isAuto = valueAt(folder, 'HostnameConfig', 'auto') === 'stable';
@@ -69,7 +69,7 @@ export function withOwnName(folder: Documents, node: Documents): Documents {
   });
 }
 
-/** The secrets of a cluster. A folder may leave them out, but no machine can do without them. */
+/** A folder may omit these cluster secrets, but every machine needs them. */
 const secrets: readonly Place[] = [
   ...['token', 'ca'].map((field): Place => ['v1alpha1', 'machine', field]),
   ...[
@@ -91,7 +91,7 @@ function put(fields: Fields, [key = '', ...path]: readonly string[], value: unkn
   return { ...fields, [key]: path.length === 0 ? value : put(fieldsIn(fields, key), path, value) };
 }
 
-/** The documents with what the node has at these places, also if that is nothing. */
+/** Copies the node's values at these locations into the documents, and removes those that the node lacks. */
 export function withOwnAt(
   documents: Documents,
   node: Documents,
@@ -111,11 +111,7 @@ export function withOwnAt(
   return all;
 }
 
-/**
- * The configuration of the folder, with the node's secrets where it has none.
- *
- * @param isAll - also where it has others
- */
+/** Fills in the node's secrets where the folder has none, or replaces all secrets if `isAll` is set. */
 export const withOwnSecrets = (folder: Documents, node: Documents, isAll = false): Documents =>
   withOwnAt(
     folder,
@@ -128,7 +124,7 @@ export const withOwnSecrets = (folder: Documents, node: Documents, isAll = false
       .map(([kind, ...path]) => ({ kind, name: null, path })),
   );
 
-/** The configuration of the folder, and with it what only the node has: unless the folder deletes it, that stays. */
+/** Adds the values that only the node has to the folder's configuration, unless the folder deletes them. */
 export function withOwnValues(
   folder: Documents,
   node: Documents,
@@ -143,7 +139,7 @@ export function withOwnValues(
     return isSameValue(one, other, publicKeyOf);
   }
 
-  /** Two entries of a list that are one thing, though some of its values differ. */
+  /** Checks whether two list entries describe the same object, even if some of their values differ. */
   function isSameThing(one: unknown, other: unknown): boolean {
     const [name, otherName] = [thingName(one), thingName(other)];
     if (name !== null || otherName !== null) return name === otherName;
@@ -163,7 +159,7 @@ export function withOwnValues(
     );
     const used = new Set(partners.values());
     const own = pairs.flatMap(({ node: other }) => (other && !used.has(other) ? [other.value] : []));
-    // With something new from the folder, a list of plain values is another list.
+    // If the folder adds a plain value to the list, its list replaces the node's.
     const isOther = pairs.some(({ folder: one }) => one && thingName(one.value) === null);
     const isKept = (entry: unknown): boolean => {
       const name = thingName(entry);
@@ -183,7 +179,7 @@ export function withOwnValues(
     const isNothing = value === undefined || value === null || (Array.isArray(value) && value.length === 0);
     if (isNothing) return own ?? value;
     const [kind, ...path] = place;
-    // One value, e.g. who may pass a firewall.
+    // Some lists count as a single value, e.g. the sources that a firewall rule allows.
     if (isReplacedWhole(kind, path)) return value;
     if (Array.isArray(value) && Array.isArray(own)) return lists(value, own, place);
     if (!isFields(value) || !isFields(own)) return value;

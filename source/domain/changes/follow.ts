@@ -1,20 +1,20 @@
-/** Something that is followed, as it looks now. */
+/** The state of a tracked subject, such as a node, at one moment. */
 export interface Look {
-  /** Looks with the same key are the same to the user. */
+  /** Observations with the same key look the same to the user. */
   readonly key: string;
-  /** Higher is worse. */
+  /** A higher number is worse. */
   readonly gravity: number;
 }
 
-/** What the user was told of something, and how it looks since. */
+/** The state that was last reported to the user, and the state that has been observed since. */
 export interface Followed<T extends Look> {
-  /** null: nothing yet, because it is new. */
+  /** This is null if the subject is new and nothing has been reported yet. */
   readonly told: T | null;
-  /** null: it is gone. */
+  /** This is null if the subject no longer exists. */
   readonly now: T | null;
-  /** When it began to look like this, in ms since the epoch. */
+  /** The time when the current state started, in ms since the epoch. */
   readonly since: number;
-  /** When it first became worse than what was told, if it was never well for long since; null if it did not. */
+  /** The time when the state first became worse than reported, or null. A lasting recovery resets it. */
   readonly worseSince: number | null;
 }
 
@@ -22,11 +22,7 @@ const isSame = (a: Look | null, b: Look | null): boolean => a?.key === b?.key;
 
 const isWorse = (look: Look | null, told: Look | null): boolean => (look?.gravity ?? -1) > (told?.gravity ?? -1);
 
-/**
- * Takes in a new look.
- *
- * @param steadyMs - how long a look must last to count
- */
+/** Records a new observation. A state must last for `steadyMs` to count. */
 export function follow<T extends Look>(
   before: Followed<T> | undefined,
   now: T | null,
@@ -46,14 +42,14 @@ export function follow<T extends Look>(
   };
 }
 
-/** When the present look began; for one that comes and goes, when that began. */
+/** Returns when the current state started or, for an intermittent problem, when it first appeared. */
 export function beganAt({ told, now, since, worseSince }: Followed<Look>): number {
   return isWorse(now, told) ? (worseSince ?? since) : since;
 }
 
 /**
- * From when on the change can be told; null if there is none. An improvement must last without interruption. Trouble
- * that comes and goes is told, too, but only once.
+ * Returns when the change may be reported, or null if nothing changed. An improvement must last without interruption.
+ * An intermittent problem is also reported, but only once.
  */
 export function tellableAt(followed: Followed<Look>, steadyMs: number): number | null {
   return isSame(followed.now, followed.told) ? null : beganAt(followed) + steadyMs;

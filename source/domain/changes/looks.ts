@@ -7,22 +7,22 @@ import { type NodeRecord, nodeName, triesUntilUnhealthy } from '../node.ts';
 import { listed } from '../words.ts';
 import type { Look } from './follow.ts';
 
-/** A node, or etcd, in short. */
+/** A summary of the health of a node or of etcd. */
 export interface HealthLook extends Look {
   readonly name: string;
   readonly health: Health;
-  /** Changes with the health, and with the reasons but for their details. */
+  /** This changes when the health or a reason changes, but not when only a reason's details do. */
   readonly healthKey: string;
-  /** In full, the most severe first. */
+  /** These are the full texts, with the most severe first. */
   readonly reasons: readonly string[];
-  /** The first reason without its details, e.g. "kubelet failed"; null if there is none. */
+  /** The first reason without its details, e.g. "kubelet failed", or null if there is none. */
   readonly short: string | null;
-  /** null: unknown, or not a node. */
+  /** This is null for etcd, or if the version is unknown. */
   readonly version: string | null;
   readonly isCordoned: boolean | null;
 }
 
-/** False until what its health depends on was read, or has certainly failed. */
+/** Returns false until the facts that determine health have been read or have definitely failed. */
 const isKnown = ({ contact, facts }: NodeRecord): boolean =>
   contact.failures >= triesUntilUnhealthy ||
   [facts.machineStatus, facts.services].every(
@@ -33,7 +33,7 @@ function lookOf(
   about: Pick<HealthLook, 'name' | 'version' | 'isCordoned'>,
   { health, reasons }: Assessment,
 ): HealthLook {
-  // Each attempt to reach something can fail differently.
+  // Only degraded health includes its reasons, because each connection attempt can fail differently.
   const keys = health === 'degraded' ? reasons.map(({ key }) => key) : [];
   const healthKey = [health, ...keys].join('; ');
   return {
@@ -47,7 +47,6 @@ function lookOf(
   };
 }
 
-/** null while nothing is known of it. */
 export function lookOfNode(node: NodeRecord): HealthLook | null {
   if (!isKnown(node)) return null;
   const version = lastValue(node.facts.version)?.talosVersion ?? null;
@@ -55,23 +54,23 @@ export function lookOfNode(node: NodeRecord): HealthLook | null {
   return lookOf({ name: nodeName(node), version, isCordoned }, nodeAssessment(node));
 }
 
-/** null while nothing is known of it. */
+/** Returns null while nothing is known about etcd. */
 export function lookOfEtcd(etcd: EtcdSummary): HealthLook | null {
   if (etcd.isPending) return null;
   return lookOf({ name: 'etcd', version: null, isCordoned: null }, etcdAssessment(etcd));
 }
 
-/** A change that has lasted. */
+/** A change that has lasted long enough to be reported. */
 export interface NoticedChange {
-  /** null: it is new. */
+  /** This is null if the subject is new. */
   readonly before: HealthLook | null;
-  /** null: it is gone. */
+  /** This is null if the subject no longer exists. */
   readonly now: HealthLook | null;
-  /** When it began, in ms since the epoch. */
+  /** The time when the change started, in ms since the epoch. */
   readonly since: number;
 }
 
-/** The health of something known has changed, not only a reason or its version. */
+/** Returns false if only a reason or the version changed, or if the subject is new or gone. */
 export const isOfHealth = ({ before, now }: NoticedChange): boolean =>
   before !== null && now !== null && before.health !== now.health;
 
@@ -86,7 +85,7 @@ function groupWords(health: Health, looks: readonly HealthLook[]): string {
   return `${count}${words}: ${names}${short === null ? '' : ` (${short})`}`;
 }
 
-/** All changes of health in one line, e.g. "unhealthy: intel (not responding); healthy again: ryzen, m1mac". */
+/** Returns one line, e.g. "unhealthy: intel (not responding); healthy again: ryzen, m1mac". */
 export function healthWords(changes: readonly NoticedChange[]): string {
   const looks = changes.flatMap(({ now }) => now ?? []);
   return worstFirst

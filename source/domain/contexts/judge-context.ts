@@ -2,17 +2,17 @@ import { compareVersions } from '../versions.ts';
 import { counted, listed } from '../words.ts';
 import type { ContextCheck } from './types.ts';
 
-/** What a short check of a cluster has read. */
+/** The data that a quick health check has read from a cluster. */
 export interface ContextReadings {
-  /** The nodes that were asked. */
+  /** These are the nodes that requests were sent to. */
   readonly asked: readonly string[];
-  /** The Talos version of each node that responded. */
+  /** This maps each node that responded to its Talos version. */
   readonly versions: ReadonlyMap<string, string>;
-  /** Whether Talos reports the node as ready; unknown for a node that is missing. */
+  /** This holds whether Talos reports each node as ready. A node without an entry is unknown. */
   readonly ready: ReadonlyMap<string, boolean>;
 }
 
-/** The health of a cluster after a short check. Unknown values never count as healthy. */
+/** Derives a cluster's health from a quick check. Unknown values never count as healthy. */
 export function judgeContext({ asked, versions, ready }: ContextReadings): ContextCheck {
   if (versions.size === 0) return { kind: 'unknown', why: 'no node responded' };
   const silent = asked.filter((node) => !versions.has(node));

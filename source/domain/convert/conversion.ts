@@ -1,62 +1,61 @@
 import type { FolderMistake, FolderPlace } from '../drift/drift-state.ts';
 import type { FilePlan } from './plan.ts';
 
-/** What the user has to do in a file that is not written. Both are empty for a JSON patch, which has to be rewritten. */
+/** The edit that the user must make by hand. Both fields are empty for a JSON patch, which must be rewritten. */
 export interface ByHand {
-  /** Places that go. */
+  /** These are the paths of the fields to remove. */
   readonly removes: readonly string[];
-  /** The documents that come, with placeholders for secrets. */
+  /** These are the documents to add, with placeholders for secrets. */
   readonly adds: string;
 }
 
 export interface ConvertedFile extends FilePlan {
-  /** Why it is not changed here; null if it may be. */
+  /** The reason why the file cannot be changed automatically, or null if it can. */
   readonly fixed: string | null;
-  /** null if it is not written. */
+  /** This is null if the file will not be written. */
   readonly change: { readonly path: string; readonly before: string; readonly after: string } | null;
   readonly byHand: ByHand | null;
 }
 
-/** Whether a machine can have its new configuration. */
+/** The result of validating a machine's new configuration with talosctl. */
 export interface MachineProof {
   readonly name: string;
-  /** What talosctl says against the configuration as it is: nothing is written for this machine. */
+  /** The error if talosctl rejects the current configuration. Nothing is then written for this machine. */
   readonly refused: string | null;
-  /** Why talosctl could not check the new one. */
+  /** The reason why talosctl could not validate the new configuration. */
   readonly unchecked: string | null;
 }
 
 export interface Conversion {
   readonly files: readonly ConvertedFile[];
-  /** Of machines whose files change, also by hand, and of those that talosctl refuses. */
+  /** This covers machines whose files change (even by hand) and machines that talosctl rejects. */
   readonly machines: readonly MachineProof[];
   readonly mistakes: readonly FolderMistake[];
-  /** Files that may have more of the old form than could be seen. */
+  /** These files may contain old-form settings that could not be detected. */
   readonly unexamined: readonly string[];
-  /** What the folder does not say, and what was assumed instead. */
+  /** These assumptions were made because the folder lacks the information. */
   readonly guesses: readonly string[];
 }
 
-/** A place in the repository that uses a talosctl that is too old for the new documents. */
+/** A location in the repository that refers to a talosctl version too old for the new documents. */
 export interface OtherUser extends FolderPlace {
   readonly minor: string;
 }
 
-/** All that is shown of a conversion. */
 export interface ShownConversion extends Conversion {
   readonly folder: string;
   readonly others: readonly OtherUser[];
-  /** Machines that did not say which Talos they run, with the reason. */
+  /** These machines did not report their Talos version. Each entry includes the reason. */
   readonly unread: readonly string[];
 }
 
 export const changedIn = ({ files }: Conversion): readonly ConvertedFile[] =>
   files.filter(({ change }) => change !== null);
 
-/** Whether anything can leave the old form, if only by hand. */
+/** Changes that must be made by hand also count. */
 export const hasWork = ({ files }: Conversion): boolean =>
   files.some(({ change, byHand }) => change !== null || byHand !== null);
 
-/** Whether a file or a machine could not be read, or talosctl refuses a configuration as it is. */
+/** Returns true if a file or machine could not be read, or talosctl rejects a current configuration. */
 export const hasProblems = ({ mistakes, unread, machines }: ShownConversion): boolean =>
   mistakes.length + unread.length > 0 || machines.some(({ refused }) => refused !== null);

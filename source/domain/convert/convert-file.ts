@@ -5,23 +5,23 @@ import { fieldPath, openOldForm, valueIn } from './old-form.ts';
 import { excludedBy, subsystems } from './rules.ts';
 import type { Context, NewDocument, OtherFiles, Subsystem } from './subsystem.ts';
 
-/** A file of the folder with configurations, or patches for them. */
+/** A file in the folder that contains configurations or patches. */
 export interface FolderFile {
-  /** Below the folder. */
+  /** The path is relative to the folder. */
   readonly file: string;
   readonly documents: readonly ConfigurationDocument[];
-  /** Why it cannot be changed here. What it has in the old form still excludes new documents in other files. */
+  /** The reason why the file cannot be edited. Its old-form settings still block new documents in other files. */
   readonly fixed?: string;
-  /** It has no documents because it cannot be read, so it may have anything. */
+  /** The file could not be read, so `documents` is empty and its contents are unknown. */
   readonly isUnread?: true;
-  /** Why single subsystems stay, by name. */
+  /** This maps the name of a subsystem to the reason why it must stay in the old form. */
   readonly kept?: Readonly<Record<string, string>>;
 }
 
-/** A subsystem of one file: what it would become, and why it cannot. */
+/** The documents that one subsystem of a file would become, and any reasons that prevent it. */
 export interface Attempt {
   readonly subsystem: Subsystem;
-  /** Its places that the file has. */
+  /** These are the subsystem's field paths that occur in the file. */
   readonly places: readonly string[];
   readonly documents: readonly NewDocument[];
   readonly refusals: readonly string[];
@@ -29,13 +29,13 @@ export interface Attempt {
 
 const isInside = (place: string, other: string): boolean => place.startsWith(`${other}.`);
 
-/** Places of other subsystems in the middle of this one's, such as those of the node in the section of the kubelet. */
+/** Lists other subsystems' paths that are nested in this one's, e.g. node settings under the kubelet. */
 const othersIn = ({ name, takes }: Subsystem): readonly string[] =>
   subsystems
     .filter((other) => other.name !== name)
     .flatMap((other) => other.takes.filter((place) => takes.some((own) => isInside(place, own))));
 
-/** The places that the document has. An empty section counts: Talos looks at its presence. */
+/** Lists the subsystem's paths in the document. An empty section counts, because Talos checks for presence. */
 export function placesIn(main: Fields, subsystem: Subsystem): readonly string[] {
   const others = othersIn(subsystem);
   return subsystem.takes.filter((place) => {
@@ -48,7 +48,7 @@ export function placesIn(main: Fields, subsystem: Subsystem): readonly string[] 
 
 const keyOf = ({ kind, name }: Pick<NewDocument, 'kind' | 'name'>): string => `${kind} ${name ?? ''}`.trimEnd();
 
-/** The fields that a document in this file has already. */
+/** Returns a message for each duplicate document, and for each new field that the file already sets. */
 function takenFields(documents: readonly NewDocument[], { documents: there }: FolderFile): readonly string[] {
   return documents.flatMap((one) => {
     const same = there.find((other) => keyOf(other) === keyOf(one));
@@ -88,7 +88,7 @@ function attempt(file: FolderFile, subsystem: Subsystem, context: Context): Atte
   return { subsystem, places, documents, refusals: [...new Set(refusals)] };
 }
 
-/** The documents that stand for a subsystem. */
+/** Lists the document kinds that replace a subsystem in the new form. */
 const kindsOf = ({ takes }: Subsystem): readonly string[] =>
   Object.keys(excludedBy).filter((kind) =>
     excludedBy[kind]?.some((place) => takes.some((own) => place === own || isInside(place, own))),
@@ -107,10 +107,9 @@ const otherFiles = (files: readonly FolderFile[]): OtherFiles => ({
 });
 
 /**
- * What each subsystem of the file would become, whatever the others do.
- *
- * @param earlier - files that are merged before it, for any machine
- * @param later - those that are merged after it
+ * Tries to convert each subsystem of the file, independently of the others.
+ * @param earlier - the files that are merged before this one, for any machine
+ * @param later - the files that are merged after it
  */
 export function attemptsFor(
   file: FolderFile,

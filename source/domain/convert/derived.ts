@@ -3,7 +3,7 @@ import { type PrintedResource, valuesWithout } from '../apply/derived-values.ts'
 const operators = 'DHCP and virtual IPs';
 
 /**
- * What Talos makes of its configuration, by type of resource (pkg/machinery/resources). The names are part of the keys
+ * Talos derives these resource types from its configuration (pkg/machinery/resources). The labels are part of the keys
  * that are stored before a conversion, so they must not change.
  */
 export const comparedTypes: Readonly<Record<string, string>> = {
@@ -24,14 +24,10 @@ export const comparedTypes: Readonly<Record<string, string>> = {
 
 export type DerivedResource = PrintedResource;
 
-/** Each value by its place, e.g. "static pods kube-apiserver: … --profiling". Secrets are only a digest. */
+/** Values by path, e.g. "static pods kube-apiserver: … --profiling". Secrets are stored only as digests. */
 export type DerivedValues = Readonly<Record<string, string>>;
 
-/**
- * The values of resources of one type.
- *
- * @param digest - stands for a secret, so that a change is seen
- */
+/** Flattens resources of one type. Each secret is replaced by its `digest`, so changes are still detected. */
 export const derivedFrom = (
   type: string,
   resources: readonly DerivedResource[],
@@ -48,12 +44,12 @@ export const derivedFrom = (
 
 export interface DerivedChange {
   readonly place: string;
-  /** null: it was not there. */
+  /** This is null if the value did not exist before. */
   readonly before: string | null;
   readonly after: string | null;
 }
 
-/** The new form says in a file what the old one says by this argument (control_plane_final.go). */
+/** The new form replaces the --anonymous-auth argument with an equivalent file (control_plane_final.go). */
 const sameEffect = /^static pods kube-apiserver: .*--(?:anonymous-auth|authentication-config)$/;
 
 /** The new form always mounts the machine's trusted certificates into the API server (config/types/k8s/apiserver.go). */
@@ -67,15 +63,15 @@ const trustedRoots: DerivedValues = Object.fromEntries(
   }).map(([field, value]) => [`static pods kube-apiserver: spec.${field}`, value]),
 );
 
-/** Values that Talos picks again at each boot. They must still be there afterwards. */
+/** Talos chooses these values again at each boot. They may change, but must not disappear. */
 const pickedAtBoot: readonly (readonly [place: string, value: RegExp])[] = [
-  // It listens on a free port (k8s/static_pod_server.go).
+  // The static pod server listens on any free port (k8s/static_pod_server.go).
   ['kubelet kubelet: config.staticPodURL', /^http:\/\/127\.0\.0\.1:\d+$/],
   // The key is only kept in memory (siderolink/manager.go).
   ['interfaces siderolink: wireguard.privateKey', /./],
 ];
 
-/** These come from discovery, and Talos tries their endpoints in turn (kubespan/manager.go). */
+/** KubeSpan peers come from discovery, and Talos tries their endpoints in turn (kubespan/manager.go). */
 const kubeSpanPeers = 'interfaces kubespan: wireguard.peers[';
 
 function isHarmless({ place, before, after }: DerivedChange): boolean {
@@ -94,10 +90,9 @@ function withoutVirtualAddresses(changes: readonly DerivedChange[], now: Derived
   );
 }
 
-/** What a route is. Its id is another one from Talos 1.15 on, so an upgrade would change all. */
+/** Route IDs change in Talos 1.15, so matching by ID would make every route differ after an upgrade. */
 const routeFields = ['dst', 'gateway', 'outLinkName', 'table', 'priority', 'family'];
 
-/** The same with each route under what it is. */
 function withNamedRoutes(derived: DerivedValues): DerivedValues {
   return Object.fromEntries(
     Object.entries(derived).map(([place, value]) => {
@@ -109,11 +104,11 @@ function withNamedRoutes(derived: DerivedValues): DerivedValues {
   );
 }
 
-/** What is no longer as it was, except for what any reboot or any conversion changes. */
+/** Lists the values that differ, except those that every reboot or every conversion changes. */
 export function changesOf(first: DerivedValues, last: DerivedValues): readonly DerivedChange[] {
   const [before, after] = [withNamedRoutes(first), withNamedRoutes(last)];
   const places = [...new Set([...Object.keys(before), ...Object.keys(after)])].toSorted();
-  // Earlier records lack the operators.
+  // Values that were saved by earlier versions do not include the operators.
   const hasOperators = Object.keys(before).some((place) => place.startsWith(operators));
   const all = places
     .filter((place) => before[place] !== after[place] && (hasOperators || !place.startsWith(operators)))

@@ -2,9 +2,9 @@ import { isFields } from '../fields.ts';
 import type { Attempt } from './convert-file.ts';
 import { excludedBy, subsystems } from './rules.ts';
 
-/** What a file may set in a way that cannot be read here. Nothing that depends on it is converted. */
+/** Settings that a file may change in a way that cannot be analysed. Nothing that depends on them is converted. */
 export interface Doubt {
-  /** Places of the old form, or kinds of documents. An empty text stands for everything. */
+  /** These are old-form field paths or document kinds. An empty string matches everything. */
   readonly places: readonly string[];
   readonly reason: string;
 }
@@ -17,23 +17,22 @@ export function isInDoubt({ subsystem, documents }: Attempt, { places }: Doubt):
   return needed.some((one) => places.some((place) => isWithin(one, place) || isWithin(place, one)));
 }
 
-/** The subsystems that have one of these places. */
 export const subsystemsIn = ({ places }: Doubt): readonly string[] =>
   subsystems
     .filter(({ takes }) => takes.some((own) => places.some((place) => isWithin(place, own))))
     .map(({ name }) => name);
 
-/** Whether it is about a whole section, so that nobody can say which subsystems the file has there. */
+/** If a whole section is uncertain, it is impossible to know which subsystems the file sets in it. */
 export function hidesSubsystems({ places }: Doubt): boolean {
   const all = subsystems.flatMap(({ takes }) => takes);
   return places.some((place) => !all.includes(place) && all.some((own) => isWithin(own, place)));
 }
 
-/** The places that a text may set, if only the names of its fields are known. */
+/** Lists the old-form paths that a text may set when only its field names are known. */
 export const placesNamed = (names: ReadonlySet<string>): readonly string[] =>
   subsystems.flatMap(({ takes }) => takes).filter((place) => names.has(place.replace(/^.*\./, '')));
 
-/** The places of all values, each with its value. A list is one value, and so is a section that is deleted. */
+/** Flattens a value into path and value pairs. A list or a deleted section counts as one value. */
 export function valuesByPlace(
   value: unknown,
   path: readonly string[] = [],

@@ -16,7 +16,7 @@ const indented = (text: string, by: string): readonly string[] =>
     .split('\n')
     .map((line) => `${by}${line}`.trimEnd());
 
-/** Those that stay for the same reason are one line. */
+/** Subsystems that stay in the old form for the same reason share one line. */
 function stayLines({ stays }: ConvertedFile): readonly string[] {
   const reasons = [...new Set(stays.map(({ reason }) => reason))];
   return reasons.map((reason) => {
@@ -46,7 +46,7 @@ function partLines(file: ConvertedFile): readonly string[] {
 const heading = (text: string): ConversionLine => ({ kind: 'heading', text });
 const detail = (text: string): ConversionLine => ({ kind: 'detail', text });
 
-/** Files with the same lines have them once. */
+/** Files with identical lines are grouped under one heading. */
 function fileLines(files: readonly ConvertedFile[]): readonly ConversionLine[] {
   const found = new Map<string, string[]>();
   for (const file of files) {
@@ -69,14 +69,14 @@ function proofLines({ name, refused, unchecked }: MachineProof): readonly string
 
 const older = ['v1.13.0', 'v1.12.0', 'v1.11.0'];
 
-/** The newest Talos that does not know one of the new documents; null if there are none. */
+/** Returns the newest Talos minor version that lacks one of the new document kinds, or null. */
 export function firstWithout({ files }: ShownConversion): string | null {
   const kinds = files.flatMap(({ moves }) => moves.flatMap((move) => move.documents.map(({ kind }) => kind)));
   const version = older.find((one) => unknownDocuments(kinds, one).length > 0);
   return version === undefined ? null : version.replace(/^v|\.0$/g, '');
 }
 
-/** What to know before anything is written. */
+/** Returns the warnings to show before anything is written. */
 export function warningLines(shown: ShownConversion): readonly string[] {
   const minor = firstWithout(shown);
   const unproved = shown.machines.filter(({ unchecked }) => unchecked !== null).map(({ name }) => name);
@@ -96,7 +96,7 @@ export function warningLines(shown: ShownConversion): readonly string[] {
   ];
 }
 
-/** @param copied - the paths of files that get a copy */
+/** @param copied - the paths of the files that are backed up */
 export function keptLine({ folder }: ShownConversion, copied: readonly string[]): readonly string[] {
   const names = copied.map((file) => file.slice(folder.length + 1));
   return names.length === 0 ? [] : [`! Files with uncommitted changes are backed up: ${names.join(', ')}`];
@@ -113,7 +113,6 @@ function whyNoWork(shown: ShownConversion): string {
     : 'nothing to convert';
 }
 
-/** The plan as lines. */
 export function conversionLines(shown: ShownConversion): readonly ConversionLine[] {
   const { folder, files, machines, unexamined, guesses } = shown;
   const changed = changedIn(shown);

@@ -18,7 +18,7 @@ import {
 
 const apiServer = 'cluster.apiServer';
 
-/** Arguments that KubeAPIServerConfig refuses, with the document that has them instead (types/k8s/apiserver.go). */
+/** KubeAPIServerConfig rejects these arguments, which belong in another document (types/k8s/apiserver.go). */
 const elsewhere: readonly (readonly [argument: RegExp, kind: string])[] = [
   [/^(?:anonymous-auth|oidc-|authentication-config)/, 'KubeAuthenticationConfig'],
   [/^authorization-/, 'KubeAuthorizerConfig'],
@@ -31,7 +31,7 @@ function refuseArguments(old: OldForm, server: OldSection): void {
   }
 }
 
-/** People often delete the one that Talos has by default. */
+/** Patches often delete the plugin that Talos configures by default. */
 const pluginFor = (plugin: OldSection): readonly NewDocument[] =>
   document(
     'KubeAdmissionControlConfig',
@@ -51,7 +51,7 @@ const withUsual = (listed: readonly NewDocument[]): readonly NewDocument[] =>
     listed,
   );
 
-/** The first authoriser with an opinion decides, so their order must stay. Documents of a patch come last, or merge by name. */
+/** The first authoriser with an opinion decides, so order matters. A patch's documents go last or merge by name. */
 function authorizersFor(old: OldForm, { isFirst, earlier }: Context): readonly NewDocument[] {
   const listed = old
     .at(authorizers)
@@ -86,7 +86,7 @@ const ofApiServer: Subsystem = {
     const { isFirst } = context;
     const server = old.at(apiServer);
     refuseArguments(old, server);
-    // Pod security policies are gone from Kubernetes.
+    // Kubernetes no longer has pod security policies, so this field is dropped.
     server.read('disablePodSecurityPolicy');
     return [
       ...document('KubeAPIServerConfig', {
@@ -104,7 +104,7 @@ const ofApiServer: Subsystem = {
   },
 };
 
-/** The controller manager or the scheduler. A machine may do without them. */
+/** Builds the rule for the controller manager or the scheduler, which a machine may disable. */
 const component = (name: string, field: string, kind: string, ...more: readonly string[]): Subsystem => ({
   name,
   takes: [`cluster.${field}`, `machine.controlPlane.${field}`],
@@ -122,7 +122,8 @@ const ofProxy: Subsystem = {
   isForControlPlanes: true,
   makes(old) {
     const proxy = old.at('cluster.proxy');
-    // It is run with a configuration file, and then ignores most arguments (controllers/k8s/control_plane.go).
+    // The new form runs kube-proxy with a config file, so most arguments are ignored
+    // (controllers/k8s/control_plane.go).
     if (proxy.in('extraArgs').entries().length > 0) {
       old.refuse('cluster.proxy.extraArgs must be written as KubeProxyConfig config');
     }
@@ -131,7 +132,7 @@ const ofProxy: Subsystem = {
 };
 
 const ofEncryption: Subsystem = {
-  // With other names or another order, existing Secrets cannot be read (k8stemplates/apiserver.go).
+  // Existing Secrets become unreadable if the key names or their order change (k8stemplates/apiserver.go).
   name: 'secrets-encryption',
   takes: ['cluster.secretboxEncryptionSecret', 'cluster.aescbcEncryptionSecret'],
   isForControlPlanes: true,
@@ -169,7 +170,7 @@ const ofServiceAccount: Subsystem = {
   },
 };
 
-/** What only control planes have: types/k8s, and control_plane*.go in controllers/k8s. */
+/** These rules follow types/k8s and controllers/k8s/control_plane*.go in the Talos source. */
 export const ofControlPlane: readonly Subsystem[] = [
   ofServiceAccount,
   {

@@ -4,7 +4,7 @@ import { type Context, document, given, group, refuseSplit, type Subsystem } fro
 
 const install = 'machine.install';
 
-/** The fields of a disk that the old selector compares with a pattern (InstallConfig.DiskMatchExpression). */
+/** The old selector matches these disk fields against a glob (InstallConfig.DiskMatchExpression). */
 const patterns = {
   uuid: 'uuid',
   wwid: 'wwid',
@@ -21,7 +21,7 @@ const types: Readonly<Record<string, string>> = {
   ssd: '!disk.rotational',
 };
 
-/** A condition such as ">= 1TB". */
+/** Converts a size such as ">= 1TB" to a CEL condition. */
 function sizeFor(old: OldForm, size: unknown): string {
   if (size === undefined || size === null) return '';
   const [, operator = '==', amount, unit = '', binary] =
@@ -31,7 +31,7 @@ function sizeFor(old: OldForm, size: unknown): string {
   return `disk.size ${operator} ${Math.floor(bytes)}u`;
 }
 
-/** The old selector as an expression, with the conditions that Talos adds to it. */
+/** Builds a CEL expression that includes the conditions that Talos adds to the old selector. */
 function selectorFor(old: OldForm, selector: Fields): string {
   const found = Object.entries(patterns).map(([name, field]) =>
     selector[name] ? `glob(${JSON.stringify(String(selector[name]))}, disk.${field})` : '',
@@ -40,7 +40,7 @@ function selectorFor(old: OldForm, selector: Fields): string {
   return [sizeFor(old, selector.size), ...found, types[String(selector.type)], ...usual].filter(Boolean).join(' && ');
 }
 
-/** A link such as /dev/disk/by-id/… is not the device's own path. What a template puts there may be either. */
+/** A symlink such as /dev/disk/by-id/… is not the device path, and a template value may be either of them. */
 function diskFor(disk: unknown): string | undefined {
   if (typeof disk !== 'string') return undefined;
   const text = JSON.stringify(disk);
@@ -49,7 +49,7 @@ function diskFor(disk: unknown): string | undefined {
   return /^\/dev\/[^/]+$/.test(disk) ? device : link;
 }
 
-/** A patch without the selector erases it when Talos merges the documents, so every file repeats it. A selector wins over a disk. */
+/** Every file repeats the selector, because merging a patch without one erases it. A selector overrides a disk. */
 function matchFor(old: OldForm, { earlier, isFirst }: Context): string | undefined {
   const own = old.at(`${install}.diskSelector`);
   for (const name of ['size', 'type', ...Object.keys(patterns)]) own.read(name);
@@ -61,8 +61,9 @@ function matchFor(old: OldForm, { earlier, isFirst }: Context): string | undefin
 }
 
 /**
- * With the new document, GRUB always takes the kernel arguments from the image (installer/install.go), including its platform.
- * systemd-boot always does (only bootloader/grub reads the switch), and Secure Boot has no other boot loader.
+ * With the new document, GRUB takes its kernel arguments, including the platform, from the image
+ * (installer/install.go). systemd-boot always does so (only bootloader/grub reads the flag), and Secure Boot always
+ * uses systemd-boot.
  */
 function keepsKernelArguments(old: OldForm, { others, bootsWithUki }: Context): boolean {
   const all = (name: string): readonly unknown[] =>
@@ -73,7 +74,7 @@ function keepsKernelArguments(old: OldForm, { others, bootsWithUki }: Context): 
   return isTrue || isSecureBoot || bootsWithUki === true || others.has('UnattendedInstallConfig');
 }
 
-/** types/runtime/unattended_install.go */
+/** This rule follows types/runtime/unattended_install.go in the Talos source. */
 export const ofInstall: Subsystem = {
   name: 'install',
   takes: [install],
@@ -91,12 +92,12 @@ export const ofInstall: Subsystem = {
         `a machine that boots with GRUB would get the kernel arguments of the installer image at its next upgrade: to accept that, set ${install}.grubUseUKICmdline to true${other}`,
       );
     }
-    // Talos ignores it.
+    // Talos ignores this field, so it is dropped.
     section.read('bootloader');
     if (section.read('legacyBIOSSupport') === true)
       old.refuse(`${install}.legacyBIOSSupport has no equivalent in the new form`);
     const match = matchFor(old, context);
-    // Nothing is wiped by default in the old form, everything in the new one.
+    // The old form does not wipe the disk by default, but the new form does.
     const wipe = section.take('wipe') ?? (context.isFirst ? false : undefined);
     return document('UnattendedInstallConfig', {
       installer: group({ image: given(section.take('image')) }),

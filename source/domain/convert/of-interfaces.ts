@@ -36,7 +36,7 @@ function addressFor(old: OldForm, address: OldSection) {
   return { address: `${text}/${text.includes(':') ? 128 : 32}` };
 }
 
-/** The addresses and routes of an interface or VLAN. */
+/** Converts the MTU, addresses and routes of an interface or VLAN. */
 function linkFields(old: OldForm, link: OldSection) {
   const routes = link.in('routes').entries();
   const addresses = link.in('addresses').entries();
@@ -58,7 +58,7 @@ function dhcpFor(link: OldSection, name: string): readonly NewDocument[] {
   if (link.read('dhcp') !== true) return [];
   const fields = {
     ...(metric?.value !== 0 && { routeMetric: metric }),
-    // The new default is the MAC address: the server may then give another address (controllers/network/operator_config.go).
+    // The new default, the MAC address, could get a different lease (controllers/network/operator_config.go).
     clientIdentifier: 'none',
   };
   return [
@@ -81,7 +81,7 @@ function vipFor(link: OldSection, name: string): readonly NewDocument[] {
 function vlanFor(old: OldForm, vlan: OldSection, parent: string): readonly NewDocument[] {
   const id = vlan.take('vlanId');
   if (!id?.value) old.refuse(`${fieldPathWords(vlan.path)} has no vlanId`);
-  // nethelpers.VLANLinkName
+  // Talos shortens long VLAN link names (nethelpers.VLANLinkName).
   if (parent.length > 10)
     old.refuse(`the VLANs of ${parent} would get different names, because Talos shortens a name of that length`);
   const name = `${parent}.${String(id?.value)}`;
@@ -92,14 +92,14 @@ function vlanFor(old: OldForm, vlan: OldSection, parent: string): readonly NewDo
   ];
 }
 
-/** The fields of a selector that can name a single interface, with what they compare in the new form. */
+/** These selector fields can identify a single interface. Each maps to its expression in the new form. */
 const identifiers = {
   permanentAddr: 'mac(link.permanent_addr)',
   hardwareAddr: 'mac(link.hardware_addr)',
   busPath: 'link.bus_path',
 } as const;
 
-/** An old selector is for all interfaces that match; an alias is for none if several do (link_alias_config.go). */
+/** An old selector applies to all matches, but an alias is ignored if several match (link_alias_config.go). */
 function aliasFor(old: OldForm, selector: OldSection): NewDocument {
   const exact = Object.entries(identifiers).flatMap(([field, compared]) => {
     const value = String(selector.read(field) ?? '');
@@ -148,7 +148,7 @@ function bondFor(old: OldForm, bond: OldSection) {
 
 const bridgeFor = (bridge: OldSection) => ({
   links: bridge.take('interfaces'),
-  // It is on by default in the old form, and off in the new one.
+  // STP is on by default in the old form, and off in the new one.
   stp: { enabled: bridge.in('stp').take('enabled') ?? true },
   vlan: group({ filtering: bridge.in('vlan').take('vlanFiltering') }),
 });
@@ -198,11 +198,11 @@ function interfaceFor(old: OldForm, link: OldSection, earlier: OtherFiles): read
   ];
 }
 
-/** types/network, and link_config.go and operator_config.go in controllers/network. */
+/** This rule follows types/network, and link_config.go and operator_config.go in controllers/network. */
 export const ofInterfaces: Subsystem = {
   name: 'interfaces',
   takes: [interfaces],
-  // Container.RunDefaultDHCPOperators: one new document ends the defaults for all interfaces without one.
+  // Any new link document turns off default DHCP on all other interfaces (Container.RunDefaultDHCPOperators).
   onRequest: 'afterwards, interfaces that are not listed stay down and get no address by DHCP',
   makes: (old, { earlier }) =>
     old

@@ -19,11 +19,11 @@ import {
 const ofControlPlane = 'node-role.kubernetes.io/control-plane';
 const schedules = ['cluster.allowSchedulingOnControlPlanes', 'cluster.allowSchedulingOnMasters'];
 
-/** A key without a value is an empty text. */
+/** A key without a value becomes an empty string. */
 const textsIn = (section: OldSection): NewDocument['content'] =>
   Object.fromEntries(Object.entries(fieldsIn(section) ?? {}).map(([key, value]) => [key, value ?? '']));
 
-/** What this file has to say about the taint of control planes, given the files before it. */
+/** Returns the control plane taint that this file must set or delete, given the earlier files. */
 function taintFor(old: OldForm, { role, isFirst, earlier }: Context) {
   const cluster = old.at('cluster');
   const own = schedules.map((place) => cluster.read(place.replace('cluster.', '')));
@@ -32,7 +32,7 @@ function taintFor(old: OldForm, { role, isFirst, earlier }: Context) {
     old.refuse(`${schedules[0]} is for control planes, but this file is also for workers`);
   }
   if (role !== 'controlplane') return undefined;
-  // The newer setting wins, in whichever file it is.
+  // `allowSchedulingOnControlPlanes` overrides the older setting, whichever file it is in.
   const isOpen = (own[0] ?? before[0] ?? own[1] ?? before[1]) === true;
   const wasOpen = isFirst || (before[0] ?? before[1]) === true;
   const isWritten = earlier.values('machine.nodeTaints').some((one) => isFields(one) && ofControlPlane in one);
@@ -42,9 +42,9 @@ function taintFor(old: OldForm, { role, isFirst, earlier }: Context) {
   return wasOpen || isOwn ? 'NoSchedule' : undefined;
 }
 
-/** On control planes, Talos adds a label to the old form, and a taint unless workloads are allowed there. */
+/** In the old form, Talos gives control planes a label, and also a taint unless they may run workloads. */
 const ofNode: Subsystem = {
-  // types/k8s/node.go and k8sNodeConfigShim in types/v1alpha1/v1alpha1_k8s_bridge.go
+  // This rule follows types/k8s/node.go and k8sNodeConfigShim in types/v1alpha1/v1alpha1_k8s_bridge.go.
   name: 'node',
   takes: [
     'machine.nodeLabels',
@@ -64,7 +64,7 @@ const ofNode: Subsystem = {
     const label = hasLabel && { [ofControlPlane]: '' };
     const effect = taintFor(old, context);
     const taint = effect && { [ofControlPlane]: effect };
-    // Those of Talos come first, and win over any with the same key.
+    // The label and taint that Talos adds come first, and override any with the same key.
     return document('KubeNodeConfig', {
       ...same(old.at('machine.kubelet'), 'skipNodeRegistration', 'registerWithFQDN', 'nodeIP'),
       labels: group({ ...label, ...labels, ...label }),
@@ -75,7 +75,7 @@ const ofNode: Subsystem = {
 };
 
 const ofKubelet: Subsystem = {
-  // types/k8s/kubelet.go: there are no extra mounts, e.g. for Longhorn.
+  // The new form has no extra mounts, which Longhorn needs, for example (types/k8s/kubelet.go).
   name: 'kubelet',
   takes: ['machine.kubelet'],
   makes(old, { earlier, others }) {
@@ -83,7 +83,7 @@ const ofKubelet: Subsystem = {
     const isDisabled =
       kubelet.read('disableManifestsDirectory') ??
       (earlier.has('KubeletConfig') || others.values('machine.kubelet.disableManifestsDirectory').includes(true));
-    // The advice would be in vain while extra mounts keep the kubelet in the old form.
+    // This advice would not help while extra mounts keep the kubelet in the old form anyway.
     if (isDisabled !== true && kubelet.in('extraMounts').entries().length === 0) {
       old.refuse(
         'the kubelet would stop running the pods in /etc/kubernetes/manifests: if there are none, set machine.kubelet.disableManifestsDirectory to true first',
@@ -111,7 +111,7 @@ function cniOf(old: OldForm, context: Context): readonly NewDocument[] {
   const name = cni.read('name') || before;
   const flannel = same(cni.in('flannel'), 'extraArgs', 'kubeNetworkPoliciesEnabled');
   const manifests = cniManifests(old, context);
-  // Workers have no use for it, and refuse the new document. They ignore that it is deleted.
+  // Workers do not use the CNI settings. They reject the new document, but ignore its deletion.
   if (role === 'worker' || !(isFirst || cni.isThere)) return [];
   if (name === 'flannel') {
     if (role === null) old.refuse('cluster.network.cni is for control planes, but this file is also for workers');
@@ -121,7 +121,7 @@ function cniOf(old: OldForm, context: Context): readonly NewDocument[] {
   return [...(hadFlannel ? document('KubeFlannelCNIConfig', { $patch: 'delete' }) : []), ...manifests];
 }
 
-/** What Talos uses if the old form has nothing. */
+/** Talos uses these subnets if the old form sets none. */
 const usualSubnets = { podSubnets: ['10.244.0.0/16'], serviceSubnets: ['10.96.0.0/12'] } as const;
 
 const ofClusterNetwork: Subsystem = {
@@ -145,7 +145,7 @@ const ofClusterNetwork: Subsystem = {
   },
 };
 
-/** The new form has a certificate without its key among those that are accepted. */
+/** In the new form, a certificate without a key belongs in `acceptedCAs`. */
 function authorityFor(old: OldForm, { earlier }: Context): NewDocument['content'] {
   const own = old.at('cluster.ca');
   const [cert, key] = [pemIn(old, own, 'crt'), pemIn(old, own, 'key')];
@@ -168,7 +168,7 @@ const podName = (pod: OldSection): string => {
   return `${namespace}-${name}`;
 };
 
-/** The part of Kubernetes that all machines have: types/k8s and types/cluster. */
+/** These Kubernetes settings apply to all machines (types/k8s and types/cluster in the Talos source). */
 export const ofKubernetes: readonly Subsystem[] = [
   ofNode,
   ofKubelet,
@@ -203,7 +203,7 @@ export const ofKubernetes: readonly Subsystem[] = [
       }),
   },
   {
-    // types/v1alpha1/v1alpha1_discoveryconfig.go
+    // This rule follows types/v1alpha1/v1alpha1_discoveryconfig.go in the Talos source.
     name: 'discovery',
     takes: ['cluster.discovery'],
     makes(old, context) {
@@ -227,7 +227,7 @@ export const ofKubernetes: readonly Subsystem[] = [
     name: 'cluster',
     takes: ['cluster.clusterName', 'cluster.controlPlane.endpoint'],
     makes(old, { role, others, has }) {
-      // Every control plane has a service account. One that is out of sight may be in the old form.
+      // Every control plane has a service account. If these files lack it, it may still be in the old form.
       const isAccountKnown =
         old.at('cluster.serviceAccount').isThere ||
         others.values('cluster.serviceAccount').length > 0 ||

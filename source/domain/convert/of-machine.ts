@@ -15,13 +15,12 @@ import {
   same,
 } from './subsystem.ts';
 
-/** Files in /etc that Talos writes itself: EtcFileConfig refuses them (types/runtime/etc_file.go). */
+/** Talos writes these files in /etc itself, so EtcFileConfig rejects them (types/runtime/etc_file.go). */
 const managed =
   /^(?:resolv\.conf|hosts|machine-id|extensions\.yaml|localtime|os-release|xattr\.conf|(?:apparmor(?:\.d)?|ca-certificates|cni|cri|iscsi|kubernetes|lvm|nvme|pki|selinux|ssl)(?:\/.*)?)$/;
 const runtimeSpec = 'machine.baseRuntimeSpecOverrides';
 const customization = '/etc/cri/conf.d/20-customization.part';
 
-/** Whether one of the files has an entry with this value in its list. */
 const isListed = (files: OtherFiles, place: string, field: string, value: unknown): boolean =>
   files
     .values(place)
@@ -35,7 +34,7 @@ function fileFor(old: OldForm, file: OldSection, earlier: OtherFiles): readonly 
   if (isListed(earlier, 'machine.files', 'path', path)) refuseSplit(old, path);
   if (isWhole && path === customization) {
     file.read('permissions');
-    // "customization" is the name that Talos gives to the old form.
+    // The name "customization" is taken, because Talos uses it for the old-form file.
     return document('CRICustomizationConfig', { content: contents }, 'custom');
   }
   const name = path.replace(/^\/etc\//, '');
@@ -52,7 +51,7 @@ function mirrorFor(old: OldForm, mirror: OldSection, earlier: OtherFiles): reado
   const name = String(mirror.path.at(-1));
   const overrides = mirror.read('overridePath');
   const overridePath = overrides === true ? true : undefined;
-  // It is set for the whole mirror in the old form, and for each endpoint in the new one.
+  // `overridePath` applies to the whole mirror in the old form, but to each endpoint in the new one.
   const differs = (mirrors: unknown): boolean => {
     const other = isFields(mirrors) ? mirrors[name] : undefined;
     return isFields(other) && (other.overridePath === true) !== (overrides === true);
@@ -99,7 +98,7 @@ function registryFor(old: OldForm, registry: OldSection, earlier: OtherFiles): r
 }
 
 const ofEncryption: Subsystem = {
-  // types/block/volume_config.go; the keys have the same fields.
+  // The encryption keys have the same fields in both forms (types/block/volume_config.go).
   name: 'disk-encryption',
   takes: ['machine.systemDiskEncryption'],
   since: '1.14',
@@ -143,7 +142,7 @@ const ofModules: Subsystem = {
       }),
 };
 
-/** A section that moves as it is, to one field of one document. */
+/** Builds the rule for a section that moves unchanged into one field of one document. */
 const moved = (
   name: string,
   place: string,
@@ -157,7 +156,7 @@ const moved = (
   makes: (old) => document(kind, { [field]: old.at(place).whole() as Content | undefined }),
 });
 
-/** The operating system, without its network: types/runtime, types/cri and types/block. */
+/** These rules cover the operating system except its network (types/runtime, types/cri and types/block). */
 export const ofMachine: readonly Subsystem[] = [
   moved('sysctls', 'machine.sysctls', 'SysctlConfig', 'params', { isTogether: true }),
   moved('sysfs', 'machine.sysfs', 'SysfsConfig', 'params', { isTogether: true }),
@@ -183,7 +182,7 @@ export const ofMachine: readonly Subsystem[] = [
         .flatMap((file) => fileFor(old, file, earlier)),
   },
   {
-    // types/cri/registry_*.go; a document wins over the old form.
+    // A registry document overrides the old form (types/cri/registry_*.go).
     name: 'registries',
     takes: ['machine.registries'],
     makes: (old, { earlier }) => [

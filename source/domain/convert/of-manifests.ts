@@ -18,7 +18,7 @@ const [extra, headers, inline] = [
 ] as const;
 const cni = 'cluster.network.cni.urls';
 
-/** The name of a file without what a name may not have. */
+/** Returns the URL's file name without the characters that are invalid in a document name. */
 const nameFor = (url: unknown): string =>
   (String(url).split(/[?#]/, 1)[0] ?? '')
     .replace(/\/+$/, '')
@@ -55,7 +55,7 @@ function externalFor(
     .at(place)
     .entries()
     .map((entry) => entry.whole());
-  // The old headers are sent with every download, in whichever file they are.
+  // The old form sends its headers with every download, whichever file sets them.
   if (urls.length > 0 && others.values(headers).some((one) => isFields(one) && Object.keys(one).length > 0)) {
     refuseSplit(old, `${place} with ${headers}`);
   }
@@ -63,7 +63,6 @@ function externalFor(
   return urls.flatMap((url) => document('KubeExternalManifestConfig', { url, headers: own }, freeName(url?.value)));
 }
 
-/** The manifests of a custom network plugin. */
 export const cniManifests = (old: OldForm, context: Context): readonly NewDocument[] =>
   externalFor(old, context, cni, () => 'custom-cni');
 

@@ -4,7 +4,7 @@ import { document, enabledBy, given, group, refuseSplit, type Subsystem, same } 
 
 const network = 'machine.network';
 
-/** How a machine is reached: types/network. */
+/** These rules follow types/network in the Talos source. */
 export const ofNetwork: readonly Subsystem[] = [
   {
     name: 'hostname',
@@ -12,7 +12,7 @@ export const ofNetwork: readonly Subsystem[] = [
     makes(old, { isFirst, earlier }) {
       const hostname = given(old.at(network).take('hostname'));
       const isStable = old.at('machine.features').read('stableHostname');
-      // Another file may have the automatic one, which excludes this.
+      // Another file may enable the automatic host name, which conflicts with a static one.
       if (hostname) return document('HostnameConfig', { hostname, ...(!isFirst && { auto: 'off' }) });
       if (isStable === false) old.refuse('machine.features.stableHostname: false has no equivalent in the new form');
       if (earlier.values(`${network}.hostname`).some(Boolean)) refuseSplit(old, 'the hostname');
@@ -35,7 +35,7 @@ export const ofNetwork: readonly Subsystem[] = [
     },
   },
   {
-    // Talos 1.13 has the kind, but not this field.
+    // Talos 1.13 has ResolverConfig, but not its `hostDNS` field.
     name: 'host-dns',
     takes: ['machine.features.hostDNS'],
     since: '1.14',

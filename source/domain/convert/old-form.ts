@@ -1,9 +1,9 @@
 import { type Fields, isFields } from '../fields.ts';
 
-/** Where a value is in the main document. */
+/** The location of a value in the main (v1alpha1) document. */
 export type FieldPath = readonly (string | number)[];
 
-/** A value that a new document has as it was written, with its comments and quotes. */
+/** A value that is copied to a new document exactly as written, with its comments and quotes. */
 export class Moved {
   readonly path: FieldPath;
   readonly value: unknown;
@@ -14,7 +14,7 @@ export class Moved {
   }
 }
 
-/** What a new document has: values from the old form, and those that are written in another way. */
+/** A value in a new document, either copied from the old form or newly written. */
 export type Content =
   | Moved
   | string
@@ -23,21 +23,21 @@ export type Content =
   | readonly Content[]
   | { readonly [field: string]: Content | undefined };
 
-/** A part of the main document. What is taken from it goes; what is not keeps the whole subsystem where it is. */
+/** A part of the main document. Consumed fields are removed, and any other field blocks the subsystem's conversion. */
 export interface OldSection {
   readonly path: FieldPath;
-  /** Whether the document has it, even without a value. */
+  /** This is true even if the key has no value. */
   readonly isThere: boolean;
-  /** null if it is missing or has no value. */
+  /** This is null if the section is missing or has no value. */
   readonly value: unknown;
-  /** A field as it is written; undefined if it is missing. */
+  /** Consumes a field so that it can be copied as written. Returns undefined if it is missing. */
   take(name: string): Moved | undefined;
-  /** A field whose value is written differently, or goes; undefined if it is missing. */
+  /** Consumes a field that will be rewritten or dropped. Returns undefined if it is missing. */
   read(name: string): unknown;
   in(name: string): OldSection;
-  /** The entries of a list, or the fields of a map. */
+  /** Returns the entries of a list or the fields of a map. */
   entries(): readonly OldSection[];
-  /** All of it. */
+  /** Consumes the whole section so that it can be copied as written. */
   whole(): Moved | undefined;
 }
 
@@ -46,9 +46,9 @@ export interface OldForm {
   /** Keeps the subsystem in the old form, with a reason such as "machine.kubelet.extraMounts has no equivalent in the new form". */
   refuse(reason: string): void;
   readonly refusals: readonly string[];
-  /** Whether a part below this place deletes something from the files before, and no rule has read that. */
+  /** Checks whether the section contains a `$patch` directive that no rule has consumed. */
   deletes(place: string): boolean;
-  /** The places below these that nobody has taken, without those that belong to another subsystem. */
+  /** Lists the unconsumed fields under the given paths, except `others`, which belong to other subsystems. */
   left(places: readonly string[], others: readonly string[]): readonly string[];
 }
 
@@ -61,21 +61,21 @@ export const fieldPath = (place: string): FieldPath => place.split('.');
 
 export const valueIn = (main: Fields, path: FieldPath): unknown => path.reduce<unknown>(childOf, main);
 
-/** As people write it, e.g. "machine.files[0].path". */
+/** Returns a text such as "machine.files[0].path". */
 export const fieldPathWords = (path: FieldPath): string =>
   path
     .map((step) => (typeof step === 'number' ? `[${step}]` : `.${step}`))
     .join('')
     .slice(1);
 
-/** A value that says nothing. An empty list or text may mean something where it is taken. */
+/** Empty values may be left unconsumed, although an empty list or string can matter to a rule that takes it. */
 const isEmpty = (value: unknown): boolean =>
   value === undefined ||
   value === null ||
   value === '' ||
   (typeof value === 'object' && Object.values(value).every(isEmpty));
 
-/** Reads the main document of a file, and keeps track of what was read. */
+/** Wraps the main document of a file and tracks which fields have been consumed. */
 export function openOldForm(main: Fields): OldForm {
   const taken = new Set<string>();
   const refusals: string[] = [];
@@ -113,7 +113,7 @@ export function openOldForm(main: Fields): OldForm {
     if (typeof value !== 'object' || value === null) return [fieldPathWords(path)];
     const steps = Array.isArray(value) ? value.map((_, index) => index) : Object.keys(value);
     const below = steps.map((step) => leftAt([...path, step], others));
-    // A field that nobody knows is named as a whole.
+    // A completely unknown section is reported once instead of field by field.
     return !isTop && below.every((left) => left.length > 0) ? [fieldPathWords(path)] : below.flat();
   }
 

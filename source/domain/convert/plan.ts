@@ -8,28 +8,26 @@ import type { ConvertedRole, NewDocument } from './subsystem.ts';
 
 export interface ConvertedMachine {
   readonly name: string;
-  /** null if unknown. */
   readonly role: ConvertedRole | null;
-  /** The Talos that it runs; null if unknown. */
+  /** The Talos version that the machine runs, or null if unknown. */
   readonly version: string | null;
-  /** It boots with systemd-boot and not with GRUB; undefined if it did not say. */
+  /** This is true for systemd-boot, false for GRUB, and undefined if the machine did not report it. */
   readonly bootsWithUki?: boolean | undefined;
-  /** What its configuration is made of, in the order in which that is merged. */
+  /** The machine's configuration is merged from these files, in this order. */
   readonly files: readonly string[];
-  /** The program that makes its configuration from the files, if that is not talosctl. */
+  /** The program that generates the configuration from the files, if it is not talosctl. */
   readonly program?: string;
 }
 
 export interface PlannedFile extends FolderFile {
   readonly doubts?: readonly Doubt[];
-  /** A program makes it, so its name means nothing to the user. */
+  /** A program generates the file, so its name means nothing to the user. */
   readonly isGenerated?: true;
 }
 
-/** A subsystem that leaves the old form. */
 export interface Move {
   readonly subsystem: string;
-  /** What goes from the main document. */
+  /** These field paths are removed from the main document. */
   readonly places: readonly string[];
   readonly documents: readonly NewDocument[];
 }
@@ -45,10 +43,9 @@ export interface FilePlan {
   readonly stays: readonly Stay[];
 }
 
-/** One subsystem in one file. */
 interface Part extends Attempt {
   readonly file: FolderFile;
-  /** Why it stays, and the file that is to blame; null while nothing is known against it. */
+  /** The reason why the subsystem cannot be converted and the file responsible, or null if none is known yet. */
   cause: Cause | null;
 }
 
@@ -57,7 +54,7 @@ interface Cause {
   readonly reason: string;
 }
 
-/** talhelper ended with the library of Talos 1.14.0-alpha.2, which lacks most new documents and has early forms of others. */
+/** The last talhelper uses the Talos 1.14.0-alpha.2 library, which lacks most new documents or has early forms of them. */
 const newInTalhelper = ['SysctlConfig', 'SysfsConfig', 'ImageCacheConfig'];
 
 function againstProgram({ documents }: Attempt, users: readonly ConvertedMachine[]): string | null {
@@ -77,7 +74,7 @@ function againstDoubts(one: Attempt, files: readonly PlannedFile[]): Cause | nul
   return null;
 }
 
-/** null if machines of both types use it, or of an unknown one. */
+/** Returns null if the machines have different roles or a role is unknown. */
 function roleOf(users: readonly ConvertedMachine[]): ConvertedRole | null {
   const roles = new Set(users.map(({ role }) => role));
   return roles.size === 1 ? ([...roles][0] ?? null) : null;
@@ -88,7 +85,7 @@ function allBootWithUki(users: readonly ConvertedMachine[]): boolean | null {
   return users.every(({ bootsWithUki }) => bootsWithUki) || null;
 }
 
-/** Why the machines that use the file cannot have it in the new form. */
+/** Returns the reason why the machines that use the file cannot accept the new form, or null. */
 function againstUsers({ subsystem, documents }: Attempt, users: readonly ConvertedMachine[]): string | null {
   if (users.length === 0) return 'no machine uses this file, so the Talos version is unknown';
   const unknown = users.find(({ version }) => version === null);
@@ -117,14 +114,14 @@ function againstWish({ subsystem }: Attempt, only: readonly string[] | null): st
 
 const stays = ({ cause }: Part): boolean => cause !== null;
 
-/** Old and new form exclude each other, so it stays in all files that are merged. */
+/** The two forms conflict, so a subsystem that is blocked in one file is blocked in all merged files. */
 function againstOthers(part: Part, its: readonly Part[], { files }: ConvertedMachine): Cause | null {
   const at = (one: Part): number => files.indexOf(one.file.file);
   const other = its.find(
     (one) =>
       stays(one) &&
       one.subsystem === part.subsystem &&
-      // The new form wins, as does the file that is merged later.
+      // If both forms may coexist, an earlier file is no blocker, because the new form and the later file both win.
       !(one.subsystem.isTogether && at(one) < at(part)),
   );
   return other?.cause ?? null;
@@ -149,7 +146,7 @@ function has(content: unknown, [step, ...more]: readonly string[]): boolean {
   return typeof value === 'object' && value !== null && has((value as Record<string, Content>)[step], more);
 }
 
-/** What Talos would miss in a new document, as far as all files of the machine say it. */
+/** Finds a required field or companion document that none of the machine's files provides. */
 function againstGaps({ documents, file }: Part, its: readonly Part[], all: readonly FolderFile[]): Cause | null {
   const made = its.filter((one) => !stays(one)).flatMap((one) => one.documents);
   for (const { kind } of documents) {
@@ -172,7 +169,7 @@ function againstGaps({ documents, file }: Part, its: readonly Part[], all: reado
   return null;
 }
 
-/** Finds what stays because of something else that stays, until nothing more follows. */
+/** Blocks the subsystems that depend on blocked ones, and repeats until nothing changes. */
 function settle(parts: readonly Part[], files: readonly FolderFile[], machines: readonly ConvertedMachine[]): void {
   let isSettled = false;
   while (!isSettled) {
@@ -190,9 +187,8 @@ function settle(parts: readonly Part[], files: readonly FolderFile[], machines: 
 }
 
 /**
- * What each file gets and keeps. A subsystem moves in all files that are merged for a machine, or in none.
- *
- * @param only - the subsystems that the user names; null for all
+ * Plans the changes to each file. A subsystem is converted in all of a machine's files or in none.
+ * @param only - the subsystems that the user named, or null for all
  */
 export function planConversion(
   files: readonly PlannedFile[],

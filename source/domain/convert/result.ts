@@ -23,7 +23,7 @@ const valuesOf = (fields: NewDocument['content']): Fields =>
     Object.entries(fields).flatMap(([name, one]) => (one === undefined ? [] : [[name, plainOf(one)]])),
   );
 
-/** Without this place, and the sections that are empty then. */
+/** Removes the field at this path, and any sections that become empty as a result. */
 function without(value: unknown, [step = '', ...more]: readonly (string | number)[]): unknown {
   if (!isFields(value) || !(step in value)) return value;
   const { [step]: inner, ...others } = value;
@@ -31,7 +31,6 @@ function without(value: unknown, [step = '', ...more]: readonly (string | number
   return left === undefined || (isFields(left) && Object.keys(left).length === 0) ? others : { ...value, [step]: left };
 }
 
-/** What the documents of a file become. */
 export function converted(documents: Documents, { moves }: Pick<FilePlan, 'moves'>): Documents {
   const places = moves.flatMap((move) => move.places.map(fieldPath));
   const result = documents.map((one) =>
@@ -46,16 +45,15 @@ export function converted(documents: Documents, { moves }: Pick<FilePlan, 'moves
   return result.filter((one) => !isMain(one) || Object.keys(one.value).length > 0);
 }
 
-/** Files that are merged, in their order. */
 export const merged = ([first = [], ...patches]: readonly Documents[]): Documents => withLayers(first, patches);
 
-/** Whether both forms are there, so that Talos refuses it, or ignores the old one. */
+/** If both forms of a setting are present, Talos rejects the configuration or ignores the old form. */
 const isMixed = (documents: Documents): boolean => {
   const main = documents.find(isMain)?.value ?? {};
   return documents.some(({ kind }) => excludedBy[kind]?.some((place) => valueIn(main, fieldPath(place)) !== undefined));
 };
 
-/** The whole configuration of a machine with these subsystems in the new form, as far as they can move. */
+/** Converts the named subsystems in a machine's complete configuration, as far as possible. */
 export function convertedWhole(machine: ConvertedMachine, documents: Documents, only: readonly string[]): Documents {
   const file = machine.name;
   const [plan] = planConversion([{ file, documents }], [{ ...machine, files: [file] }], only);
@@ -64,19 +62,18 @@ export function convertedWhole(machine: ConvertedMachine, documents: Documents, 
 
 export interface Proof {
   readonly before: Documents;
-  /** The whole configuration, as it will be. */
+  /** This is the complete configuration after the conversion. */
   readonly after: Documents;
-  /** Where it is not what the rules make of the whole configuration from before. Empty also if Talos refuses that one. */
+  /** The differences from converting the merged configuration directly. It is empty if that mixes both forms. */
   readonly differences: readonly Difference[];
-  /** The subsystems that are to blame for these, each with the place of one. */
+  /** This maps each subsystem that causes a difference to the path of one such difference. */
   readonly wrong: Readonly<Record<string, string>>;
 }
 
 /**
- * Converts the whole configuration of a machine, and compares that with its converted files merged: both must say the same.
- *
- * @param before - the documents of its files, in their order
- * @param after - the same after the conversion
+ * Checks that merging the converted files gives the same result as converting the merged configuration.
+ * @param before - the documents of the machine's files, in merge order
+ * @param after - the documents of those files after the conversion
  */
 export function prove(
   machine: ConvertedMachine,
@@ -105,12 +102,12 @@ export function prove(
   return { ...proof, differences, wrong: Object.fromEntries(wrong) };
 }
 
-/** Knows all documents of the rules. */
+/** This version supports every document that the rules produce. */
 const newest = 'v1.14.0';
 
 /**
- * What brings the configuration of a node to the form of the folder: only what that has in the new form, and no longer in the old one.
- * null if there is nothing.
+ * Plans the conversion of the node's subsystems that the folder has only in the new form. Returns null if there are
+ * none.
  */
 export function planLike(
   folder: Documents,
@@ -118,7 +115,7 @@ export function planLike(
   machine: Omit<ConvertedMachine, 'files'>,
 ): FilePlan | null {
   const file = { file: machine.name, documents: node };
-  // A folder with UnattendedInstallConfig asks for the kernel arguments of the image, whatever the boot loader is.
+  // A folder with UnattendedInstallConfig accepts the image's kernel arguments, whatever the boot loader is.
   const user = { ...machine, bootsWithUki: true, files: [file.file] };
   const plan = (only: readonly string[]): FilePlan | undefined => planConversion([file], [user], only)[0];
   const main = folder.find(isMain)?.value ?? {};
@@ -132,8 +129,8 @@ export function planLike(
 }
 
 /**
- * The configuration of a node as the folder writes it, so that the same settings are the same; with the documents that the node does
- * not have yet. null if it has the form of the folder.
+ * Converts a node's configuration to the folder's form, so that equal settings compare equal, and lists the new
+ * document kinds. Returns null if the forms already match.
  */
 export function inFormOf(
   folder: Documents,

@@ -5,16 +5,17 @@ import { ofNetwork } from './of-network.ts';
 import type { Subsystem } from './subsystem.ts';
 
 /**
- * Every part of the old form that has a new place. What is in none of them stays by design, e.g. the machine's type, its token and
- * etcd. Checked against Talos 1.14.0-rc.1: paths in the comments are below pkg/machinery/config, internal/app/machined/pkg and cmd.
+ * Settings outside these subsystems, e.g. the machine type, its token and etcd, stay in the old form by design. The
+ * rules were checked against Talos 1.14.0-rc.1. Source paths in their comments are relative to pkg/machinery/config,
+ * internal/app/machined/pkg or cmd.
  */
 export const subsystems: readonly Subsystem[] = [...ofNetwork, ...ofMachine, ...ofKubernetes, ...ofControlPlane];
 
 const apiServer = ['cluster.apiServer', 'cluster.controlPlane.localAPIServerPort'];
 
 /**
- * Places of the old form that exclude a document: Talos refuses both together (V1Alpha1ConflictValidate of each type), or then
- * ignores the old one (container/container.go).
+ * If a document and one of these old-form paths are both present, Talos either rejects the configuration
+ * (V1Alpha1ConflictValidate of each type) or ignores the old setting (container/container.go).
  */
 export const excludedBy: Readonly<Record<string, readonly string[]>> = {
   HostnameConfig: ['machine.network.hostname', 'machine.features.stableHostname'],
@@ -33,7 +34,7 @@ export const excludedBy: Readonly<Record<string, readonly string[]>> = {
   // The old discovery settings only accept the old identity.
   DiscoveryIdentityConfig: ['cluster.id', 'cluster.secret', 'cluster.discovery'],
   DiscoveryServiceConfig: ['cluster.discovery'],
-  // Talos 1.14.0 crashes in a loop beside the old service account, and refuses an old port without the old endpoint.
+  // With the old service account, Talos 1.14.0 crash-loops. It also rejects the old port without the old endpoint.
   KubeClusterConfig: [
     'cluster.clusterName',
     'cluster.controlPlane.endpoint',
@@ -57,7 +58,7 @@ export const excludedBy: Readonly<Record<string, readonly string[]>> = {
   KubeEtcdEncryptionConfig: ['cluster.secretboxEncryptionSecret', 'cluster.aescbcEncryptionSecret'],
 };
 
-/** Fields without which Talos refuses a document. In the old form, it often has a value of its own for them. */
+/** Talos rejects a document without these fields, although the old form often has defaults for them. */
 export const neededBy: Readonly<Record<string, readonly string[]>> = {
   UnattendedInstallConfig: ['provisioning.diskSelector.match'],
   KubeletConfig: ['image'],
@@ -71,7 +72,7 @@ export const neededBy: Readonly<Record<string, readonly string[]>> = {
   KubeProxyConfig: ['image'],
 };
 
-/** Documents without which another one does harm that Talos does not notice: the API server would not start, or forbid everything. */
+/** Talos does not check for these documents, but without them the API server fails to start or denies everything. */
 export const companionsOf: Readonly<Record<string, readonly string[]>> = {
   KubeAPIServerConfig: ['KubeAuthenticationConfig', 'KubeAuthorizerConfig'],
 };

@@ -3,85 +3,84 @@ import { type Content, fieldPathWords, Moved, type OldForm, type OldSection } fr
 
 export type ConvertedRole = 'controlplane' | 'worker';
 
-/** A document of the new form, or a part of one: files that are merged may each have some of its fields. */
+/** A document in the new form. It may be partial, because merged files can each set some of its fields. */
 export interface NewDocument {
   readonly kind: string;
-  /** null for kinds of which there is one. */
+  /** This is null for kinds that occur only once. */
   readonly name: string | null;
   readonly content: Readonly<Record<string, Content | undefined>>;
 }
 
-/** Files that are merged with the one that is converted, for any machine. */
+/** Gives access to the files that are merged with the file being converted, for any machine. */
 export interface OtherFiles {
-  /** What they have at a place of the old form, in their order. */
+  /** Returns the files' values at an old-form path, in merge order. */
   values(place: string): readonly unknown[];
   has(kind: string, name?: string): boolean;
 }
 
-/** What a rule has to know beside the part that it converts. */
 export interface Context {
-  /** The type of the machines that use the file; null if they are of both types. */
+  /** The role of the machines that use the file, or null if both roles use it. */
   readonly role: ConvertedRole | null;
-  /** All of these machines boot with systemd-boot; null if one did not say. */
+  /** This is true if all of those machines boot with systemd-boot, and null if one did not report it. */
   readonly bootsWithUki: boolean | null;
   /**
-   * No file that is merged before has anything of the subsystem, in either form. What Talos adds to the old form by itself is written
-   * there, and only there.
+   * This is true if no earlier file sets any part of the subsystem, in either form. The implicit defaults of the old
+   * form are written only to this first file.
    */
   readonly isFirst: boolean;
-  /** That of the cluster, if the file says so. */
+  /** The cluster endpoint, if the file sets it. */
   readonly endpoint: string | null;
   readonly earlier: OtherFiles;
-  /** All of them: those that are merged before it, and those after. */
+  /** This covers both the earlier and the later files. */
   readonly others: OtherFiles;
-  /** Whether the file itself has this document already. */
+  /** Checks whether the file being converted already has this document. */
   has(kind: string, name?: string): boolean;
 }
 
-/** A part of the configuration that is in the old form, or in the new one, but never in both. */
+/** A part of the configuration that is converted from the old form to the new one as a unit. */
 export interface Subsystem {
   readonly name: string;
-  /** Its places in the main document. */
+  /** These are the subsystem's field paths in the main document. */
   readonly takes: readonly string[];
-  /** The first Talos minor that knows all of it, if its kinds alone do not say so. */
+  /** The first Talos minor version that supports the subsystem, if its document kinds do not imply it. */
   readonly since?: string;
-  /** Talos uses both forms together; the new one wins. */
+  /** Talos accepts both forms together, and the new form takes precedence. */
   readonly isTogether?: true;
-  /** Workers refuse its documents. */
+  /** Workers reject the subsystem's documents. */
   readonly isForControlPlanes?: true;
-  /** What is not the same afterwards, so that it is only converted if the user names it. */
+  /** Describes how behaviour would change. If set, the subsystem is converted only when the user names it. */
   readonly onRequest?: string;
-  /** Those of its places that are copied and not removed, because another subsystem also uses them. */
+  /** Returns the paths that are copied but not removed, because another subsystem also uses them. */
   keeps?(old: OldForm, context: Context): readonly string[];
   makes(old: OldForm, context: Context): readonly NewDocument[];
 }
 
 type Fields = Readonly<Record<string, Content | undefined>>;
 
-/** The document, unless it would be empty. */
+/** Returns a list with the document, or an empty list if it would have no name and no fields. */
 export function document(kind: string, content: Fields, name: string | null = null): readonly NewDocument[] {
   const isEmpty = name === null && Object.values(content).every((value) => value === undefined);
   return isEmpty ? [] : [{ kind, name, content }];
 }
 
-/** Several fields under one name; undefined if all are missing. */
+/** Returns the fields, or undefined if none of them is set. */
 export const group = (content: Fields): Fields | undefined =>
   Object.values(content).every((value) => value === undefined) ? undefined : content;
 
-/** The old form reads "", 0 and {} as "not set". The new one often takes them at their word, or refuses them. */
+/** The old form treats "", 0 and {} as unset, but the new form often takes them literally or rejects them. */
 export function given(field: Moved | undefined): Moved | undefined {
   const value = field?.value;
   return value === '' || value === 0 || (isFields(value) && Object.keys(value).length === 0) ? undefined : field;
 }
 
-/** For settings whose new documents Talos merges by other rules than the old form. */
+/** Refuses a setting that is split across files, which Talos would merge differently in the new form. */
 export function refuseSplit(old: OldForm, what: string): void {
   old.refuse(
     `${what} is spread over several files, which Talos would merge differently in the new form: put it in one file`,
   );
 }
 
-/** A feature that is on if its document exists. Only the first file that has the feature can leave the document out. */
+/** In the new form, a feature is on if its document exists, so only the first file with it can omit the document. */
 export function isSwitchedOn(old: OldForm, place: string, { isFirst, others }: Context): boolean {
   const isOn = old.at(place).read('enabled') === true;
   if (!isOn && !isFirst) old.refuse(`${place} does not say that it is enabled`);
@@ -89,7 +88,7 @@ export function isSwitchedOn(old: OldForm, place: string, { isFirst, others }: C
   return isOn;
 }
 
-/** Fields that have the same name in both forms. */
+/** Copies fields that have the same name in both forms. */
 export const same = (section: OldSection, ...names: readonly string[]): Fields =>
   Object.fromEntries(names.map((name) => [name, given(section.take(name))]));
 
@@ -99,7 +98,7 @@ export function enabledBy(section: OldSection): boolean | undefined {
   return disabled === undefined ? undefined : disabled !== true;
 }
 
-/** The entries of a map, each as it is written; undefined if there are none. */
+/** Copies each entry of a map as written. Returns undefined if there are none. */
 export function fieldsIn(section: OldSection): Fields | undefined {
   const entries = section.entries().map(({ path }) => String(path.at(-1)));
   return entries.length === 0 ? undefined : Object.fromEntries(entries.map((name) => [name, section.take(name)]));
@@ -119,7 +118,7 @@ function decoded(text: string): string {
   }
 }
 
-/** A key or certificate: base64 in the old form, plain PEM in the new one. */
+/** Keys and certificates are base64 in the old form, and plain PEM in the new one. */
 export function pemIn(old: OldForm, section: OldSection, name: string): string | undefined {
   const value = section.read(name);
   if (typeof value !== 'string' || value === '') return undefined;

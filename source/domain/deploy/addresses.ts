@@ -1,9 +1,8 @@
 import { isAddress } from '../address.ts';
 
-/** Only what the user names is asked: a range is for some machines in a row, not for a search. */
+/** A range is meant for a few consecutive machines, not for scanning a network. */
 const mostAddresses = 64;
 
-/** Whether the text is one IPv4 or IPv6 address. */
 export const isOneAddress = (text: string): boolean => isFour(text) || /^[\da-f:]*:[\da-f:]*$/i.test(text);
 
 type Read = { readonly addresses: readonly string[] } | { readonly problem: string };
@@ -13,7 +12,7 @@ const octets = (address: string): readonly number[] => address.split('.').map(Nu
 const isFour = (text: string): boolean =>
   isAddress(text) && !text.includes(':') && octets(text).every((octet) => octet < 256);
 
-/** "192.168.1.21-23" and "192.168.1.21-192.168.1.23"; null for what is no range. */
+/** Parses "192.168.1.21-23" or "192.168.1.21-192.168.1.23". Returns null if the word is not a range. */
 function rangeOf(word: string): Read | null {
   const [from = '', to, ...more] = word.split('-');
   if (to === undefined || more.length > 0 || !isFour(from)) return null;
@@ -28,7 +27,7 @@ function rangeOf(word: string): Read | null {
   return { addresses: Array.from({ length: end - first + 1 }, (_, index) => `${before}.${first + index}`) };
 }
 
-/** The addresses that the user has typed, separated by blanks or commas; each once, in their order. */
+/** Parses addresses and ranges separated by spaces or commas. Duplicates are removed and order is kept. */
 export function readTypedAddresses(text: string): Read {
   const found = new Set<string>();
   for (const word of text.split(/[\s,]+/).filter(Boolean)) {
@@ -44,12 +43,11 @@ export function readTypedAddresses(text: string): Read {
   return found.size === 0 ? { problem: 'type at least one address' } : { addresses: [...found] };
 }
 
-/** The host of what was typed for the endpoint: also of a whole URL such as "https://192.168.1.50:6443". */
+/** Accepts a bare host or a full URL such as "https://192.168.1.50:6443". */
 export function typedHost(text: string): string {
   if (isOneAddress(text)) return text;
   const [, inBrackets, host = text] = /^(?:https:\/\/)?(?:\[(.*)\]|(.*?))(?::6443)?\/?$/.exec(text) ?? [];
   return inBrackets ?? host;
 }
 
-/** "1.13.3" is v1.13.3. */
 export const withLeadingV = (text: string): string => (/^\d/.test(text) ? `v${text}` : text);

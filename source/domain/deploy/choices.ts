@@ -13,68 +13,68 @@ import {
 
 export type MachineRole = 'controlplane' | 'worker';
 
-/** The choices for one machine. */
 export interface MachineChoices {
   readonly address: string;
   readonly role: MachineRole;
   readonly hostname: string;
-  /** The ID of the disk for Talos; null if none fits. */
+  /** The ID of the install disk, or null if no disk is suitable. */
   readonly disk: string | null;
-  /** `static`: it keeps its current address. */
+  /** With `static`, the machine keeps its current address. */
   readonly network: 'dhcp' | 'static';
   readonly extensions: readonly string[];
 }
 
-/** One document of a patch, or a part of the main one. */
+/** One document of a patch, or a fragment of the main document. */
 export type PatchDocument = Readonly<Record<string, unknown>>;
 
-/** What a new node needs of a running cluster beside its secrets, because `gen config` has other defaults. */
+/** The settings that a new node must copy from a running cluster, because `gen config` has other defaults. */
 export interface SharedSettings {
-  /** For all nodes: the network. */
+  /** These network settings apply to all nodes. */
   readonly all: readonly PatchDocument[];
-  /** For control planes: each of them applies the manifests of the cluster again, e.g. those of its network plug-in. */
+  /** Control planes need these settings because each one reapplies the cluster's manifests, e.g. for the CNI. */
   readonly controlPlanes: readonly PatchDocument[];
-  /** The virtual IP that the control planes share; null for none. */
+  /** The virtual IP that the control planes share, or null if there is none. */
   readonly virtualAddress: string | null;
-  /** Settings that have no place in the wanted form, as in "KubeFlannelCNIConfig backendMTU": a new control plane would undo them. */
+  /**
+   * The target form cannot express these settings (e.g. "KubeFlannelCNIConfig backendMTU"), so a new control plane
+   * would undo them.
+   */
   readonly lost: readonly string[];
 }
 
-/** A cluster that is running already. */
 export interface JoinedCluster {
   readonly name: string;
-  /** As in "https://192.168.1.101:6443". */
+  /** An example is "https://192.168.1.101:6443". */
   readonly endpoint: string;
-  /** The Talos version that its configurations are made for: the one that it was created with. */
+  /** Configurations are generated for this Talos version, which the cluster was created with. */
   readonly contract: string;
   readonly talos: string;
   readonly kubernetes: string;
   readonly controlPlanes: number;
   /** The first new machine replaces a control plane that is dead. */
   readonly replacesControlPlane?: boolean;
-  /** The host names of all nodes. */
+  /** These are the host names of all nodes. */
   readonly nodes: readonly string[];
-  /** Whether the folder has the secrets of this cluster. */
+  /** This is true if the folder has the secrets of this cluster. */
   readonly isInFolder: boolean;
   readonly shared?: SharedSettings;
 }
 
-/** The choices for the cluster. */
 export interface ClusterChoices {
-  /** Whether the machines join the running cluster instead of becoming a new one. */
+  /** If true, the machines join the running cluster instead of forming a new one. */
   readonly joins: boolean;
-  /** The folder has the configurations already: only which machine gets which one can be chosen. */
+  /** The folder already has the configurations, so the user only chooses which machine gets which. */
   readonly isPrepared?: boolean;
   readonly name: string;
-  /** The host of the Kubernetes endpoint; null: the first control plane. */
+  /** The host of the Kubernetes endpoint, or null to use the first control plane. */
   readonly endpoint: string | null;
-  /** Whether the endpoint is a virtual IP that the control planes share. */
+  /** If true, the endpoint is a virtual IP that the control planes share. */
   readonly isVirtual: boolean;
   readonly talos: string;
   readonly kubernetes: string;
-  /** The Talos version that the configurations are made for. */
+  /** Configurations are generated for this Talos version. */
   readonly contract: string;
-  /** Whether control planes run workloads. */
+  /** If true, control planes also run workloads. */
   readonly schedules: boolean;
 }
 
@@ -83,16 +83,16 @@ export interface DeployChoices {
   readonly machines: readonly MachineChoices[];
 }
 
-/** Three control planes survive the failure of one. More cost speed and gain little. */
+/** Three control planes survive the failure of one. More would slow the cluster down for little gain. */
 const mostControlPlanes = 3;
 
-/** The oldest image in use: every machine has to understand its configuration. */
+/** The oldest version matters because every machine must understand its configuration. */
 export function bootedVersion(machines: readonly BareMachine[]): string | null {
   const versions = machines.flatMap(({ talos }) => talos ?? []).sort(compareVersions);
   return versions[0] ?? null;
 }
 
-/** The latest patch of the minor that the machines were booted from. */
+/** Prefers the latest patch release of the minor version that the machines were booted from. */
 function defaultTalos(machines: readonly BareMachine[], releases: ReleaseTable): string {
   const booted = bootedVersion(machines);
   if (booted === null)
@@ -104,7 +104,7 @@ function defaultTalos(machines: readonly BareMachine[], releases: ReleaseTable):
 export const defaultKubernetes = (talos: string, releases: ReleaseTable): string =>
   releaseOf(releases, talos)?.kubernetes ?? '';
 
-/** With two machines one control plane is better than two: two tolerate no failure, and each can stop the cluster. */
+/** One control plane is better than two, because either of two would stop the cluster by failing. */
 const controlPlanesOf = (machines: number): number => (machines < mostControlPlanes ? 1 : mostControlPlanes);
 
 function machineDefaults(machine: BareMachine, role: MachineRole, hostname: string): MachineChoices {
@@ -118,7 +118,7 @@ function machineDefaults(machine: BareMachine, role: MachineRole, hostname: stri
   };
 }
 
-/** @param count - how many of them become control planes */
+/** @param count - the number of machines that become control planes */
 function machinesWith(machines: readonly BareMachine[], count: number, names: KnownNames): readonly MachineChoices[] {
   const placeOf = (index: number): readonly [string, number] =>
     index < count ? [prefixes.controlplane, index + 1] : [prefixes.worker, index + 1 - count];
@@ -136,8 +136,8 @@ function joining(machines: readonly BareMachine[], running: JoinedCluster, names
     ...{ name, contract, talos, kubernetes },
     ...{ endpoint: virtualAddress, isVirtual, schedules: false },
   };
-  // Two control planes are worse than one, so either all that are missing or none. Of an even number one was lost, or it is no
-  // better than one less.
+  // Two control planes are worse than one, so add all the missing ones or none. An even number needs one more, because
+  // either one was lost or it is no safer than one fewer.
   const lacking = running.replacesControlPlane
     ? 1
     : Math.max(mostControlPlanes - controlPlanes, controlPlanes % 2 === 0 ? 1 : 0);
@@ -148,9 +148,8 @@ function joining(machines: readonly BareMachine[], running: JoinedCluster, names
 }
 
 /**
- * Choices that work without a single change.
- *
- * @param running - the cluster that the machines join; null: a new one
+ * Returns choices that work without any edits.
+ * @param running - the cluster that the machines join, or null for a new cluster
  */
 export function defaultChoices(
   machines: readonly BareMachine[],
@@ -178,7 +177,7 @@ export function defaultChoices(
 
 const prefixes: Readonly<Record<MachineRole, string>> = { controlplane: 'control', worker: 'worker' };
 
-/** Gives a machine the other role, and another name if it has a numbered one: a control plane is no "worker-1". */
+/** Switches a machine's role. A numbered host name such as "worker-1" is changed to match. */
 export function withOtherRole(
   choices: DeployChoices,
   choice: MachineChoices,
@@ -197,7 +196,6 @@ export function withOtherRole(
 export const controlPlanes = ({ machines }: DeployChoices): readonly MachineChoices[] =>
   machines.filter(({ role }) => role === 'controlplane');
 
-/** The host of the Kubernetes endpoint. */
 export const endpointHost = (choices: DeployChoices): string =>
   choices.cluster.endpoint ?? controlPlanes(choices)[0]?.address ?? '';
 
@@ -206,7 +204,6 @@ export const endpointUrl = (choices: DeployChoices): string => {
   return `https://${host.includes(':') ? `[${host}]` : host}:6443`;
 };
 
-/** How many control planes there are, and how many may fail. */
 export function toleranceWords(count: number): string {
   if (count <= 1) return '1 control plane: if it fails, the cluster stops';
   const failures = Math.floor((count - 1) / 2);
@@ -216,12 +213,12 @@ export function toleranceWords(count: number): string {
   return `${count} control planes: ${tolerated}${isEven ? `, as with ${count - 1}` : ''}`;
 }
 
-/** A machine with a configuration in the folder. */
+/** A machine that already has a configuration in the folder. */
 export interface PreparedMachine {
   readonly name: string;
   readonly role: MachineRole;
   readonly addresses: readonly string[];
-  /** The disk in its configuration, as in "/dev/nvme0n1"; null if a selector chooses it. */
+  /** The configured install disk, e.g. "/dev/nvme0n1", or null if a selector chooses it. */
   readonly disk: string | null;
 }
 

@@ -4,7 +4,7 @@ import type { BareMachine, BootedImage } from './machine.ts';
 interface Rule {
   readonly extension: string;
   readonly reason: string;
-  /** Exists for this architecture only; null: for all. */
+  /** The only architecture that the extension exists for, or null if it exists for all. */
   readonly architecture: 'amd64' | null;
   isFor(machine: BareMachine): boolean;
 }
@@ -27,7 +27,7 @@ const isMadeBy =
   ({ system }: BareMachine): boolean =>
     system !== null && maker.test(`${system.manufacturer ?? ''} ${system.product ?? ''}`);
 
-/** Those of the Image Factory (siderolabs/extensions). Microcode and graphics exist for amd64 only. */
+/** These extensions come from siderolabs/extensions. Microcode and graphics exist for amd64 only. */
 const rules: readonly Rule[] = [
   {
     extension: 'siderolabs/amd-ucode',
@@ -78,7 +78,7 @@ export interface Proposed {
   readonly reason: string;
 }
 
-/** The extensions that the hardware of a machine needs, by name; none while its architecture is unknown. */
+/** Lists the extensions that a machine's hardware needs, or none if its architecture is unknown. */
 export const proposeExtensions = (machine: BareMachine): readonly Proposed[] =>
   machine.architecture === null
     ? []
@@ -87,10 +87,10 @@ export const proposeExtensions = (machine: BareMachine): readonly Proposed[] =>
         .filter((rule) => rule.isFor(machine))
         .map(({ extension, reason }) => ({ extension, reason }));
 
-/** Whether extensions can be added to its image without losing anything else that was made into it. */
+/** Adding extensions is only safe if it cannot drop other customisations of the image. */
 export const canExtend = ({ schematic, contents }: BootedImage): boolean => schematic === null || contents !== null;
 
-/** The extensions for a machine: those of its image, and what its hardware needs, if that can be added. */
+/** Returns the booted image's extensions, plus those that the hardware needs if they can be added. */
 export function defaultExtensions(machine: BareMachine): readonly string[] {
   const { image } = machine;
   const needed = canExtend(image) ? proposeExtensions(machine).map(({ extension }) => extension) : [];
@@ -99,17 +99,15 @@ export function defaultExtensions(machine: BareMachine): readonly string[] {
 
 const emptySchematic = 'customization: {}\n';
 const extensionsPart = /^ {4}systemExtensions:\n(?: {8}.*\n)*/m;
-/** What the Image Factory writes after the extensions. */
+/** The Image Factory writes these sections after the extensions. */
 const laterPart = /^ {4}(?:bootloader|secureboot|diskImage):/m;
 
-/** The extensions in a schematic, in their order. */
 export const extensionsIn = (schematic: string): readonly string[] =>
   [...(extensionsPart.exec(schematic)?.[0] ?? '').matchAll(/^ {12}- (\S+)$/gm)].map(([, name = '']) => name);
 
 /**
- * The file that an Image Factory makes an image from. Its hash is the ID of the schematic, so every blank counts.
- *
- * @param base - the schematic of the image that the machine was booted from: all but its extensions stays
+ * Builds an Image Factory schematic. Its ID is the hash of this text, so whitespace matters.
+ * @param base - the schematic of the booted image, of which only the extensions are changed
  */
 export function schematicText(extensions: readonly string[], base: string | null = null): string {
   const before = base ?? emptySchematic;
@@ -122,15 +120,15 @@ export function schematicText(extensions: readonly string[], base: string | null
   return `${rest.slice(0, at)}${part}${rest.slice(at)}`.replace(/^customization:\n$/m, emptySchematic);
 }
 
-/** What a machine installs. */
+/** The image that a machine will install. */
 export interface WantedImage {
-  /** The schematic; null: that of the image it was booted from, whose contents are unknown. */
+  /** The schematic's YAML, or null to reuse the booted image's schematic, whose contents are unknown. */
   readonly text: string | null;
   readonly isSigned: boolean;
   readonly platform: string;
 }
 
-/** The image it was booted from, with other extensions. */
+/** Returns the booted image with its extensions replaced. */
 export function wantedImage({ image }: BareMachine, extensions: readonly string[]): WantedImage {
   const isSame =
     extensions.length === image.extensions.length && extensions.every((name) => image.extensions.includes(name));
@@ -150,6 +148,6 @@ const parts: readonly (readonly [part: RegExp, words: string])[] = [
   [/^ {4}secureboot:/m, 'Secure Boot keys'],
 ];
 
-/** What else is in a schematic, in words. */
+/** Returns a label for each section of the schematic other than the extensions. */
 export const otherParts = (schematic: string): readonly string[] =>
   parts.flatMap(([part, words]) => (part.test(schematic) ? words : []));

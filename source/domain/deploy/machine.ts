@@ -4,30 +4,30 @@ import type { DiskView } from '../disks.ts';
 import type { Link } from '../tabs/network.ts';
 import type { Processor, SystemInformation } from '../tabs/overview.ts';
 
-/** A PCI device, in the words of its database. */
+/** A PCI device as the PCI ID database describes it. */
 export interface Card {
-  /** As in "Display controller". */
+  /** An example is "Display controller". */
   readonly kind: string;
   readonly vendor: string;
   readonly product: string;
 }
 
-/** The image that a machine was booted from. null means unknown. */
+/** The image that a machine was booted from. A null field is unknown. */
 export interface BootedImage {
-  /** The ID of its schematic; null also if no Image Factory made it. */
+  /** The schematic ID, which is also null if the image did not come from an Image Factory. */
   readonly schematic: string | null;
-  /** The contents of that schematic. */
+  /** This is the schematic's YAML. */
   readonly contents: string | null;
-  /** The host of the Image Factory that made it. */
+  /** This is the host of the Image Factory that built the image. */
   readonly factory: string | null;
   readonly extensions: readonly string[];
-  /** As in "metal". */
+  /** An example is "metal". */
   readonly platform: string | null;
-  /** Whether it is signed for Secure Boot. */
+  /** This is true if the image is signed for Secure Boot. */
   readonly isSigned: boolean | null;
 }
 
-/** A part of a machine that could not be read. Its value in `BareMachine` is empty, which then means unknown. */
+/** A part of a machine that could not be read. Its field in `BareMachine` is left empty. */
 export interface UnreadPart {
   readonly part:
     | 'Talos version'
@@ -48,14 +48,14 @@ export interface UnreadPart {
   readonly problem: string;
 }
 
-/** A machine in maintenance mode: booted, without a configuration. null means unknown. */
+/** A machine in maintenance mode, which has booted without a configuration. A null field is unknown. */
 export interface BareMachine {
   readonly address: string;
-  /** The version of the image that it was booted from, as in "v1.13.3". */
+  /** The Talos version of the booted image, e.g. "v1.13.3". */
   readonly talos: string | null;
-  /** "amd64" or "arm64". */
+  /** This is "amd64" or "arm64". */
   readonly architecture: string | null;
-  /** The name that the network gave it. */
+  /** This is the host name that the network assigned. */
   readonly hostname: string | null;
   readonly system: SystemInformation | null;
   readonly processors: readonly Processor[];
@@ -70,7 +70,7 @@ export interface BareMachine {
   readonly unread: readonly UnreadPart[];
 }
 
-/** The first of these parts that could not be read, in words; null if all were read. */
+/** Describes the first of these parts that could not be read, or returns null if all were read. */
 export function whyUnread({ unread }: BareMachine, ...parts: readonly UnreadPart['part'][]): string | null {
   const found = unread.find(({ part }) => parts.includes(part));
   return found ? unreadText(found) : null;
@@ -78,15 +78,14 @@ export function whyUnread({ unread }: BareMachine, ...parts: readonly UnreadPart
 
 export const unreadText = ({ part, problem }: UnreadPart): string => `cannot read its ${part}: ${problem}`;
 
-/** The address by which the machine was found, with its prefix and its link. */
+/** Returns the address that the machine was found at, with its prefix length and link. */
 export const ownAddress = ({ addresses, address }: BareMachine): LinkAddress | null =>
   addresses.find((one) => one.address.split('/')[0] === address) ?? null;
 
-/** Whether it is reached there, or the address is one of its others. */
 export const hasAddress = ({ addresses, address }: BareMachine, wanted: string): boolean =>
   address === wanted || addresses.some((one) => one.address.split('/')[0] === wanted);
 
-/** The architecture by the makers of its parts; null if they do not tell. */
+/** Guesses from the processor and system names. Returns null if they are inconclusive. */
 export function guessArchitecture(
   processors: readonly Processor[],
   system: SystemInformation | null,
@@ -99,19 +98,18 @@ export function guessArchitecture(
   return isArm || /^overlay:/m.test(schematic ?? '') ? 'arm64' : null;
 }
 
-/** Talos needs 10 GB (its documentation, "System Requirements"). */
+/** Talos needs 10 GB, according to "System Requirements" in its documentation. */
 const leastBytes = 10_000_000_000;
 
-/** What Talos calls its own partitions. */
 const ofTalos = ['META', 'STATE', 'EPHEMERAL'];
 
-/** The best for a system disk first. */
+/** The best transport for a system disk comes first. */
 const transports = ['nvme', 'sata', 'ata', 'sas', 'scsi', 'virtio', 'mmc'];
 
 export const hasTalos = ({ volumes }: DiskView): boolean =>
   volumes?.some(({ name }) => name !== null && ofTalos.includes(name)) === true;
 
-/** What is on the disk and would be erased, in words; null if it is empty. */
+/** Describes what an installation would erase, or returns null if the disk is empty. */
 export function dataOn(disk: DiskView): string | null {
   if (hasTalos(disk)) return 'Talos is installed on it';
   const { volumes } = disk;
@@ -122,9 +120,8 @@ export function dataOn(disk: DiskView): string | null {
   return contents.length === 0 ? count : `${count}: ${contents.join(', ')}`;
 }
 
-/** Why Talos cannot be installed on the disk, in words; null if it can. */
 export function whyNoSystem({ readOnly, transport, madeOf, bytes, id }: DiskView): string | null {
-  // The stick or ISO that the machine was booted from, among others.
+  // This includes the USB stick or ISO that the machine was booted from.
   const isOther = readOnly || madeOf.length > 0 || /^(sr|fd)\d/.test(id);
   if (isOther || transport === null || transport === 'usb') return 'not for Talos';
   return bytes !== null && bytes < leastBytes ? 'too small for Talos, which needs 10 GB' : null;
@@ -135,19 +132,19 @@ const rank = (disk: DiskView): number => {
   return (dataOn(disk) === null ? 0 : transports.length + 1) + (at === -1 ? transports.length : at);
 };
 
-/** The disks that Talos can be installed on, the best first: empty before used, fast before slow. */
+/** Lists the suitable disks, with empty ones before used ones and fast ones before slow ones. */
 export const installDisks = ({ disks }: BareMachine): readonly DiskView[] =>
   disks.filter((disk) => whyNoSystem(disk) === null).toSorted((one, other) => rank(one) - rank(other));
 
-/** What identifies a disk. Its path may belong to another disk after the next boot. */
+/** A path is the last resort, because it may belong to another disk after the next boot. */
 export type DiskMark =
   | { readonly by: 'serial' | 'wwid'; readonly value: string }
   | { readonly by: 'path'; readonly value: string };
 
-/** Talos before 1.14 reads a serial number as a pattern. */
+/** Talos before 1.14 treats a serial number as a glob. */
 const isPattern = /[*?[\]{}\\!]/;
 
-/** @param all - the disks of the machine; cheap ones can share a serial number */
+/** @param all - all disks of the machine, because cheap disks can share a serial number */
 export function markOf(disk: DiskView, all: readonly DiskView[]): DiskMark {
   const { serial, wwid, path } = disk;
   const isOwn = (key: 'serial' | 'wwid'): boolean =>
@@ -157,40 +154,38 @@ export function markOf(disk: DiskView, all: readonly DiskView[]): DiskMark {
   return { by: 'path', value: path };
 }
 
-/** Whether the machine has the disk with this serial number, WWID or path. */
+/** Checks whether the machine has a disk with this serial number, WWID or path. */
 export const hasDisk = ({ disks }: BareMachine, mark: string): boolean =>
   disks.some(({ serial, wwid, path }) => [serial, wwid, path].includes(mark));
 
-/** "nvme0n1, 1.0 TB, Samsung SSD 980, S5GXNF0R". @param data - what would be lost; before the parts that a narrow screen cuts off */
+/** Returns e.g. "nvme0n1, 1.0 TB, Samsung SSD 980, S5GXNF0R". `data` comes early so that it is not truncated. */
 export const diskText = ({ id, bytes, model, serial }: DiskView, data: string | null = null): string =>
   [id, bytes === null ? null : bytesText(bytes), data, model, serial].filter(Boolean).join(', ');
 
 export const hostnamePattern = /^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/;
 
-/** The patch of one machine in the folder. */
 export interface NamedPatch {
   readonly name: string;
   readonly text: string;
 }
 
-/** Names that are in use. */
 export interface KnownNames {
-  /** Nodes of the running cluster. */
+  /** These are the names of the running cluster's nodes. */
   readonly nodes: readonly string[];
   readonly patches: readonly NamedPatch[];
 }
 
-/** A name that the network gave, unless Talos made it up. */
+/** Returns the host name that the network assigned, or null if it was generated automatically. */
 function givenName({ hostname }: BareMachine): string | null {
   const [label = ''] = (hostname ?? '').toLowerCase().split('.');
   return hostnamePattern.test(label) && !/^(talos-|localhost$|ip-\d)/.test(label) ? label : null;
 }
 
-/** Whether the patch installs Talos on a disk of this machine. */
+/** A patch belongs to a machine if it mentions the serial number or WWID of one of its disks. */
 const isFor = ({ text }: NamedPatch, { disks }: BareMachine): boolean =>
   disks.some(({ serial, wwid }) => [serial, wwid].some((mark) => mark && text.includes(mark)));
 
-/** The first one that is not taken, as in "worker-2" for ["worker", 1]. */
+/** Counts up from the given number, so ["worker", 1] gives "worker-2" if "worker-1" is taken. */
 export function freeName([prefix, first]: readonly [string, number], taken: ReadonlySet<string | null>): string {
   let number = first;
   while (taken.has(`${prefix}-${number}`)) number++;
@@ -198,9 +193,8 @@ export function freeName([prefix, first]: readonly [string, number], taken: Read
 }
 
 /**
- * Names for machines: what the folder calls them, else what the network does, else a free number such as "worker-2".
- *
- * @param placeOf - as in ["worker", 2] for the second worker, by index
+ * Prefers a machine's name in the folder, then its network name, then a numbered one such as "worker-2".
+ * @param getNameParts - maps a machine's index to a prefix and number, e.g. ["worker", 2]
  */
 export function proposeHostnames(
   machines: readonly BareMachine[],

@@ -1,10 +1,10 @@
 import type { WithoutCredentials } from '../machine.ts';
 import type { MachineRole } from './choices.ts';
 
-/** How a machine responds to a request with the talosconfig. `unknown`: its certificate has another authority, or there is no talosconfig. */
+/** The result of a request with the talosconfig. `unknown` means a different CA, or no talosconfig. */
 export type WithTalosconfig = 'answers' | 'expired' | 'unknown' | 'refused' | 'silent';
 
-/** Where a machine is on its way into a cluster. `late`: it has its configuration, but is not a node yet. */
+/** A machine's progress towards joining a cluster. `late` means configured long ago, but not yet a node. */
 export type Situation =
   | 'waiting'
   | 'member'
@@ -18,14 +18,14 @@ export type Situation =
   | 'refused'
   | 'silent';
 
-/** For a moment after it got its configuration, a machine still responds without one. In ms. */
+/** A machine stays in maintenance mode for a moment after it receives its configuration. */
 const returnsAfterMs = 60_000;
-/** Installing takes minutes; with a slow connection, more of them. In ms. */
+/** Installation takes a few minutes, or longer on a slow connection. */
 const lateAfterMs = 15 * 60_000;
 
 /**
- * @param configuredFor - how long ago talos-tui sent it a configuration, in ms; null if it did not
- * @param stage - what the machine reports to the talosconfig; null if unknown
+ * @param configuredForMs - the time since talos-tui sent the configuration, or null if it has not
+ * @param stage - the machine stage read with the talosconfig, or null if unknown
  */
 export function situationOf(
   withTalosconfig: WithTalosconfig,
@@ -40,12 +40,12 @@ export function situationOf(
   if (without === 'answers' && configuredFor === null) return 'waiting';
   if (without === 'answers') return (configuredFor ?? 0) > returnsAfterMs ? 'returned' : 'installing';
   if (without === 'too old') return 'too old';
-  // It restarts while it installs Talos.
+  // A configured machine does not respond while it restarts during the installation.
   if (configuredFor !== null) return installing;
   return without === 'configured' ? 'foreign' : without;
 }
 
-/** A busy machine misses a request now and then. That does not send it back to its installation. */
+/** A busy member sometimes misses a request, which must not reset its state to `installing`. */
 export const situationAfter = (
   before: Situation | undefined,
   now: Situation,
@@ -53,9 +53,9 @@ export const situationAfter = (
 ): Situation => (before === 'member' && now === 'installing' && without !== 'answers' ? 'member' : now);
 
 interface SituationWords {
-  /** For a column. */
+  /** This text fits a table column. */
   readonly short: string;
-  /** What it means, and what to do next. */
+  /** This text explains the state and what to do next. */
   readonly long: string;
 }
 
@@ -109,55 +109,54 @@ export const situationWords: Readonly<Record<Situation, SituationWords>> = {
  */
 export type EtcdStanding = 'waiting' | 'timed out' | 'learner' | 'running' | null;
 
-/** A machine of the deployment, as it is now. */
+/** The current state of a machine in the deployment. */
 export interface DeployedMachine {
   readonly address: string;
   readonly hostname: string;
   readonly role: MachineRole;
   readonly situation: Situation;
-  /** Talos reports that everything on it runs. */
+  /** Talos reports that everything on the machine is running. */
   readonly isReady: boolean;
   readonly etcd: EtcdStanding;
-  /** The user continues without it. */
+  /** The user chose to continue without this machine. */
   readonly isLeftOut: boolean;
 }
 
-/** What talos-tui has done already, from its journal. */
+/** The steps that talos-tui has already taken, according to its journal. */
 export interface DeployHistory {
-  /** The control plane that got the order to bootstrap last, and when, in ms since the epoch; null before that. */
+  /** The control plane that was last sent a bootstrap request and when (ms since the epoch), or null. */
   readonly bootstrap: {
     readonly address: string;
     readonly at: number;
-    /** Those that got it before. */
+    /** These control planes were sent a bootstrap request earlier. */
     readonly earlier?: readonly string[] | undefined;
   } | null;
-  /** Whether the secrets were made for this deployment. If so, no other cluster can have them. */
+  /** If true, the secrets were generated for this deployment, so no other cluster can have them. */
   readonly hasNewSecrets: boolean;
-  /** Control planes in the folder that are not part of this deployment. */
+  /** These control planes are in the folder, but not part of this deployment. */
   readonly others: readonly string[];
-  /** Whether the machines join a running cluster. */
+  /** If true, the machines join a running cluster. */
   readonly isAddition: boolean;
 }
 
 export type DeployStep =
-  /** Send a machine its configuration. */
   | { readonly kind: 'configure'; readonly address: string }
   | {
       readonly kind: 'bootstrap';
       readonly address: string;
-      /** Control planes that are not responding, and may run a cluster with these secrets. */
+      /** These control planes are not responding, and may already run a cluster with these secrets. */
       readonly silent: readonly string[];
-      /** Those that got the order before, and were left out since. */
+      /** These control planes were sent a bootstrap request earlier, and have since been left out. */
       readonly told: readonly string[];
     }
   | { readonly kind: 'wait'; readonly words: string; readonly isEtcdStarting?: true }
-  /** The machine needs the user. */
+  /** The machine needs the user's attention. */
   | { readonly kind: 'stuck'; readonly address: string }
   /** The user has left out all machines, or all control planes of a new cluster. */
   | { readonly kind: 'empty' }
   | { readonly kind: 'finished' };
 
-/** A machine that restarts forgets the order to bootstrap; after this time it is offered again. In ms. */
+/** A machine that restarts forgets the bootstrap request, so the bootstrap is offered again after this time. */
 const bootstrapMs = 120_000;
 
 const names = (machines: readonly DeployedMachine[]): string => machines.map(({ hostname }) => hostname).join(', ');
@@ -176,7 +175,7 @@ function aboutEtcd(
     return { kind: 'wait', words: 'etcd is starting; this takes about a minute', isEtcdStarting: true };
   }
   const ready = planes.filter(({ etcd }) => etcd === 'waiting' || etcd === 'timed out');
-  // Each may have started a cluster without saying so: another one would start a second cluster.
+  // A machine that got a bootstrap request may have started a cluster, so bootstrapping another is unsafe.
   const ordered = bootstrap ? [bootstrap.address, ...(bootstrap.earlier ?? [])] : [];
   const told = all.filter(({ address }) => ordered.includes(address));
   const open = told.filter((one) => !one.isLeftOut && !ready.includes(one));
@@ -184,7 +183,7 @@ function aboutEtcd(
   if (!first || open.length > 0) {
     return { kind: 'wait', words: `Waiting until ${names(open.length > 0 ? open : planes)} can start etcd` };
   }
-  // One that is still installing has no cluster yet.
+  // A machine that is still installing cannot be running a cluster yet.
   const silent = planes.filter((one) => !ready.includes(one) && one.situation !== 'installing');
   const unknown = hasNewSecrets ? [] : [...silent.map(({ hostname }) => hostname), ...others];
   const before = told.filter(({ isLeftOut }) => isLeftOut).map(({ hostname }) => hostname);
@@ -192,9 +191,8 @@ function aboutEtcd(
 }
 
 /**
- * What comes next, decided by what the machines report now. So it also continues a deployment that was interrupted.
- *
- * @param now - in ms since the epoch
+ * Decides from the machines' current state, so it can also resume an interrupted deployment.
+ * @param now - the time in ms since the epoch
  */
 export function nextStep(all: readonly DeployedMachine[], history: DeployHistory, now: number): DeployStep {
   const machines = all.filter(({ isLeftOut }) => !isLeftOut);

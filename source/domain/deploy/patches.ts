@@ -4,18 +4,17 @@ import { controlPlanes, type DeployChoices, endpointHost, type MachineChoices, t
 import { type BareMachine, type DiskMark, markOf, ownAddress } from './machine.ts';
 
 /**
- * The minor version whose forms a configuration has: that with which the cluster was made, whatever runs there now.
- *
- * @param contract - as in `cluster.yaml`: "v1.13.3" or "v1.13"; null if it is no version
+ * Returns the minor version that determines the configuration format, whichever version runs now. The `contract` comes
+ * from `cluster.yaml`, e.g. "v1.13.3" or "v1.13". The result is null if it is invalid.
  */
 export const contractMinor = (contract: string): string | null => /^v?(\d+\.\d+)/.exec(contract)?.[1] ?? null;
 
 const isMadeFrom = (minor: string, contract: string): boolean =>
   compareMinors(contractMinor(contract) ?? minor, minor) >= 0;
 
-/** Since then, host name, addresses, name servers and virtual IP have documents of their own, and exclude the old fields. */
+/** Since 1.12, host name, addresses, name servers and virtual IP have documents that replace the old fields. */
 const hasNetworkDocuments = (contract: string): boolean => isMadeFrom('1.12', contract);
-/** Since then, the same is true of all other settings used here. */
+/** Since 1.14, all the other settings used here also have their own documents. */
 export const hasDocuments = (contract: string): boolean => isMadeFrom('1.14', contract);
 
 export const patchDocument = (kind: string, fields: PatchDocument): PatchDocument => ({
@@ -24,12 +23,11 @@ export const patchDocument = (kind: string, fields: PatchDocument): PatchDocumen
   ...fields,
 });
 
-/** Where Talos is installed, and from which image. */
 interface Installation {
   readonly mark: DiskMark;
   readonly path: string;
   readonly image: string;
-  /** Whether there is data on the disk; the user has confirmed that it is erased. */
+  /** This is true if the disk holds data. The user has confirmed that it may be erased. */
   readonly wipe: boolean;
 }
 
@@ -47,7 +45,10 @@ function installDocument({ mark, image, wipe }: Installation): PatchDocument {
   });
 }
 
-/** `.machine.install`. The selector decides; the path replaces the default, and tells readers which disk was meant. */
+/**
+ * Builds `.machine.install`. The selector takes precedence, so the path only documents the disk and replaces the
+ * default.
+ */
 const installFields = ({ mark, path, image, wipe }: Installation): PatchDocument => ({
   disk: path,
   ...(mark.by === 'path' ? {} : { diskSelector: { [mark.by]: mark.value } }),
@@ -55,12 +56,11 @@ const installFields = ({ mark, path, image, wipe }: Installation): PatchDocument
   wipe,
 });
 
-/** What a machine has to know of its network. */
 interface MachineNetwork {
   readonly hostname: string;
-  /** Its current address, with its link; null if unknown. */
+  /** The machine's current address and link, or null if unknown. */
   readonly own: LinkAddress | null;
-  /** Whether it keeps that address; else it asks DHCP. */
+  /** If true, the machine keeps that address instead of using DHCP. */
   readonly isFixed: boolean;
   readonly gateway: string | null;
   readonly nameservers: readonly string[];
@@ -103,11 +103,11 @@ function networkDocuments(network: MachineNetwork): readonly PatchDocument[] {
   ];
 }
 
-/** `.machine.network`, as Talos 1.11 and older have it. */
+/** Builds `.machine.network` for Talos 1.11 and older. */
 function networkFields(network: MachineNetwork): PatchDocument {
   const { hostname, own, isFixed, gateway, nameservers, virtualAddress } = network;
   const anywhere = gateway?.includes(':') ? '::/0' : '0.0.0.0/0';
-  // A link that is named here asks DHCP only if it is told to.
+  // A link that is listed here uses DHCP only if that is set explicitly.
   const addresses = isFixed
     ? {
         addresses: [own?.address],
@@ -123,7 +123,7 @@ function networkFields(network: MachineNetwork): PatchDocument {
   };
 }
 
-/** `patches/nodes/NAME.yaml`, for this machine only. @param image - of its schematic, with the version */
+/** Builds `patches/nodes/NAME.yaml`. `image` is the installer image of the machine's schematic and version. */
 export function machinePatch(
   choices: DeployChoices,
   choice: MachineChoices,
@@ -140,7 +140,7 @@ export function machinePatch(
     : [{ machine: { ...machineFields, network: networkFields(network) } }];
 }
 
-/** `patches/controlplane.yaml`, for all control planes; empty if the defaults of Talos fit. */
+/** Builds `patches/controlplane.yaml`, which is empty if the Talos defaults are sufficient. */
 export function controlPlanePatch({ cluster }: DeployChoices): readonly PatchDocument[] {
   if (!cluster.schedules) return [];
   return hasDocuments(cluster.contract)
@@ -148,7 +148,6 @@ export function controlPlanePatch({ cluster }: DeployChoices): readonly PatchDoc
     : [{ cluster: { allowSchedulingOnControlPlanes: true } }];
 }
 
-/** Explains the folder in a few lines. */
 export function readmeText(choices: DeployChoices): string {
   const names = choices.machines.map(({ hostname }) => hostname).join(', ');
   const count = controlPlanes(choices).length;
@@ -162,12 +161,12 @@ Talos cluster of ${names} (${count} control plane${count === 1 ? '' : 's'}).
 `;
 }
 
-/** A file of the folder that a deployment makes, and how it compares with the one that is there. */
+/** A file that a deployment writes to the folder, compared with the existing file. */
 export interface DeployFile {
-  /** Below the folder. */
+  /** The path is relative to the folder. */
   readonly file: string;
   readonly text: string;
-  /** The text that would be replaced; null if there is none, or it is the same. */
+  /** The text that would be replaced, or null if the file is new or unchanged. */
   readonly before: string | null;
   readonly isThere: boolean;
 }

@@ -5,7 +5,7 @@ export interface DeployPhase {
   readonly state: 'waiting' | 'running' | 'done';
 }
 
-/** How far a deployment is. A phase that needs the user is not running. */
+/** A phase that is waiting for the user does not count as running. */
 export function deployPhases(
   all: readonly DeployedMachine[],
   step: DeployStep,

@@ -13,16 +13,15 @@ import {
 import { type BareMachine, hasAddress, hostnamePattern, ownAddress, type UnreadPart, whyUnread } from './machine.ts';
 import { contractMinor } from './patches.ts';
 
-/** What is wrong with the choices. @param about - the address of the machine; null for the cluster */
+/** A validation error. `about` is the machine's address, or null for the cluster. */
 export interface ChoiceProblem {
   readonly about: string | null;
   readonly what: 'name' | 'endpoint' | 'talos' | 'kubernetes' | 'role' | 'hostname' | 'disk' | 'network' | 'extensions';
   readonly text: string;
 }
 
-/** What the choices are compared with. */
 interface Known {
-  /** The chosen machines. */
+  /** These are only the chosen machines. */
   readonly machines: readonly BareMachine[];
   readonly running: JoinedCluster | null;
   readonly table: ReleaseTable;
@@ -36,7 +35,7 @@ const problemsIn = (about: string | null, rules: readonly Rule[]): readonly Choi
 const isHost = (text: string): boolean =>
   isOneAddress(text) || text.split('.').every((label) => hostnamePattern.test(label));
 
-/** Whether this Talos runs the Kubernetes version: a machine refuses a configuration with another one. */
+/** A machine rejects a configuration with a Kubernetes version that its Talos does not support. */
 function supports(talos: string, kubernetes: string, table: ReleaseTable): boolean {
   const range = releaseOf(table, talos)?.kubernetesRange;
   const minor = minorOf(kubernetes);
@@ -166,7 +165,7 @@ function machineProblems(
   ]);
 }
 
-/** A machine that is in the list with two of its addresses would get two configurations. */
+/** A machine that is listed under two of its addresses would get two configurations. */
 const sameProblems = (machines: readonly BareMachine[]): readonly ChoiceProblem[] =>
   machines.flatMap(({ address }) => {
     const same = machines.find((one) => one.address !== address && hasAddress(one, address));
@@ -186,9 +185,7 @@ const preparedProblems = ({ machines }: DeployChoices): readonly ChoiceProblem[]
   });
 
 /**
- * What has to be corrected first.
- *
- * @param seen - at least the chosen machines
+ * @param discovered - a list that includes at least the chosen machines
  * @param running - the cluster that the machines can join
  */
 export function problemsOf(

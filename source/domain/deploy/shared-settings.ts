@@ -4,23 +4,23 @@ import { type Fields, isFields } from '../fields.ts';
 import type { PatchDocument, SharedSettings } from './choices.ts';
 import { hasDocuments, patchDocument } from './patches.ts';
 
-/** The same settings, whichever form they are written in. Only what is no default of `gen config`. */
+/** The settings that differ from the `gen config` defaults, independent of the configuration form. */
 interface ClusterSettings {
   readonly network: Fields;
-  /** As in "flannel" or "none". */
+  /** The name of the CNI, e.g. "flannel" or "none". */
   readonly plugin: string;
-  /** Of a plug-in that is not Flannel. */
+  /** These are the manifest URLs of a CNI other than Flannel. */
   readonly pluginUrls: readonly unknown[];
   readonly flannel: Fields;
   readonly proxy: Fields;
   readonly dns: Fields;
-  /** Whether kube-proxy has arguments of the old form: in the new one it reads a file, and ignores most of them. */
+  /** This is true if kube-proxy has old-form arguments. The new form uses a file and ignores most of them. */
   readonly hasOldArguments: boolean;
-  /** Whether control planes run workloads. */
+  /** If true, control planes also run workloads. */
   readonly schedules: boolean;
 }
 
-/** What `gen config` writes, whatever its version is. */
+/** These defaults are the same in every version. */
 const defaults: Fields = {
   dnsDomain: 'cluster.local',
   podSubnets: ['10.244.0.0/16'],
@@ -31,7 +31,7 @@ const defaults: Fields = {
   config: {},
 };
 
-/** Those that are no default, with "disabled" of the old form as in the new one. An image belongs to the Kubernetes version. */
+/** Also turns "disabled" into "enabled". The image is dropped because it depends on the Kubernetes version. */
 const own = (value: unknown): Fields =>
   Object.fromEntries(
     Object.entries(isFields(value) ? value : {})
@@ -46,7 +46,7 @@ const isEmpty = (fields: Fields): boolean => Object.keys(fields).length === 0;
 
 const ofControlPlane = 'node-role.kubernetes.io/control-plane';
 
-/** Each part is in one of the forms: Talos refuses both together. */
+/** Each setting is in only one form, because Talos rejects both together. */
 function settingsIn(documents: readonly ConfigurationDocument[]): ClusterSettings {
   const old = (...path: readonly string[]): unknown => valueAt(documents, 'v1alpha1', 'cluster', ...path);
   const found = (kind: string): Fields | undefined => documents.find((one) => one.kind === kind)?.value;
@@ -69,7 +69,7 @@ function settingsIn(documents: readonly ConfigurationDocument[]): ClusterSetting
 
 const unlessEmpty = (name: string, fields: Fields): Fields => (isEmpty(fields) ? {} : { [name]: fields });
 
-/** Fields that the old form has, too. */
+/** These fields also exist in the old form. */
 const oldNames = [
   ...['dnsDomain', 'podSubnets', 'serviceSubnets', 'enabled', 'mode', 'extraArgs'],
   'kubeNetworkPoliciesEnabled',
@@ -77,7 +77,7 @@ const oldNames = [
 
 type Written = Omit<SharedSettings, 'virtualAddress'>;
 
-/** Up to 1.13, all of it is in the main document. */
+/** Up to Talos 1.13, all of these settings are in the main document. */
 function oldForm({ network, plugin, pluginUrls, flannel, proxy, dns, schedules }: ClusterSettings): Written {
   const lost: string[] = [];
   const written = (kind: string, fields: Fields): Fields =>
@@ -110,7 +110,7 @@ function oldForm({ network, plugin, pluginUrls, flannel, proxy, dns, schedules }
   };
 }
 
-/** Since 1.14, each part is a document. */
+/** Since Talos 1.14, each group of settings has its own document. */
 function newForm(settings: ClusterSettings): Written {
   const { network, plugin, pluginUrls, flannel, proxy, dns, schedules, hasOldArguments } = settings;
   const written = (kind: string, fields: Fields): readonly PatchDocument[] =>
@@ -146,8 +146,8 @@ function virtualAddressOf(documents: readonly ConfigurationDocument[]): string |
 }
 
 /**
- * @param documents - the configuration of a control plane that runs, in whatever form
- * @param contract - the Talos version that the new configurations are made for
+ * @param documents - the configuration of a running control plane, in either form
+ * @param contract - the Talos version that the new configurations are generated for
  */
 export function sharedSettings(documents: readonly ConfigurationDocument[], contract: string): SharedSettings {
   const settings = settingsIn(documents);

@@ -8,9 +8,9 @@ import type { Patient } from './patient.ts';
 
 export interface Access {
   readonly now: number;
-  /** Why nothing can be read; null if something can. */
+  /** The failure that prevents all reads, or null if something can be read. */
   readonly trouble: Failure | null;
-  /** When the certificate of the talosconfig ends, in ms since the epoch; null if unknown. */
+  /** The expiry time of the talosconfig's certificate in ms since the epoch, or null if unknown. */
   readonly certificateNotAfter: number | null;
 }
 
@@ -19,15 +19,11 @@ const urgentMs = 7 * 24 * 3_600_000;
 
 const common = { node: null, opens: { tab: 'overview' } } as const;
 
-/** The address of a control plane that responds: talosctl makes a talosconfig with exactly one. */
+/** Finds a responding control plane, because talosctl needs exactly one to issue a talosconfig. */
 export const issuerIn = (nodes: readonly NodeRecord[]): string | undefined =>
   nodes.find((node) => node.contact.state === 'answering' && roleOfNode(node) === 'controlplane')?.address;
 
-/**
- * Whether the talosconfig still opens the cluster, and for how long.
- *
- * @param controlPlane - the address of one, which can issue a new certificate
- */
+/** @param controlPlane - the address of a control plane that can issue a new certificate */
 export function examineCertificate(
   { certificateNotAfter: notAfter, now }: Pick<Access, 'certificateNotAfter' | 'now'>,
   controlPlane?: string,
@@ -62,7 +58,7 @@ export function examineCertificate(
   };
 }
 
-/** Several machines rarely fail at once: then the cause is between here and them. */
+/** Several machines rarely fail at once, so the cause is probably the connection to them. */
 function whyAllSilent(patients: readonly Patient[]): Failure | null {
   const isUnheard = ({ node, withoutCredentials = 'silent' }: Patient): boolean =>
     isSilent(node) &&
@@ -75,7 +71,7 @@ function whyAllSilent(patients: readonly Patient[]): Failure | null {
   return { kind: 'unavailable', message: 'no machine responds', hint };
 }
 
-/** Each machine says itself why it refuses: that explains more than the error of the endpoint. */
+/** If every machine has its own reason for refusing us, those reasons are more useful than the endpoint's error. */
 const isExplained = ({ kind }: Failure, patients: readonly Patient[]): boolean =>
   kind === 'certificate' &&
   patients.length > 0 &&
@@ -85,13 +81,13 @@ const isExplained = ({ kind }: Failure, patients: readonly Patient[]): boolean =
       (withoutCredentials === 'configured' && node.contact.error?.kind === 'certificate'),
   );
 
-/** What prevents every reading. */
+/** Reports a failure that prevents all reads. */
 export function examineAccess(
   { certificateNotAfter, now, ...access }: Access,
   patients: readonly Patient[],
 ): DoctorCheck {
   const trouble = access.trouble ?? whyAllSilent(patients);
-  // The look at the certificate says it, too.
+  // The certificate check already reports an expired certificate.
   const isTold = trouble?.kind === 'certificate-expired' && (certificateNotAfter ?? now + 1) <= now;
   const finding = (failure: Failure): DoctorFinding => ({
     ...common,

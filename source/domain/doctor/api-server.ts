@@ -2,10 +2,10 @@ import { apiServerProblemOf, apiServerWords } from '../api-server.ts';
 import type { DoctorCheck } from './finding.ts';
 import type { Patient } from './patient.ts';
 
-/** The same as for its pod, of which this says more. */
+/** This equals the key of the static pod's finding, which this more detailed finding replaces. */
 export const apiServerKey = 'static-pod:kube-apiserver';
 
-/** What the live view knows to be wrong with the API server of a control plane; none if it knows of nothing. */
+/** Reports an API server problem that the live view has detected. Returns no check if there is none. */
 export function apiServerCheck({ node }: Pick<Patient, 'node'>): readonly DoctorCheck[] {
   const problem = apiServerProblemOf(node);
   if (problem === null) return [];

@@ -8,10 +8,8 @@ import { checkIfFound, type DoctorCheck, type DoctorFinding } from './finding.ts
 import type { Patient } from './patient.ts';
 
 /**
- * A boot loader whose default is not the version that runs. There is no check if the default is unknown, because GRUB, an old
- * Talos and a role that may not read files are no problem.
- *
- * @param own - what was done to this machine
+ * Reports a boot loader whose default is not the running version. Returns null if the default is unknown, which is
+ * normal with GRUB, an old Talos, or a role that cannot read files.
  */
 export function bootDefaultCheck({ node, exam }: Patient, own: readonly PastChange[]): DoctorCheck | null {
   const [loaded, running, at] = [exam('defaultVersion'), talosVersionOf(node), bootedAt(node)];
@@ -19,7 +17,7 @@ export function bootDefaultCheck({ node, exam }: Patient, own: readonly PastChan
   const next = nextBootOf(running, loaded.value, installationsOf(own, [], { at, version: running }));
   if (next === null || next.state === 'installed') return null;
   const isCertain = next.state === 'did not boot';
-  // Somebody else's upgrade looks the same while it drains the node.
+  // An upgrade started by someone else looks the same while it drains the node.
   const isBusy =
     lastValue(node.facts.kubernetes)?.cordoned === true || lastValue(node.facts.machineStatus)?.stage !== 'running';
   if (!isCertain && isBusy) return null;

@@ -2,12 +2,12 @@ import { type FindingName, findingKinds, findingNames, isApart, isProblem } from
 import { byGravity, type DoctorFinding } from './finding.ts';
 import { canCause } from './plausible.ts';
 
-/** The findings of each name on each node; those of the whole cluster have no node. */
+/** Findings indexed by name and node. Cluster-wide findings have no node. */
 type Places = ReadonlyMap<string, readonly DoctorFinding[]>;
 
 const placeOf = (name: FindingName, node: string | null): string => `${name} ${node ?? ''}`;
 
-/** What may explain this finding, the best first: of the cluster, of its node, or of the nodes that it depends on. */
+/** Lists causes, best first, from the cluster, the finding's node and the nodes that it depends on. */
 function causesOf(effect: DoctorFinding, places: Places): readonly DoctorFinding[] {
   const nodes = [...new Set([null, effect.node, ...(effect.concerns ?? [])])];
   return (findingKinds[effect.name].causes ?? [])
@@ -15,7 +15,7 @@ function causesOf(effect: DoctorFinding, places: Places): readonly DoctorFinding
     .filter((one) => one !== effect && canCause(one, effect));
 }
 
-/** A cause with everything that follows from it, also by way of others. */
+/** A root cause with all of its direct and indirect effects. */
 export interface Trouble {
   readonly cause: DoctorFinding;
   readonly follows: readonly DoctorFinding[];
@@ -26,7 +26,7 @@ const isQuorum = ({ name }: DoctorFinding): boolean => name === 'etcd-quorum';
 const byName = (a: DoctorFinding, b: DoctorFinding): number =>
   findingNames.indexOf(a.name) - findingNames.indexOf(b.name);
 
-/** 0 is the most urgent. */
+/** Rank 0 is the most urgent. */
 function urgencyOf({ cause, follows }: Trouble): number {
   const isBad = ({ gravity, name }: DoctorFinding): boolean =>
     gravity === 'bad' && name !== 'dns' && name !== 'unknown';
@@ -36,8 +36,8 @@ function urgencyOf({ cause, follows }: Trouble): number {
 }
 
 /**
- * Each finding once: as a cause, or below the one that it follows from. A lost quorum never stands below anything: it comes
- * right after its causes, which come first.
+ * Lists each finding once, either as a cause or under its root cause. A lost quorum is never listed as an effect. Its
+ * causes come first, and it follows them directly.
  */
 export function traceCauses(findings: readonly DoctorFinding[]): readonly Trouble[] {
   const places = Map.groupBy(
@@ -48,7 +48,7 @@ export function traceCauses(findings: readonly DoctorFinding[]): readonly Troubl
     const [cause] = isQuorum(finding) ? [] : causesOf(finding, places);
     if (cause === undefined) return finding;
     if (!seen.includes(cause)) return rootOf(cause, [...seen, finding]);
-    // Of findings that explain each other, the same one must win from wherever the search starts.
+    // In a cycle of causes, the same finding must be the root wherever the search starts.
     const circle = [...seen.slice(seen.indexOf(cause)), finding];
     return findings.filter((one) => circle.includes(one)).toSorted(byName)[0] ?? finding;
   };
@@ -64,11 +64,11 @@ export function traceCauses(findings: readonly DoctorFinding[]): readonly Troubl
     .toSorted((a, b) => rankOf(a) - rankOf(b) || byName(a.cause, b.cause) || byGravity(a.cause, b.cause));
 }
 
-/** Whether a notice that is nobody's cause is still worth quoting under this problem. */
+/** Checks whether a notice that is not a known cause is still worth quoting under this problem. */
 export const mayExplain = (notice: DoctorFinding, problem: DoctorFinding): boolean =>
   notice.name === 'log-errors'
     ? problem.node === null || problem.node === notice.node
     : problem.node === notice.node && findingKinds[problem.name].causes?.includes(notice.name) === true;
 
-/** A notice counts once it explains a problem. */
+/** A notice counts as a problem once it explains one. */
 export const includesProblem = ({ cause, follows }: Trouble): boolean => [cause, ...follows].some(isProblem);

@@ -7,7 +7,7 @@ import { listed } from '../words.ts';
 import { type DoctorFinding, toOurClock } from './finding.ts';
 import type { Patient } from './patient.ts';
 
-/** What happened to a machine: a change from the audit log, or one that only the machine reports. */
+/** A change from the audit log, or an event that only the machine reports. */
 export type Happening = (
   | PastChange
   | {
@@ -17,16 +17,16 @@ export type Happening = (
       readonly what: string;
     }
 ) & {
-  /** How to take it back, for people; missing if that is unknown, or needless. */
+  /** Advice on how to undo the change, if that is known and useful. */
   readonly undo?: string;
 };
 
 const mostChanges = 3;
 
-/** Just after its start, a machine reads its configuration itself. */
+/** A machine loads its configuration just after it boots, which is not a change. */
 const readsItMs = 2 * minute;
 
-/** A machine keeps no earlier configuration, so what restarted is all that it can tell of a change. */
+/** A machine keeps no earlier configuration, so restarted services are the only clue to what changed. */
 function changedElsewhere({ node, exam }: Patient, changes: readonly PastChange[]): readonly Happening[] {
   const at = toOurClock(node, lastValue(exam('configurationAt')));
   if (at === null || at - (bootedAt(node) ?? 0) < readsItMs) return [];
@@ -46,7 +46,7 @@ function changedElsewhere({ node, exam }: Patient, changes: readonly PastChange[
   ];
 }
 
-/** A start that one of our commands explains is part of that change. */
+/** A boot that one of our commands caused is part of that change, and is not listed separately. */
 function startOf({ node }: Patient, changes: readonly PastChange[]): readonly Happening[] {
   const at = bootedAt(node);
   if (at === null) return [];
@@ -107,7 +107,6 @@ function inWords(change: PastChange, next: PastChange | undefined): Happening {
 /** These are steps of a drain, which is itself a step of another change. */
 const ofDrain: readonly PastChange['kind'][] = ['read', 'evict', 'cordon', 'uncordon'];
 
-/** One entry for each change. */
 const ownChanges = (changes: readonly PastChange[]): readonly Happening[] =>
   [
     ...Map.groupBy(
@@ -116,7 +115,7 @@ const ownChanges = (changes: readonly PastChange[]): readonly Happening[] =>
     ).values(),
   ].flatMap((own) => own.flatMap((one, at) => (keeps(one, own[at - 1]) ? [] : inWords(one, own[at + 1]))));
 
-/** The same change on several nodes is one entry, dated by the last. */
+/** The same change on several nodes becomes one entry, with the time of the latest. */
 function merged(newestFirst: readonly Happening[]): readonly Happening[] {
   const same = Map.groupBy(newestFirst, (one) => ('end' in one ? `${one.what} ${one.end}` : one.what));
   return [...same.values()].flatMap(([last, ...others]): readonly Happening[] => {
@@ -131,10 +130,10 @@ function merged(newestFirst: readonly Happening[]): readonly Happening[] {
   });
 }
 
-/** A change that held for this long before the next one is no suspect. */
+/** A change that worked for this long before the next change or the problem is not a suspect. */
 const heldMs = 15 * minute;
 
-/** What happened to these nodes in the hour before a problem began, newest first. */
+/** Lists the changes to these nodes in the hour before a problem started, newest first. */
 export function changesBefore(
   { cause, addresses }: { readonly cause: Pick<DoctorFinding, 'since'>; readonly addresses: readonly string[] },
   changes: readonly PastChange[],
@@ -144,7 +143,7 @@ export function changesBefore(
   const until = cause.since ?? now;
   const isTheirs = (node: string | null): boolean =>
     addresses.length === 0 || node === null || addresses.includes(node);
-  // Filtered first: with many nodes and problems, everything that each machine tells takes seconds.
+  // Filter first, because going through every machine takes seconds with many nodes and problems.
   const theirs = changes.filter(({ node }) => isTheirs(node));
   const told = patients
     .filter(({ node }) => isTheirs(node.address))

@@ -7,7 +7,6 @@ import { checkIfFound, type DoctorCheck, type DoctorFinding, toOurClock } from '
 import type { Patient } from './patient.ts';
 import { cleanLine } from './witness-line.ts';
 
-/** Every address by which the machine is known. */
 export const hostsOfPatient = ({ node, exam }: Patient): readonly string[] =>
   [
     node.address,
@@ -15,7 +14,7 @@ export const hostsOfPatient = ({ node, exam }: Patient): readonly string[] =>
     ...(lastValue(exam('addresses')) ?? []).map(({ address }) => address),
   ].map(hostOf);
 
-/** The link that has the address at which it is asked. */
+/** Returns the link that has the address at which we contact the node. */
 const mainLink = ({ node, exam }: Patient): string | undefined =>
   lastValue(exam('addresses'))?.find(({ address }) => hostOf(address) === hostOf(node.address))?.link;
 
@@ -49,7 +48,7 @@ const wrongSetting = (
 /** Talos retries at least once a minute. */
 const failsWithinMs = 3 * 60_000;
 
-/** Its last recent failure to call this endpoint. */
+/** Returns the node's latest log line about a recent failed request to this endpoint. */
 function failedCall({ node, now, exam }: Patient, endpoint: string): string | undefined {
   const lines = [
     ...(lastValue(exam('kernelLog')) ?? []),
@@ -62,11 +61,11 @@ function failedCall({ node, now, exam }: Patient, endpoint: string): string | un
   });
 }
 
-/** The addresses of nodes whose log should be read to see whether their endpoint works. */
+/** Returns the addresses of nodes whose logs must be read to see whether their endpoint works. */
 export const withOtherEndpoint = (patients: readonly Patient[]): ReadonlySet<string> =>
   new Set(otherEndpoints(patients).map(({ patient }) => patient.node.address));
 
-/** Another endpoint may be intended, e.g. at another site: it is only wrong if it fails. */
+/** A different endpoint may be intended, e.g. at another site, so it is only reported if it fails. */
 const wrongEndpoints = (patients: readonly Patient[]): readonly DoctorFinding[] =>
   otherEndpoints(patients).flatMap(({ patient, own, usual }) => {
     const line = failedCall(patient, own);
@@ -78,7 +77,7 @@ const wrongEndpoints = (patients: readonly Patient[]): readonly DoctorFinding[] 
     });
   });
 
-/** Machines that share a value. Two names of one machine have the same identity. */
+/** Finds values that several machines share. A machine listed twice has one identity, so it does not count. */
 function sharing(patients: readonly Patient[], valuesOf: (patient: Patient) => readonly string[]) {
   const identityOf = ({ node }: Patient) => (isSilent(node) ? null : lastValue(node.facts.identity));
   const pairs = patients
@@ -99,7 +98,7 @@ const sameNodeNames = (patients: readonly Patient[]): readonly DoctorFinding[] =
     ),
   );
 
-/** Only addresses at which a machine is asked: pod networks, virtual IPs and load balancers repeat on purpose. */
+/** Only contact addresses count, because pod networks, virtual IPs and load balancers repeat on purpose. */
 function sameAddresses(patients: readonly Patient[]): readonly DoctorFinding[] {
   const virtual = patients
     .flatMap(({ exam }) => lastValue(exam('sharedAddresses')) ?? [])
@@ -121,7 +120,7 @@ function sameAddresses(patients: readonly Patient[]): readonly DoctorFinding[] {
   );
 }
 
-/** Settings that are certainly wrong, given those of the other machines. */
+/** Reports settings that are definitely wrong when compared with the other machines. */
 export function settingsChecks(patients: readonly Patient[]): readonly DoctorCheck[] {
   const findings = [wrongEndpoints, sameNodeNames, sameAddresses].flatMap((find) => find(patients));
   return checkIfFound('settings', '', findings);

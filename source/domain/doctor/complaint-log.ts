@@ -9,24 +9,24 @@ import { quoteOf } from './witness-line.ts';
 
 /** One entry that Talos itself logged. */
 export interface TalosMessage {
-  /** By our clock, in ms since the epoch. */
+  /** The time by our clock, in ms since the epoch. */
   readonly at: number;
   /** Only the log of controller-runtime has levels. */
   readonly level: Level | null;
   readonly controller: string | null;
-  /** Without the fields of a controller or another component. */
+  /** The text excludes the structured fields that controllers and other components append. */
   readonly text: string;
-  /** The field `error`; empty if it has none. */
+  /** This is the `error` field, or empty if there is none. */
   readonly error: string;
 }
 
 /** In a container, the time is repeated after the tag. */
 const ofTalos = /^(?:user: +\w+: \[\S+\]:|[\d/]{10} [\d:.]+) \[talos\] (?:[\d/]{10} [\d:.]+ )?(.*)/;
 const ofRuntime = /^\d{4}-\S+\s+(DEBUG|INFO|WARN|ERROR)\s+(.*)/;
-/** The further lines of an entry, and the installer's output. */
+/** This matches an entry's continuation lines and the installer's output. */
 const untagged = /^(?:user: +\w+: \[\S+\]:|\s)(.*)/;
 
-/** Not parsed as JSON, because the kernel cuts long lines. */
+/** The fields are not parsed as JSON, because the kernel truncates long lines. */
 function fieldsOf(words: string): Pick<TalosMessage, 'controller' | 'text' | 'error'> {
   const controller = /"controller": ?"([\w.]+)/.exec(words)?.[1] ?? null;
   if (controller === null && !words.includes('{"component":')) return { controller, text: words, error: '' };
@@ -34,17 +34,17 @@ function fieldsOf(words: string): Pick<TalosMessage, 'controller' | 'text' | 'er
   return { controller, text: words.split(/\s\{"/, 1)[0] ?? '', error: unescaped(error) };
 }
 
-/** In the log of machined, the error of a task has a line of its own, with nothing before it. */
+/** In the machined log, a task's error is on its own line without a prefix. */
 const furtherLine = (line: string, last: TalosMessage | undefined): string | undefined =>
   untagged.exec(line)?.[1] ?? (last?.text.endsWith('error:') ? line : undefined);
 
 const sameEntryMs = 1000;
 
-/** An error of several lines announces the next with a colon. */
+/** In a multi-line error, a trailing colon announces the next line. */
 const goesOn = (last: TalosMessage, at: number | null): boolean =>
   last.controller === null && (at ?? last.at) - last.at < sameEntryMs && /:\s*$|occurred:/.test(last.text);
 
-/** Times are still by the machine's clock. */
+/** The returned times are still by the machine's clock. */
 const messagesIn = oncePerLog((lines: readonly string[]): readonly TalosMessage[] => {
   const messages: TalosMessage[] = [];
   for (const line of lines) {
@@ -62,7 +62,7 @@ const messagesIn = oncePerLog((lines: readonly string[]): readonly TalosMessage[
   return messages;
 });
 
-/** What Talos logged, oldest first, from all logs that were read. An entry can be in several of them. */
+/** Merges the messages of all logs that were read, oldest first. An entry may appear more than once. */
 export function talosMessagesOf({ node, exam }: Pick<Patient, 'node' | 'exam'>): readonly TalosMessage[] {
   const logs = [
     // A container shows the kernel log of its host.
@@ -76,21 +76,19 @@ export function talosMessagesOf({ node, exam }: Pick<Patient, 'node' | 'exam'>):
     .sort((a, b) => a.at - b.at);
 }
 
-/** The stack of a panic, and the prefix that only repeats the name of the controller. */
+/** This matches a panic's stack trace, and the prefix that only repeats the controller's name. */
 const aroundPanic = /^controller "[\w.]+" (?=panicked)|\s+goroutine \d+ \[.*/gs;
 
-/** An error of Talos as people read it. */
 export const cleanError = (text: string): string =>
   quoteOf({
     message: text.replace(aroundPanic, '').replace(/\d+ errors?(?:\(s\))? occurred:\s*(?:\* )?/g, ''),
     rest: '',
   });
 
-/** The message with its error. */
 export const quoteTalos = ({ text, error }: TalosMessage): string =>
   cleanError(text === 'controller failed' ? error : [text, error].filter(Boolean).join(': '));
 
-/** The same complaint, again and again until now. */
+/** A series of repeated log errors that is still continuing. */
 export interface Streak {
   readonly since: number;
   readonly last: TalosMessage;
@@ -103,7 +101,7 @@ const longestPauseMs = 150_000;
 /** The doctor reads a log once a minute. */
 const stoppedAfterMs = 180_000;
 
-/** The unbroken series at the end of these messages; null if it has stopped. */
+/** Returns the unbroken series at the end of these messages, or null if it has stopped. */
 export function streakOf(messages: readonly TalosMessage[], now: number): Streak | null {
   const last = messages.at(-1);
   if (!last || now - last.at > stoppedAfterMs) return null;

@@ -12,7 +12,7 @@ import { kindOfMessage } from './recurring.ts';
 const leastFailures = 4;
 const opens = { log: 'controller-runtime' } as const;
 
-/** For lines without a level. */
+/** This detects errors in lines that have no log level. */
 export const soundsBad = /\b(?:error|fail(?:ed|ure)|cannot|unable|invalid|panicked|no suitable)\b/i;
 
 /** Diagnostics, memory kills and volumes are read as resources, and have their own findings. */
@@ -25,9 +25,9 @@ const isComplaint = (one: TalosMessage): boolean =>
   (one.level ?? 3) >= 3 &&
   (one.error !== '' || soundsBad.test(one.text));
 
-/** Go names the URL only if a request got no response. */
+/** Go includes the URL in an error only if the request got no response. */
 const unanswered = /"https:\/\/([^/"]+)\/(?:apis?|version|healthz|readyz)\b/;
-/** What the clients of the API server, the kubelet and etcd say while those are away. */
+/** Clients log these errors while the API server, the kubelet or etcd is down. */
 const ofOthers =
   /:10250|:2379|etcdserver|Authorization error|Unauthorized|no sync for|occurred:\s+timeout$|nodes? "[^"]*" not found|the server (?:is currently|was) unable|an error on the server|^[^"]*deadline exceeded/;
 
@@ -37,15 +37,15 @@ const usesApi = ({ controller }: TalosMessage): boolean =>
 const isOfApi = (one: TalosMessage): boolean =>
   usesApi(one) && (unanswered.test(one.error) || ofOthers.test(one.error));
 
-/** Healthy machines ask in vain for ever: for DHCP on a spare port, or one of several time servers. */
+/** Some requests fail forever on healthy machines, e.g. DHCP on a spare port or one of several time servers. */
 const isTolerated = ({ controller, text }: TalosMessage): boolean =>
   !/^(?:controller failed|campaign failure)$/.test(text) && /^(?:network|time)\./.test(controller ?? '');
 
-/** These prepare etcd, the kubelet and the static pods. */
+/** These controllers prepare etcd, the kubelet and the static pods. */
 const isEssential = ({ controller }: TalosMessage): boolean =>
   /^(?:k8s\.(?!Node(?:Apply|Label|Taint|Annotation))|etcd\.|secrets\.|cri\.)/.test(controller ?? '');
 
-/** The boot or a service waits for something that Talos has to provide. */
+/** Checks whether the boot or a service is waiting for something that Talos must provide. */
 function isWaiting({ facts }: NodeRecord): boolean {
   const services = lastValue(facts.services) ?? [];
   if (services.some((one) => one.state === 'Waiting' && !hasServiceFailed(one))) return true;
@@ -72,7 +72,7 @@ function controllerFinding(last: TalosMessage, since: number, does: string, node
     name: isOfLink && explains ? 'link' : 'controller',
     key: `controller:${last.controller}`,
     subject: kindOfMessage(quote),
-    // A controller that prepares Kubernetes and crashes leaves the node with old settings and certificates.
+    // If a controller that prepares Kubernetes crashes, the node is left with old settings and certificates.
     gravity: explains && last.text === 'controller failed' ? 'warning' : 'notice',
     text: `${last.controller} ${does}${isShort ? `: ${quote}` : does === 'reports' ? ' an error' : ''}`,
     evidence: [{ label: 'Talos log', text: quote }],
@@ -95,7 +95,7 @@ function ownFindings(messages: readonly TalosMessage[], patient: Patient): reado
       const isWorthIt = !isTolerated(streak.last) || (isWaiting(node) && !isFresh(patient));
       return isWorthIt ? controllerFinding(streak.last, streak.since, 'keeps failing', node) : [];
     }
-    // Some controllers say once what they lack, and then wait for it.
+    // Some controllers log once what they are missing, and then wait silently.
     const last = all.findLast(({ level }) => level !== 1);
     const waits = last && complaints.includes(last) && last.text !== 'controller failed' && isEssential(last);
     return waits && isWaiting(node) && now - last.at > 2 * minute
@@ -104,7 +104,7 @@ function ownFindings(messages: readonly TalosMessage[], patient: Patient): reado
   });
 }
 
-/** Talos stays with a time server that responds. It reports its clock as synchronised for ever after the first response. */
+/** Talos sticks with a time server that responds. After the first response, it always reports the clock as synchronised. */
 function timeFindings(messages: readonly TalosMessage[], { exam, now }: Patient): readonly NodeFinding[] {
   const errors = messages.filter(({ controller, error }) => controller === 'time.SyncController' && error !== '');
   const streak = streakOf(errors, now);
@@ -124,10 +124,10 @@ function timeFindings(messages: readonly TalosMessage[], { exam, now }: Patient)
   ];
 }
 
-/** An API server that restarts is back sooner. */
+/** An API server that only restarts is back within this time. */
 const apiAwayMs = 4 * minute;
 
-/** One finding for all controllers that cannot reach Kubernetes. */
+/** Returns one finding for all controllers that cannot reach Kubernetes. */
 function apiFindings(messages: readonly TalosMessage[], patient: Patient): readonly NodeFinding[] {
   const failed = messages.filter((one) => isComplaint(one) && isOfApi(one));
   const byHost = Map.groupBy(failed, ({ error }) => unanswered.exec(error)?.[1] ?? '');
@@ -135,7 +135,7 @@ function apiFindings(messages: readonly TalosMessage[], patient: Patient): reado
     const streak = streakOf(all, patient.now);
     return streak && streak.count >= leastFailures && streak.lastsMs >= apiAwayMs ? [{ ...streak, host }] : [];
   });
-  // The cluster endpoint says more than KubePrism, which only passes requests on.
+  // An error about the cluster endpoint is more useful than one about KubePrism, which only forwards requests.
   const best =
     lasting.find(({ host }) => !/^(?:$|127\.|localhost)/.test(host)) ??
     lasting.find(({ host }) => host !== '') ??
@@ -169,7 +169,7 @@ function apiFindings(messages: readonly TalosMessage[], patient: Patient): reado
   ];
 }
 
-/** Controllers of Talos that fail again and again, whichever they are. */
+/** Reports any Talos controller that fails repeatedly. */
 export function controllerFindings(messages: readonly TalosMessage[], patient: Patient): readonly NodeFinding[] {
   return [...ownFindings(messages, patient), ...timeFindings(messages, patient), ...apiFindings(messages, patient)];
 }

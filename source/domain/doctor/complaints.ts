@@ -28,7 +28,7 @@ const failedSequence = /^fatal sequencer error in "(\w+)" sequence: (.*)/;
 const installerStarts = /^starting (?:upgrade|installation)|running Talos installer/;
 const newSequence = /^\w+ sequence: \d+ phase|^starting (?:upgrade|installation)/;
 
-/** The failure of the last thing that Talos set out to do: a boot, an installation, an upgrade, a reset. */
+/** Reports a failure of Talos' latest sequence: a boot, an installation, an upgrade or a reset. */
 function taskFindings(messages: Messages, patient: Patient): readonly NodeFinding[] {
   const own = messages.slice(messages.findLastIndex(({ text }) => newSequence.test(text)) + 1);
   const matchOf = ({ text }: TalosMessage) =>
@@ -87,14 +87,14 @@ function restoreFindings(patient: Patient): readonly NodeFinding[] {
 const imageIn = ({ text }: TalosMessage): string | undefined =>
   (/failed to pull image "([^"]+)"/.exec(text) ?? /^level=.* image=(\S+)/.exec(text))?.[1];
 
-/** An image with a name of its own can only be told from the others by what it is not. */
+/** A custom kubelet image can have any name, so it is recognised by ruling out etcd and the installer. */
 const isImageOf = (id: string, image: string | undefined): boolean =>
   image !== undefined && (id === 'kubelet' ? !/etcd|installer/.test(image) : image.includes(id));
 
 const pullAdvice =
   'Check that the tag exists, and that the machine reaches the registry: gateway, name servers, mirror, credentials.';
 
-/** Talos retries for 20 minutes, while the service only says that it is preparing. It logs each distinct error once. */
+/** Talos retries a pull for 20 minutes while the service shows `Preparing`. It logs each distinct error once. */
 function pullFindings(messages: Messages, patient: Patient): readonly NodeFinding[] {
   const { node, now } = patient;
   const preparing = servicesOf(patient).filter(({ state }) => state === 'Preparing');
@@ -105,7 +105,7 @@ function pullFindings(messages: Messages, patient: Patient): readonly NodeFindin
     const failures = since.slice(pulled + 1).filter((one) => isImageOf(id, imageIn(one)));
     const retried = failures.findLast(({ text }) => !text.startsWith('level='));
     const last = retried ?? failures.at(-1);
-    // A mirror may lack the image, or the network may come up late, and a slow download follows.
+    // A slow download may follow an early failure, e.g. if a mirror lacks the image or the network is late.
     const downloadMs = now - (bootedAt(node) ?? 0) < freshBoot ? 3 * minute : minute;
     const isStuck = retried !== undefined && now - retried.at > downloadMs;
     if (!last || !(isStuck || (streakOf(failures, now)?.count ?? 0) >= 3)) return [];
@@ -124,14 +124,14 @@ function pullFindings(messages: Messages, patient: Patient): readonly NodeFindin
   });
 }
 
-/** The installer has its image once it starts. A successful upgrade ends with a reboot, which clears the log. */
+/** Once the installer starts, its pull has succeeded. A successful upgrade reboots, which clears the log. */
 function installerFindings(messages: Messages, patient: Patient): readonly NodeFinding[] {
   const started = messages.findLastIndex(({ text }) => installerStarts.test(text));
   const failures = messages.slice(started + 1).filter((one) => /installer/.test(imageIn(one) ?? ''));
-  // A mirror that lacks the image is no failure.
+  // A mirror that lacks the image does not count as a failure.
   const last = failures.findLast(({ text }) => !text.startsWith('level='));
   const stage = lastValue(patient.node.facts.machineStatus)?.stage;
-  // The network may come up late, and a slow download follows.
+  // A slow download may follow an early failure if the network comes up late.
   const isHeld = stage === 'installing' && patient.now - (failures[0]?.at ?? 0) > 3 * minute;
   if (!last || !(isHeld || (stage === 'running' && patient.now - last.at <= 20 * minute))) return [];
   return [
@@ -159,7 +159,7 @@ const unanswered = {
   next: 'Check that it can reach its name servers: its gateway, the firewall, and whether another machine has its address.',
 } as const;
 
-/** Any other error that Talos keeps repeating. Services and pulls have their own findings. */
+/** Reports any other error that Talos keeps logging. Services and pulls have their own findings. */
 function retryFindings(messages: Messages, patient: Patient): readonly NodeFinding[] {
   const errors = messages.filter(
     (one) =>
@@ -186,7 +186,6 @@ function retryFindings(messages: Messages, patient: Patient): readonly NodeFindi
   });
 }
 
-/** What Talos itself complains about. */
 export function complaintsCheck(patient: Patient): DoctorCheck {
   const { node, exam } = patient;
   const all = talosMessagesOf(patient);
@@ -198,7 +197,7 @@ export function complaintsCheck(patient: Patient): DoctorCheck {
     findings: () => [],
     fine: () => 'no persistent errors',
   });
-  // Any of the logs may show these, even if the first could not be read.
+  // These findings can come from any of the logs, even if the main one could not be read.
   const findings = [
     ...restoreFindings(patient),
     ...taskFindings(ofMachined, patient),
@@ -210,7 +209,7 @@ export function complaintsCheck(patient: Patient): DoctorCheck {
   return { ...check, findings: findings.map((one) => ({ ...one, node: node.address })) };
 }
 
-/** Which of Talos' messages explains a finding of another check; null if none does. */
+/** Returns a predicate for the Talos messages that explain another check's finding, or null. */
 function explainerOf({ name, key, since }: DoctorFinding, now: number) {
   if (name === 'clock') {
     return ({ at, controller, error }: TalosMessage) =>
@@ -230,7 +229,7 @@ function explainerOf({ name, key, since }: DoctorFinding, now: number) {
   return ({ at, text }: TalosMessage) => text.startsWith('task ') && now - at < 2 * minute;
 }
 
-/** The same check, with what Talos logged about a clock, a volume, a member that cannot join, or a boot that waits. */
+/** Adds Talos log lines to findings about a clock, a volume, an etcd join or a stalled boot. */
 export function withComplaints(check: DoctorCheck, patient: Patient): DoctorCheck {
   const findings = check.findings.map((finding) => {
     const explains = explainerOf(finding, patient.now);

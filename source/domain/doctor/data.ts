@@ -10,10 +10,10 @@ import { isAwayToRestart } from './history.ts';
 import { isStarting } from './machine.ts';
 import type { Patient } from './patient.ts';
 
-/** How long a node may be drained before it restarts. */
+/** A drained node is expected to restart within this time. */
 const drainMs = 30 * 60_000;
 
-/** Whether this program has just drained the node, or the node restarts as planned, or has just started. */
+/** Checks whether talos-tui just drained the node, or the node is restarting as planned or has just booted. */
 function isInMaintenance(patient: Patient, changes: readonly PastChange[]): boolean {
   const { node, now } = patient;
   const isDrained =
@@ -23,7 +23,7 @@ function isInMaintenance(patient: Patient, changes: readonly PastChange[]): bool
   return isDrained || isStarting(patient) || isAwayToRestart(patient, changes);
 }
 
-/** One dead disk degrades many volumes: more than this many are one finding. */
+/** One dead disk degrades many volumes, so more findings than this are merged into one. */
 const mostAlone = 3;
 const mostListed = 20;
 
@@ -47,7 +47,7 @@ function findingsOfKind(system: string, damages: readonly Damage[], kind: Kind):
   ];
 }
 
-/** One check for each storage system. Missing copies are only a notice while they are expected to come back. */
+/** Returns one check per storage system. Missing replicas are only a notice while they are expected back. */
 export function dataChecks(
   storage: Loaded<readonly StorageReading[]>,
   patients: readonly Patient[],

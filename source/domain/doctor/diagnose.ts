@@ -49,7 +49,7 @@ import { systemPodChecks } from './system-pods.ts';
 import { unexplainedIn } from './unexplained.ts';
 import { withWitnesses } from './witness.ts';
 
-/** Everything that is looked at on a machine, in the order of the diagnostics tab. */
+/** Runs the checks of the diagnostics tab, in the order in which it shows them. */
 export const checksOfNode = (patient: Patient): readonly DoctorCheck[] => [
   contactCheck(patient),
   examineStage(patient),
@@ -71,15 +71,15 @@ export interface ExaminedCluster extends Access {
   readonly machines: Loaded<readonly KubernetesMachine[]>;
   readonly warnings: Loaded<readonly PodWarning[]>;
   readonly storage: Loaded<readonly StorageReading[]>;
-  /** Oldest first, and placed: see `placeChanges`. */
+  /** The changes are oldest first, and matched to current addresses by `placeChanges`. */
   readonly changes: readonly PastChange[];
-  /** null: there was no upgrade of Kubernetes that can be taken back. */
+  /** This is null if there is no Kubernetes upgrade that can be undone. */
   readonly wayBack: WayBack | null;
-  /** The boots that followed an unexpected stop, by address. */
+  /** This maps each address to the boots that followed an unexpected stop. */
   readonly stops?: ReadonlyMap<string, readonly KnownBoot[]>;
 }
 
-/** What the doctor sees beyond the diagnostics tab, too. */
+/** Runs the checks of the diagnostics tab, and those that only the doctor runs. */
 export const checksOfPatient = (
   patient: Patient,
   nodes: readonly NodeRecord[],
@@ -93,12 +93,13 @@ export const checksOfPatient = (
   complaintsCheck(patient),
   ...diskHealthChecks(patient),
   outOfMemoryCheck(patient),
-  // Another upgrade, which the version check advises, would delete the installation that works.
+  // The boot check takes precedence, because the version check advises an upgrade that would delete the working
+  // installation.
   bootDefaultCheck(patient, ownChanges) ?? versionCheck(patient, ownChanges),
   ...(patient.member ? [slowEtcdCheck(patient)] : []),
 ];
 
-/** What the others know of a machine that says nothing. That Kubernetes has it as Ready may be old. */
+/** Returns what Kubernetes and etcd know about an unresponsive machine. A Ready status may be stale. */
 function toldByOthers({ object, member, etcd }: Patient): NonNullable<DoctorFinding['evidence']> {
   const isMember = etcd.list === 'read' && member !== undefined && member.id !== null;
   return [
@@ -112,7 +113,6 @@ const withMore = (check: DoctorCheck, more: readonly DoctorFinding[]): DoctorChe
   findings: [...check.findings, ...more],
 });
 
-/** What Kubernetes knows of its nodes and pods. */
 function checksOfObjects({
   patients,
   machines,
@@ -144,7 +144,7 @@ function checksOfObjects({
   ];
 }
 
-/** All looks at all machines and at the cluster as a whole. */
+/** Runs every check on every machine and on the cluster as a whole. */
 export function checksOfCluster(cluster: ExaminedCluster): readonly DoctorCheck[] {
   const { patients, etcd, warnings, changes, wayBack } = cluster;
   const nodes = patients.map(({ node }) => node);
@@ -153,7 +153,7 @@ export function checksOfCluster(cluster: ExaminedCluster): readonly DoctorCheck[
     examineAccess(cluster, patients),
     examineCertificate(cluster, issuerIn(nodes)),
     ...patients.flatMap((patient) =>
-      // What it said before it fell silent may not hold.
+      // Data that was read before the node stopped responding may be out of date.
       isSilent(patient.node)
         ? [
             removedCheck(patient, changes) ??
@@ -173,14 +173,14 @@ export function checksOfCluster(cluster: ExaminedCluster): readonly DoctorCheck[
   ];
 }
 
-/** The same problem of several nodes, with what follows from it on all of them. */
+/** One problem that occurs on one or more nodes, with its effects on all of them. */
 export interface FindingGroup {
-  /** Unique, and stable from one reading to the next. */
+  /** The key is unique, and stable from one reading to the next. */
   readonly key: string;
   readonly cause: DoctorFinding;
-  /** The same finding on each of its nodes. */
+  /** This holds the individual finding of each node. */
   readonly each: readonly DoctorFinding[];
-  /** Their names; empty if it is about the whole cluster. */
+  /** These are the node names. The list is empty for a cluster-wide problem. */
   readonly nodes: readonly string[];
   readonly addresses: readonly string[];
   readonly follows: readonly {
@@ -188,28 +188,28 @@ export interface FindingGroup {
     readonly nodes: readonly string[];
     readonly addresses: readonly string[];
   }[];
-  /** What happened to them just before, newest first. */
+  /** These changes happened on the nodes just before the problem, newest first. */
   readonly before: readonly Happening[];
 }
 
 export interface Diagnosis {
-  /** The problems, the root cause first and applications last: see `traceCauses`. */
+  /** Root causes come first and application problems last (see `groupByRootCause`). */
   readonly groups: readonly FindingGroup[];
   readonly notices: readonly FindingGroup[];
-  /** The problems and their effects, one for each node. */
+  /** These are the problems and their effects, with a separate entry for each node. */
   readonly problems: readonly DoctorFinding[];
-  /** How many findings the user has accepted, by name. */
+  /** This counts the muted findings by name. */
   readonly muted: Readonly<Partial<Record<FindingName, number>>>;
-  /** Names of machines that start or restart: what they still wait for is no problem. */
+  /** These machines are starting or restarting, so what they still wait for is not a problem. */
   readonly starting: readonly string[];
-  /** Missing copies of data that a rebuild or a planned restart explains. */
+  /** These texts describe missing data replicas that a rebuild or a planned restart explains. */
   readonly recovering: readonly string[];
-  /** Storage systems that are installed, but could not be read. */
+  /** These storage systems are installed, but could not be read. */
   readonly unreadStorage: readonly string[];
   readonly checks: readonly DoctorCheck[];
 }
 
-/** Kubernetes still knows the name of a machine that says nothing. */
+/** Falls back to the Kubernetes name, which is still known for an unresponsive machine. */
 function nameOfPatient({ node, object }: Patient): string {
   const own = nodeName(node);
   return own === node.address ? (object?.name ?? own) : own;
@@ -217,7 +217,7 @@ function nameOfPatient({ node, object }: Patient): string {
 
 const maxNoticesQuoted = 2;
 
-/** @param notices - quoted under the problems that they may explain */
+/** @param notices - the notices to quote under the problems that they may explain */
 function groupsOf(
   troubles: readonly Trouble[],
   notices: readonly DoctorFinding[],
@@ -260,15 +260,15 @@ function groupsOf(
   });
 }
 
-/** Copies of data that are expected to come back. */
+/** These missing data replicas are expected to come back. */
 const isRecovering = (one: DoctorFinding): boolean => one.name === 'data-degraded' && !isProblem(one);
 
-/** Every finding that a start or a restart does not explain. */
+/** Returns every finding that a start or a restart does not explain. */
 function currentFindings(cluster: ExaminedCluster, all: readonly DoctorFinding[]) {
   const explained = new Set(
     all.filter(({ name, key }) => name === 'etcd-join' || key === otherData).map(({ node }) => node),
   );
-  // While it joins, its service is not up either: said once.
+  // The etcd service is also down while a member joins, which should not be reported twice.
   const isTwice = ({ key, node }: DoctorFinding): boolean => key === 'service:etcd' && explained.has(node);
   const found = all.filter((one) => !isRecovering(one) && (!isTwice(one) || isFailure(one)));
   const problems = found.filter((one) => isProblem(one) && !isApart(one));
@@ -277,7 +277,7 @@ function currentFindings(cluster: ExaminedCluster, all: readonly DoctorFinding[]
   return withoutStarts([...found, ...rest, ...storms], cluster.patients, cluster.changes);
 }
 
-/** A muted name takes along the effects of its problems. A single muted finding, or a muted notice, hides only itself. */
+/** Muting a name also hides the effects of its problems. Muting a single finding or a notice hides only that. */
 function splitMuted(findings: readonly DoctorFinding[], muted: readonly string[]) {
   const isHidden = (one: DoctorFinding): boolean =>
     isMuted(one, muted) && (!isProblem(one) || muted.includes(muteIdOf(one)));
@@ -292,15 +292,11 @@ function splitMuted(findings: readonly DoctorFinding[], muted: readonly string[]
   };
 }
 
-/** The problems alone, without their evidence and grouping. */
+/** Lists only the problems, without log evidence and without grouping them across nodes. */
 export const listProblems = (cluster: ExaminedCluster, muted: readonly string[]): readonly Trouble[] =>
   splitMuted(currentFindings(cluster, findingsOf(checksOfCluster(cluster))).left, muted).open.filter(includesProblem);
 
-/**
- * What is wrong with the cluster, causes first.
- *
- * @param muted - see `isMuted`
- */
+/** Returns the cluster's problems, causes first. See `isMuted` for the format of `muted`. */
 export function diagnose(cluster: ExaminedCluster, muted: readonly string[]): Diagnosis {
   const checks = withWitnesses(checksOfCluster(cluster), cluster.patients);
   const all = findingsOf(checks);

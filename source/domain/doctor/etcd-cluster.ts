@@ -16,10 +16,10 @@ import type { Patient } from './patient.ts';
 
 const opens = { tab: 'etcd' } as const;
 
-/** A member without a leader asks for votes every second or two. */
+/** A member without a leader requests votes every second or two. */
 const campaignMs = 60_000;
 
-/** Without a leader etcd does not list its members, but each one logs whom it asks for a vote. Empty if none does. */
+/** Without a leader, etcd cannot list its members, but each member logs whose votes it requests. */
 function votersInLogs(running: readonly Patient[]): ReadonlySet<string> {
   const ids = running.flatMap((patient) =>
     etcdEntries(patient).flatMap(({ message, at }) => {
@@ -40,7 +40,7 @@ function wipedAdvice(missing: readonly Patient[]): Partial<Pick<DoctorFinding, '
   };
 }
 
-/** The quorum, also where the members cannot be listed. */
+/** Checks the quorum even if the members cannot be listed. */
 function quorumCheck(planes: readonly Patient[], etcd: EtcdSummary): DoctorCheck {
   const check = clusterEtcdCheck(etcd);
   const running = planes.filter(({ node }) => freshStatus(node) !== null);
@@ -72,7 +72,7 @@ function quorumCheck(planes: readonly Patient[], etcd: EtcdSummary): DoctorCheck
   return { ...check, state: 'read', error: null, findings: [finding] };
 }
 
-/** Each group has a leader of its own, and one of them is not in the member list of the other. */
+/** etcd is split if the nodes report different leaders and only some of those are in the member list. */
 function twoClusters(planes: readonly Patient[], members: readonly EtcdMember[]): readonly DoctorFinding[] {
   const led = planes.filter(({ node }) => (freshStatus(node)?.leaderId ?? null) !== null);
   const groups = Map.groupBy(led, ({ node }) => freshStatus(node)?.leaderId);
@@ -101,7 +101,7 @@ function twoClusters(planes: readonly Patient[], members: readonly EtcdMember[])
   ];
 }
 
-/** Members that no machine runs any more. They still count for the quorum. */
+/** Finds members that no machine runs any more, but that still count towards the quorum. */
 function leftovers(planes: readonly Patient[], members: readonly EtcdMember[]): readonly DoctorFinding[] {
   const teller = planes.find(({ node }) => (freshStatus(node)?.leaderId ?? null) !== null);
   if (teller === undefined) return [];
@@ -137,7 +137,7 @@ function leftovers(planes: readonly Patient[], members: readonly EtcdMember[]): 
   });
 }
 
-/** What only shows when the control planes are compared. */
+/** Finds the etcd problems that only appear when the control planes are compared. */
 export function etcdClusterChecks(
   patients: readonly Patient[],
   etcd: EtcdSummary,

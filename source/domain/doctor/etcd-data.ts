@@ -9,10 +9,10 @@ import type { DoctorFinding } from './finding.ts';
 import type { Patient } from './patient.ts';
 import { cleanLine } from './witness-line.ts';
 
-/** The key of a member with data that the others do not have. */
+/** This is the finding key for a member that has the data of another cluster. */
 export const otherData = 'etcd:other-data';
 
-/** How its etcd data is deleted, and what is lost with it. */
+/** Returns the command that deletes the node's etcd data, and a description of what it wipes. */
 function wipeOf({ node, exam }: Patient) {
   const isApart = isEtcdApart(lastValue(exam('volumes')) ?? []);
   return {
@@ -29,7 +29,7 @@ const quoting = ({ node }: Patient, { line }: EtcdEntry) =>
     evidence: [{ label: 'etcd log', text: cleanLine(line) }],
   }) as const;
 
-/** A control plane that was switched on with its old data after a restore: it never joins. */
+/** A control plane that is switched on with its old data after a restore can never join. */
 export function foreignData(patient: Patient): DoctorFinding | null {
   const entry = etcdEntries(patient).findLast(({ line }) => line.includes('cluster ID mismatch'));
   if (entry === undefined) return null;
@@ -44,7 +44,7 @@ export function foreignData(patient: Patient): DoctorFinding | null {
   };
 }
 
-/** The line with which its etcd stopped, if it has not served since. */
+/** Returns the matching log entry with which etcd stopped, unless etcd has served clients since. */
 function endedWith(patient: Patient, words: RegExp): EtcdEntry | undefined {
   const { node } = patient;
   const stage = lastValue(node.facts.machineStatus)?.stage;
@@ -55,7 +55,6 @@ function endedWith(patient: Patient, words: RegExp): EtcdEntry | undefined {
   return entries.slice(servedAt + 1).findLast(({ message, error }) => words.test(`${message} ${error}`));
 }
 
-/** Whether the others work without this member. */
 const isSpared = ({ etcd }: Patient): boolean => etcd.list === 'read' && etcd.quorum?.held === true;
 
 function removedMember(patient: Patient): readonly DoctorFinding[] {
@@ -84,7 +83,7 @@ function removedMember(patient: Patient): readonly DoctorFinding[] {
   return [{ ...found, text, next: `Wipe ${what}; it then joins as a new member.${spare}`, run }];
 }
 
-/** What bbolt, the write-ahead log and raft say about files that they cannot use. */
+/** bbolt, the write-ahead log and raft log these errors about files that they cannot use. */
 const damage =
   /freepages: |invalid freelist page|invalid page type|invalid database|checksum error|crc mismatch|max entry size limit exceeded|failed to recover v3 backend|Was the raft log corrupted/;
 
@@ -106,7 +105,7 @@ function damageAdvice(patient: Patient, isMajorityLeft: boolean): Pick<DoctorFin
   };
 }
 
-/** Members whose data keeps them from running. @param planes - all machines that may be control planes */
+/** Finds members that cannot run because of their data. `controlPlanes` includes machines of unknown role. */
 export function etcdDataFindings(planes: readonly Patient[]): readonly DoctorFinding[] {
   const damaged = planes.flatMap((patient) => {
     const entry = freshStatus(patient.node) === null ? endedWith(patient, damage) : undefined;

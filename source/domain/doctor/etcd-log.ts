@@ -4,18 +4,18 @@ import { toOurClock } from './finding.ts';
 import { oncePerLog } from './kernel-log.ts';
 import type { Patient } from './patient.ts';
 
-/** A line of etcd's log. Only a panic is not JSON; then the whole line is its message. */
+/** A line of etcd's JSON log. A panic is not JSON, so its whole line becomes the message. */
 export interface EtcdEntry {
   readonly line: string;
-  /** By our clock, in ms since the epoch; null if the line has no time. */
+  /** The time by our clock in ms since the epoch, or null if the line has no time. */
   readonly at: number | null;
   readonly message: string;
   readonly error: string;
-  /** The ID of the other member that it is about; null if it names none. */
+  /** The ID of the other member that the line mentions, if any. */
   readonly peerId: string | null;
-  /** The host that etcd called, or that called it; null if it names none. */
+  /** The host at the other end of the connection, if the line names it. */
   readonly peerHost: string | null;
-  /** A duration as Go prints it; empty if it has none. */
+  /** A duration in Go's format, or empty if the line has none. */
   readonly took: string;
 }
 
@@ -49,7 +49,7 @@ function entryOf(line: string): EtcdEntry {
 
 const entriesIn = oncePerLog((lines: readonly string[]) => lines.map(entryOf));
 
-/** The end of its etcd log, oldest first; empty if that was not read. */
+/** Returns the end of the node's etcd log, oldest first, or an empty list if it was not read. */
 export function etcdEntries({ node, exam }: Pick<Patient, 'node' | 'exam'>): readonly EtcdEntry[] {
   const lines = lastValue(exam('etcdLog'));
   if (lines === null) return [];
@@ -59,7 +59,7 @@ export function etcdEntries({ node, exam }: Pick<Patient, 'node' | 'exam'>): rea
     : entries.map((entry) => ({ ...entry, at: toOurClock(node, entry.at) }));
 }
 
-/** A failure between a member and somebody else. */
+/** A failed connection between a member and a peer. */
 export interface PeerComplaint extends EtcdEntry {
   readonly kind: 'unreachable' | 'certificate' | 'other cluster';
   readonly at: number;
@@ -73,10 +73,10 @@ function complaintKind({ message, error }: EtcdEntry): PeerComplaint['kind'] | n
   return isOfCertificate ? 'certificate' : 'unreachable';
 }
 
-/** etcd repeats a complaint every few seconds for as long as it holds. */
+/** etcd repeats a peer error every few seconds for as long as it lasts. */
 const complaintHoldsMs = 5 * 60_000;
 
-/** Its recent complaints about others, without those that it has been in touch with since. Oldest first. */
+/** Lists recent peer errors, oldest first, except for peers that have reconnected since. */
 export function peerComplaints(patient: Patient): readonly PeerComplaint[] {
   const entries = etcdEntries(patient);
   const backAt = new Map(

@@ -16,26 +16,25 @@ import { tryAgain } from './unexplained.ts';
 
 const opens = { tab: 'etcd' } as const;
 
-/** While it catches up, a learner has no vote; longer, something keeps it from joining. */
+/** A learner normally catches up within this time. If it takes longer, something prevents it from joining. */
 const joinsWithinMs = 5 * 60_000;
 
-/** True while it may still join on its own. */
 export const joinsInTime = ({ since }: DoctorFinding, now: number): boolean =>
   since == null || now - since <= joinsWithinMs;
 
 const serviceOf = ({ node }: Patient) => lastValue(node.facts.services)?.find(({ id }) => id === 'etcd');
 
-/** Since when etcd gets ready to join; null if it does not. */
+/** Returns when etcd started preparing to join, or null if it is not preparing. */
 function preparesSince(patient: Patient): number | null {
   const service = serviceOf(patient);
   if (!service || hasServiceFailed(service)) return null;
   return /^(Preparing|Waiting|Starting)$/.test(service.state) ? service.changedAt : null;
 }
 
-/** An etcd with data starts sooner. */
+/** An etcd that has data starts within this time. */
 const startsWithinMs = 2 * 60_000;
 
-/** No control plane has data of etcd: each waits for the others to have some. */
+/** Reports a cluster in which no control plane has etcd data, so each one waits for the others. */
 export function bootstrapCheck(patients: readonly Patient[]): DoctorCheck {
   const planes = patients.filter(({ node }) => roleOfNode(node) === 'controlplane');
   const [first] = planes;
@@ -65,7 +64,7 @@ export function bootstrapCheck(patients: readonly Patient[]): DoctorCheck {
   };
 }
 
-/** Why a control plane without data does not get in. Its etcd has never run, so it has no log. */
+/** Explains why a control plane without data cannot join. Its etcd has never run, so there is no log. */
 function joinAdvice(patient: Patient): Pick<DoctorFinding, 'next'> & Partial<DoctorFinding> {
   const { node, member, etcd } = patient;
   const service = serviceOf(patient);
@@ -97,7 +96,7 @@ function joinAdvice(patient: Patient): Pick<DoctorFinding, 'next'> & Partial<Doc
 
 function joinFinding(patient: Patient, since: number | null): DoctorFinding {
   const { node, now } = patient;
-  // A learner has been one since its etcd started.
+  // A member is a learner from the moment its etcd starts.
   const begun = since ?? serviceOf(patient)?.changedAt ?? null;
   const isLate = begun !== null && now - begun > joinsWithinMs;
   return {
@@ -116,7 +115,7 @@ function joinFinding(patient: Patient, since: number | null): DoctorFinding {
   };
 }
 
-/** Everything that ends the alarm NOSPACE: each member has a database of its own. etcd refuses to defragment a learner. */
+/** Clearing NOSPACE needs a defragmentation of each member's database. etcd refuses to defragment a learner. */
 function spaceCommands({ members }: EtcdSummary): string {
   const addresses = (members ?? []).flatMap(({ address, learner }) => (learner ? [] : (address ?? [])));
   const defragment = addresses.map((address) => talosctlLine('-n', address, 'etcd', 'defrag'));
@@ -155,13 +154,13 @@ function memberFindings(
   if (foreign) return [...raised, foreign];
   if (role === 'learner' || preparing !== null) return [...raised, joinFinding(patient, preparing)];
   if (standing !== 'unhealthy') return raised;
-  // If no member has a leader, the lost quorum says so once.
+  // If no member has a leader, the quorum finding already reports it.
   if (freshStatus(node) !== null && etcd.leaderId === null && !etcd.isPending) return raised;
   // After 30 minutes Talos gives up joining.
   if (awaitsData(node)) return [...raised, { ...joinFinding(patient, 0), since: null }];
   const trouble = memberIllness(reason, freshStatus(node) !== null);
   const ill = about(trouble, { key: 'etcd:member', opens: { log: 'etcd' } });
-  // Talos still finds it healthy, so only our own request was too slow.
+  // Talos still reports etcd as healthy, so only our own request was too slow.
   if (errorOf(node.facts.etcdStatus)?.kind === 'timeout' && serviceOf(patient)?.health === 'OK') {
     const text = 'the request for its etcd status timed out';
     return [...raised, { ...ill, name: 'unknown', gravity: 'warning', text, next: tryAgain, witness: [] }];
@@ -171,7 +170,7 @@ function memberFindings(
   return [...raised, { ...ill, ...(!isListed && stranger), since: silentSince, concerns }];
 }
 
-/** The member of etcd on this node; none for a worker. */
+/** Returns no check for a worker. */
 export function memberChecks(patient: Patient): readonly DoctorCheck[] {
   const { node, member } = patient;
   if (!member || isSilent(node)) return [];

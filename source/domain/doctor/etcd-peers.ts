@@ -9,10 +9,10 @@ import type { DoctorFinding } from './finding.ts';
 import type { Patient } from './patient.ts';
 import { cleanLine } from './witness-line.ts';
 
-/** What one member keeps logging about another. */
+/** An error that one member keeps logging about another. */
 interface Dispute {
   readonly from: Patient;
-  /** undefined if no known control plane has that ID or address. */
+  /** This is undefined if no known control plane has the logged ID or address. */
   readonly to: Patient | undefined;
   readonly last: PeerComplaint;
 }
@@ -20,15 +20,15 @@ interface Dispute {
 const isWell = ({ node }: Patient): boolean =>
   (freshStatus(node)?.leaderId ?? null) !== null && etcdServiceOf(node)?.health !== 'Fail';
 
-/** etcd probes every 5 s. Between healthy members, only a failure that repeats and goes on counts. */
+/** etcd probes every 5 s. Between healthy members, only a repeated and ongoing failure counts. */
 const betweenHealthy = { lastsMs: 4000, agoMs: 90_000 };
 
-/** Whether the complaint may still be true of the other machine as it is now, and is not just its absence. */
+/** Checks whether the error may still apply to the peer, and is not caused merely by the peer being down. */
 function concernsNow({ kind, at, error }: PeerComplaint, to: Patient | undefined): boolean {
   if (to === undefined) return true;
   const service = etcdServiceOf(to.node);
   const isRefused = error.includes('connection refused');
-  // The same firewall may keep the endpoint from reaching a machine that answers directly.
+  // The same firewall may keep the endpoint from reaching a machine that responds directly.
   if (isSilent(to.node)) return to.withoutCredentials === 'configured' && !isRefused;
   if (service === undefined) return false;
   const isNewer = at > (service.changedAt ?? 0);
@@ -58,14 +58,14 @@ function disputesOf(from: Patient, planes: readonly Patient[]): readonly Dispute
   });
 }
 
-/** Those in which a running member is called at an address that no machine has. */
+/** Returns the failures in which a running member is dialled at an address that no machine has. */
 function movedAmong(disputes: readonly Dispute[], planes: readonly Patient[]): readonly Dispute[] {
   const known = new Set(planes.flatMap(hostsOfPatient));
   const astray = disputes.filter(
     ({ last: { kind, peerHost } }) =>
       kind === 'unreachable' && peerHost !== null && isAddress(peerHost) && !known.has(peerHost),
   );
-  // All members call a machine that is gone. But no member calls its own old address.
+  // Every member dials a machine that is gone, but a member that moved never dials its own old address.
   const all = new Set(astray.map(({ last }) => last.peerHost));
   const byCaller = [...Map.groupBy(astray, ({ from }) => from).values()];
   const haveAllMoved =
@@ -89,7 +89,7 @@ function findingOf(
     {
       name: 'etcd-peers',
       key: `etcd:peers:${key}`,
-      // With one ill member it explains the problems of that node, with several those of the cluster.
+      // The finding belongs to a node if only its member is unhealthy, and otherwise to the cluster.
       node: ill.length === 1 ? (ill[0]?.node.address ?? null) : null,
       concerns: involved.map(({ node }) => node.address),
       gravity: ill.length === 0 ? 'warning' : 'bad',
@@ -105,19 +105,19 @@ function findingOf(
   ];
 }
 
-/** "cp1 and cp2", or "cp3 and the other members" if one is in all of them; null if there is no such pattern. */
+/** Returns e.g. "cp3 and the other members" if one of several members is in every failure, and otherwise null. */
 function sidesOf(disputes: readonly Dispute[]): string | null {
   const involved = [...new Set(disputes.flatMap(({ from, to }) => (to ? [from, to] : [from])))];
   const common = involved.find((one) => disputes.every(({ from, to }) => from === one || to === one));
   return involved.length > 2 && common ? `${nameOf(common)} and the other members` : null;
 }
 
-/** What the logs of the members say about each other. @param planes - all machines that may be control planes */
+/** Reports errors that members log about each other. `controlPlanes` includes machines of unknown role. */
 export function peerFindings(planes: readonly Patient[]): readonly DoctorFinding[] {
   const disputes = planes.filter(({ node }) => !isSilent(node)).flatMap((one) => disputesOf(one, planes));
   const moved = movedAmong(disputes, planes);
   const old = [...new Set(moved.flatMap(({ last }) => last.peerHost ?? []))].toSorted();
-  // Anybody may knock with a wrong certificate; that only matters to a member that has a problem.
+  // Anyone can connect with a wrong certificate, so an unknown peer only matters to an unhealthy member.
   const ofKind = (kind: PeerComplaint['kind']): readonly Dispute[] =>
     disputes.filter(
       (one) =>
@@ -126,7 +126,7 @@ export function peerFindings(planes: readonly Patient[]): readonly DoctorFinding
         (one.to !== undefined || (kind !== 'unreachable' && one.last.peerId !== null && !isWell(one.from))),
     );
   const blocked = ofKind('unreachable');
-  // A control plane that is no member has a finding of its own.
+  // A control plane that is not a member has its own finding.
   const strangers = ofKind('other cluster').filter(({ from, to }) =>
     [from, to ?? from].every(
       ({ etcd, member }) => etcd.list !== 'read' || etcd.members?.some(({ id }) => id === member?.id),

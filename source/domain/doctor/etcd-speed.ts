@@ -3,12 +3,12 @@ import { type EtcdEntry, etcdEntries, peerComplaints } from './etcd-log.ts';
 import { checkOf, type DoctorCheck, type DoctorFinding } from './finding.ts';
 import type { Patient } from './patient.ts';
 
-/** Single pauses are usual in a healthy cluster, e.g. for a snapshot or a defragmentation. */
+/** Single pauses are normal in a healthy cluster, e.g. during a snapshot or a defragmentation. */
 const slow = { tookMs: 500, pauses: 5, withinMs: 10 * 60_000 };
 
 const units: Readonly<Record<string, number>> = { µs: 0.001, ms: 1, s: 1000, m: 60_000 };
 
-/** "181.2ms", "1.5s" as Go prints durations; 0 for anything else. */
+/** Parses a Go duration such as "181.2ms" or "1.5s". Returns 0 for anything else. */
 function milliseconds(text: string): number {
   const [, size = '', unit = ''] = /^([\d.]+)(µs|ms|s|m)/.exec(text) ?? [];
   return Number(size) * (units[unit] ?? 0) || 0;
@@ -22,7 +22,7 @@ const afterElectionMs = 2000;
 const electionsOf = (patient: Patient): readonly number[] =>
   etcdEntries(patient).flatMap(({ message, at }) => (message.includes('elected leader') ? (at ?? []) : []));
 
-/** What was slow. Requests also wait for a leader and for other members, which says nothing about the disk. */
+/** Ignores requests that waited for a leader or other members, because they say nothing about the disk. */
 function slowEntries(patient: Patient): readonly EtcdEntry[] {
   const { node, now, etcd } = patient;
   const entries = etcdEntries(patient);
@@ -38,7 +38,7 @@ function slowEntries(patient: Patient): readonly EtcdEntry[] {
   });
 }
 
-/** Every request that waits during one pause logs a line when it ends, so only one that began later counts again. */
+/** Every request that waits during a pause logs a line, so overlapping requests count as one pause. */
 function pausesIn(entries: readonly EtcdEntry[]): number {
   const ends: number[] = [];
   for (const { at, took } of entries.toSorted((a, b) => (a.at ?? 0) - (b.at ?? 0))) {

@@ -17,7 +17,7 @@ import { checkIfFound, type DoctorCheck, type DoctorFinding } from './finding.ts
 
 const opens = { tab: 'etcd' } as const;
 
-/** Why etcd cannot be judged (yet); null if it can. */
+/** Returns the reason why etcd cannot be assessed yet, or null if it can. */
 export function etcdUnknown(etcd: EtcdSummary): Failure | null {
   const { members, list, notAllowed, error } = etcd;
   const because = (message: string, hint: string | null): Failure => ({
@@ -38,10 +38,9 @@ export function etcdUnknown(etcd: EtcdSummary): Failure | null {
   return few === null ? null : because(few, 'make every control plane respond first');
 }
 
-/** Something that is wrong with a member. */
 export interface MemberTrouble extends Pick<DoctorFinding, 'name' | 'next' | 'run' | 'fix'> {
   readonly name: 'etcd-alarm' | 'etcd-join' | 'etcd-member';
-  /** Follows the member's name, e.g. "is not responding"; of an alarm, "alarm NOSPACE". */
+  /** This text follows the member's name, e.g. "is not responding". For an alarm it is e.g. "alarm NOSPACE". */
   readonly says: string;
 }
 
@@ -59,7 +58,10 @@ export const learnerTrouble: MemberTrouble = {
   next: 'It becomes a voting member on its own once it has caught up.',
 };
 
-/** A silent member may be gone; one that lags or complains is there. @param remove - missing if its machine responds */
+/**
+ * A member without a status may be gone for good. `remove` is the command to remove it, omitted if its machine
+ * responds.
+ */
 export function memberIllness(reason: string | null, hasStatus: boolean, remove?: string): MemberTrouble {
   const says = (reason ?? 'is not healthy').replace(/^etcdserver: no/, 'sees no');
   const trouble = { name: 'etcd-member', says } as const;
@@ -71,11 +73,11 @@ export function memberIllness(reason: string | null, hasStatus: boolean, remove?
     : { ...trouble, next: 'Bring it back; if its machine is permanently gone, remove it.', run: remove };
 }
 
-/** With whose it is, and in a whole sentence: "etcd member intel is a learner". */
+/** A problem with its member and a full sentence, e.g. "etcd member intel is a learner". */
 interface TroubleOfMember extends MemberTrouble {
   readonly member: Pick<MemberCondition, 'id' | 'name' | 'address'>;
   readonly sentence: string;
-  /** The same without "etcd". */
+  /** This has the same sentence without the leading "etcd". */
   readonly reason: HealthReason;
 }
 
@@ -93,7 +95,7 @@ function troubleOf(
   };
 }
 
-/** All that is wrong with the members, alarms first. Everything that judges etcd chooses from it. */
+/** Lists all member problems, alarms first. Every assessment of etcd is based on this list. */
 export function etcdTroubles(etcd: EtcdSummary): readonly TroubleOfMember[] {
   const { members, alarms } = etcd;
   const all = members ?? [];
@@ -119,7 +121,7 @@ export function etcdTroubles(etcd: EtcdSummary): readonly TroubleOfMember[] {
   ];
 }
 
-/** A restore loses everything since the snapshot, so it is only named where members may be gone. */
+/** A restore loses everything since the snapshot, so it is only suggested if members may be gone. */
 export function quorumAdvice(away: readonly string[], areAllRunning = false): string {
   if (areAllRunning) {
     return 'The members still have their data. Check that they can reach each other on port 2380, and read their etcd logs. Do not bootstrap again: that creates a second cluster.';
@@ -127,7 +129,6 @@ export function quorumAdvice(away: readonly string[], areAllRunning = false): st
   return `Bring ${away.length === 0 ? 'the other control planes' : `etcd on ${listed(away)}`} back; the cluster then recovers automatically. Do not bootstrap again: that creates a second cluster. Only if their data is permanently lost, restore a snapshot with ${talosTuiLine('etcd', 'restore', 'SNAPSHOT')}.`;
 }
 
-/** etcd as a whole, which no single node can tell. */
 export function clusterEtcdCheck(etcd: EtcdSummary): DoctorCheck {
   const { members, quorum } = etcd;
   const ill = (members ?? []).filter(({ healthy }) => !healthy);
@@ -165,7 +166,7 @@ const corruptionOfAll = (): DoctorFinding => ({
   opens,
 });
 
-/** Alarms that no node reports as its own: those of the whole cluster, and of a removed member. */
+/** Reports alarms that belong to no node, because they are cluster-wide or from a removed member. */
 export function clusterAlarmChecks(etcd: EtcdSummary): readonly DoctorCheck[] {
   const findings = etcdTroubles(etcd)
     .filter(({ name, member }) => name === 'etcd-alarm' && member.address === null)

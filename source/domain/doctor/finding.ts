@@ -4,7 +4,7 @@ import type { FindingName } from '../finding-kinds.ts';
 import { errorOf, type Loaded } from '../loaded.ts';
 import { isSilent, type NodeRecord } from '../node.ts';
 
-/** Where to see more: a tab of the node, the log of a Talos service, or a resource. */
+/** The view that shows more about a finding: a node tab, a service log or a resource. */
 export type FindingPlace =
   | {
       readonly tab: 'overview' | 'services' | 'containers' | 'etcd' | 'network' | 'disks' | 'processes' | 'events';
@@ -12,78 +12,76 @@ export type FindingPlace =
   | { readonly log: string }
   | { readonly type: string; readonly id: string };
 
-/** What talos-tui can do about it on the nodes concerned. It asks first, as always. */
+/** An action that talos-tui can run on the affected nodes, after the user confirms it. */
 export type Fix =
   | { readonly does: 'restart'; readonly service: string }
   | { readonly does: 'delete node'; readonly name: string }
   | { readonly does: 'defragment' | 'reboot' | 'upgrade' | 'renew' };
 
-/** A log on the node that may say why. */
+/** A log on the node that may explain a finding. */
 export interface Witness {
   readonly kind: 'service' | 'container';
-  /** The ID of the service or the container. */
+  /** This is the ID of the service or the container. */
   readonly name: string;
-  /** The end of its log says why it exited, however old that is. */
+  /** The process has exited, so the end of its log is relevant however old it is. */
   readonly hasExited?: boolean;
-  /** It was killed, so the end of its log does not say why. */
+  /** The process was killed, so the end of its log does not give the reason. */
   readonly wasKilled?: boolean;
-  /** Only lines with this text count. */
+  /** Only lines that contain this text count. */
   readonly about?: string;
 }
 
-/** Something that is wrong, or that users should know. */
+/** A problem, or a notice that users should see. */
 export interface DoctorFinding {
   readonly name: FindingName;
-  /** Unique on its node, and stable from one reading to the next, e.g. "service:kubelet". */
+  /** The key is unique on its node and stable between readings, e.g. "service:kubelet". */
   readonly key: string;
-  /** What it is about, if its key stays the same for different pods or messages. */
+  /** This distinguishes findings that have the same key but concern different pods or messages. */
   readonly subject?: string;
-  /** Its address; null if it is about the whole cluster. */
+  /** The node's address, or null for a cluster-wide finding. */
   readonly node: string | null;
-  /** Addresses of other nodes whose problems may cause it. */
+  /** These are the addresses of other nodes whose problems may cause this finding. */
   readonly concerns?: readonly string[];
-  /** Of the pods that it is about. */
+  /** This is the namespace of the affected pods. */
   readonly namespace?: string;
-  /** `notice`: everything works. Unless it `isAlone`, it becomes a problem once it explains one. */
+  /** With `notice`, everything still works. A notice becomes a problem if it explains one, unless `isAlone` is set. */
   readonly gravity: 'bad' | 'warning' | 'notice';
-  /** Without the name of the node: "its clock is 2 h behind". */
+  /** The text omits the node's name, e.g. "its clock is 2 h behind". */
   readonly text: string;
-  /** What to do, in a sentence. */
+  /** This sentence tells the user what to do. */
   readonly next: string;
-  /** Whole commands that do it, one a line, to copy. */
+  /** These are complete commands for the user to copy, one per line. */
   readonly run?: string;
   readonly fix?: Fix;
-  /** Nothing else can follow from it. */
+  /** This finding is never the cause of another one. */
   readonly isAlone?: true;
-  /** It shows a crash or a restart loop, which neither a start nor a lost quorum explains. */
+  /** This marks a crash or a restart loop, which neither a start nor a lost quorum explains. */
   readonly hasFailed?: true;
   readonly cannotBeMuted?: true;
   readonly opens: FindingPlace;
-  /** In ms since the epoch; missing if unknown. */
+  /** The start time in ms since the epoch, if known. */
   readonly since?: number | null;
-  /** What was read, with a label each. */
   readonly evidence?: readonly { readonly label: string; readonly text: string }[];
-  /** The first of these logs that complains is quoted as evidence. Missing: the log that it opens. */
+  /** The first of these logs that has an error is quoted as evidence. The default is the log in `opens`. */
   readonly witness?: readonly Witness[];
-  /** The label of a log that was read for it, and has no error. */
+  /** This is the label of a log that was read for this finding and had no errors. */
   readonly cleanLog?: string;
-  /** What reads it, as its check says. */
+  /** This is the `command` of the check that produced the finding. */
   readonly command?: string;
 }
 
-/** A finding before it gets its node. */
+/** A finding that has not been assigned its node yet. */
 export type NodeFinding = Omit<DoctorFinding, 'node'>;
 
-/** What to do, as it follows a sentence: "…; wait until it catches up". Checks before an action say it so. */
+/** Formats the remedy to follow a sentence, as in "…; wait until it catches up", for checks before an action. */
 export function remedyOf({ next, run }: Pick<DoctorFinding, 'next' | 'run'>): string {
   const words = next.replace(/^(?!Talos|Kubernetes)[A-Z]/, (first) => first.toLowerCase()).replace(/\.$/, '');
   return run === undefined ? words : `${words}: ${run}`;
 }
 
-/** The commands that help, to copy. */
 export const commandsOf = ({ run }: { readonly run?: string | undefined }): readonly string[] => run?.split('\n') ?? [];
 
-/** The whole command that reads it, to copy. */
+/** Returns the complete command that reads the data behind a finding, for the user to copy. */
 export function readerOf({ command, node }: Pick<DoctorFinding, 'command' | 'node'>): string | null {
   if (command === undefined) return null;
   const words = command.split(' ');
@@ -94,34 +92,34 @@ export function readerOf({ command, node }: Pick<DoctorFinding, 'command' | 'nod
 
 const gravities: readonly DoctorFinding['gravity'][] = ['bad', 'warning', 'notice'];
 
-/** The gravest first. */
+/** Sorts the most severe findings first. */
 export const byGravity = (a: DoctorFinding, b: DoctorFinding): number =>
   gravities.indexOf(a.gravity) - gravities.indexOf(b.gravity);
 
-/** What was read, and that its log has no error if that is so. */
+/** Returns the evidence, plus a note if the finding's log had no errors. */
 export const evidenceFor = ({ evidence = [], cleanLog }: Pick<DoctorFinding, 'evidence' | 'cleanLog'>) =>
   cleanLog === undefined ? evidence : [...evidence, { label: cleanLog, text: 'has no recent error' }];
 
-/** Waiting does not cure it. */
+/** Returns true if waiting will not resolve the finding. */
 export const isFailure = ({ key, gravity, hasFailed }: DoctorFinding): boolean =>
   hasFailed === true || key === 'etcd:other-data' || (key.startsWith('service:') && gravity === 'bad');
 
-/** One look at a node or the cluster. */
+/** The result of one check of a node or the cluster. */
 export interface DoctorCheck {
-  /** E.g. "services". */
+  /** An example is "services". */
   readonly name: string;
-  /** What reads it, in the words of talosctl, e.g. "get diagnostics"; of kubectl, with its name. Empty if no single command does. */
+  /** The talosctl arguments that read the data (e.g. "get diagnostics"), a full kubectl command, or empty if none does. */
   readonly command: string;
-  /** `not read` also if only old values are known. */
+  /** The state is also `not read` if only stale values are known. */
   readonly state: 'read' | 'reading' | 'not read';
-  /** What was seen if nothing is wrong, e.g. "12 up"; null if it could not be read. */
+  /** The summary to show if nothing is wrong, e.g. "12 up", or null if the data could not be read. */
   readonly fine: string | null;
-  /** Why it could not be read (now); null if it could. */
+  /** The error of the latest read, or null if it succeeded. */
   readonly error: Failure | null;
   readonly findings: readonly DoctorFinding[];
 }
 
-/** A check that is only listed if it has found something. */
+/** Returns a check only if there are findings, so that it is hidden otherwise. */
 export const checkIfFound = (
   name: string,
   command: string,
@@ -129,22 +127,21 @@ export const checkIfFound = (
 ): readonly DoctorCheck[] =>
   findings.length === 0 ? [] : [{ name, command, state: 'read', fine: null, error: null, findings }];
 
-/** All that the checks have found, each with the command of its check. */
+/** Lists the findings of all checks, each with the command of its check. */
 export const findingsOf = (checks: readonly DoctorCheck[]): readonly DoctorFinding[] =>
   checks.flatMap(({ command, findings }) => findings.map((one) => ({ ...one, ...(command !== '' && { command }) })));
 
 interface Reading<T> extends Pick<DoctorCheck, 'name' | 'command'> {
   readonly loaded: Loaded<T>;
-  /** What is wrong with the value. */
   findings(value: T): readonly NodeFinding[];
   fine(value: T): string;
 }
 
-/** A time by the machine's clock as a time by ours. */
+/** Converts a time from the machine's clock to this computer's clock. */
 export const toOurClock = ({ clockDifferenceMs }: NodeRecord, at: number | null = null): number | null =>
   at === null ? null : at - clockDifferenceMs;
 
-/** Judges a value read from the node. */
+/** Builds a check by evaluating a value that was read from the node. */
 export function checkOf<T>(node: NodeRecord, reading: Reading<T>): DoctorCheck {
   const { name, command, loaded, findings, fine } = reading;
   const isRead = loaded.status === 'ok' || loaded.status === 'stale';

@@ -1,7 +1,7 @@
-/** `service` also stands for the log of a pod. `event`: the reason and the message of a Kubernetes event. */
+/** `service` also covers pod logs. `event` is the reason and message of a Kubernetes event. */
 type Place = 'kernel' | 'service' | 'event';
 
-/** What working clusters say, and who says it. test/fixtures/matched-words.txt has the exact sources. */
+/** Healthy clusters log these messages. test/fixtures/matched-words.txt has the exact sources. */
 const harmless: readonly (readonly [place: Place, source: string, words: RegExp])[] = [
   ['kernel', 'pods that come and go', /\b(?:veth|lxc|cali|cni)\w*[:)]|renamed from|(?:promiscuous|allmulticast) mode/],
   ['kernel', 'containers that start', /^(?:audit|kauditd|overlayfs: )/],

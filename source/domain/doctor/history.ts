@@ -10,20 +10,19 @@ import { checkIfFound, type DoctorCheck, type DoctorFinding } from './finding.ts
 import { isEnding } from './machine.ts';
 import { type Patient, silentSince } from './patient.ts';
 
-/** A drain also cordons, so its single pods are left out. */
+/** Evictions can be ignored because every drain also records a cordon. */
 const isHarmless = ({ kind }: PastChange): boolean => kind === 'read' || kind === 'evict';
 
 /** An upgrade of Kubernetes changes the configuration of all nodes, one after another. */
 const longestMs = 30 * minute;
 
-/** How long a machine may be away for a restart. */
 const awayMs = 10 * minute;
 
-/** Whether a silent machine just restarts: it said so itself, or it was told to with this program. */
+/** Checks whether an unresponsive machine reported a restart, or was restarted with talos-tui. */
 export function isAwayToRestart(patient: Patient, changes: readonly PastChange[]): boolean {
   const { node, now } = patient;
   const silent = silentSince(patient) ?? node.contact.since;
-  // Only a machine that responds is restarted, however long Kubernetes has had it as not Ready.
+  // Our restart needed a responding machine, so the downtime starts no earlier, even if it was NotReady before.
   const running = changes.findLast((one) => one.node === node.address && one.restarts && one.endedAt === null);
   const since = silent === null ? null : Math.max(silent, running?.at ?? 0);
   if (!isSilent(node) || since === null || now - since > awayMs) return false;
@@ -40,7 +39,7 @@ export function isAwayToRestart(patient: Patient, changes: readonly PastChange[]
   return isTold || isEnding(node);
 }
 
-/** What to say of a silent machine that was shut down with this program, and has not been switched on since. */
+/** Describes an unresponsive machine that was shut down with talos-tui and has not been switched on since. */
 export function shutDown(
   patient: Patient,
   changes: readonly PastChange[],
@@ -58,9 +57,8 @@ export function shutDown(
 }
 
 /**
- * A silent machine that was taken out of the cluster with this program: its etcd member was removed, or its Node object deleted.
- *
- * @returns null for any other
+ * Reports an unresponsive machine whose etcd member or Node object was removed with talos-tui. Returns null for any
+ * other machine.
  */
 export function removedCheck(
   { node, member, etcd, object }: Patient,
@@ -93,21 +91,20 @@ export function removedCheck(
   return checkIfFound('Talos API', 'version', [finding])[0] ?? null;
 }
 
-/** These decide which Talos a machine runs. */
+/** These changes determine which Talos version a machine runs. */
 const setsVersion = (change: PastChange): boolean =>
   change.kind === 'reset' ? !change.keepsConfiguration : ['upgrade', 'rollback', 'install'].includes(change.kind);
 
 /**
- * An upgrade after which the machine has started again, with an older version than it got.
- *
- * @param own - what was done to this machine
+ * Reports a machine that restarted after an upgrade, but runs an older version than the target.
+ * @param own - the past changes to this machine
  */
 export function versionCheck({ node }: Patient, own: readonly PastChange[]): DoctorCheck {
   const version = lastValue(node.facts.version)?.talosVersion ?? null;
   const startedAt = bootedAt(node);
   const last = own.findLast(setsVersion);
   const target = last?.kind === 'upgrade' ? last.version : null;
-  // Without its id, the machine may have been reinstalled since.
+  // Without a matching ID, the machine may have been reinstalled since.
   const isSameMachine = last?.machine != null && last.machine === identityOf(node);
   const isOld =
     last !== undefined &&
@@ -115,7 +112,7 @@ export function versionCheck({ node }: Patient, own: readonly PastChange[]): Doc
     version !== null &&
     startedAt !== null &&
     startedAt > last.at &&
-    // One that has failed before the restart, e.g. without its image, has nothing to do with a later one.
+    // An upgrade that failed early, e.g. while pulling its image, is unrelated to a much later restart.
     (last.end === 'failed' ? startedAt - last.at < hour : isSameMachine || startedAt - last.at < 24 * hour) &&
     compareVersions(version, target) < 0;
   const finding: DoctorFinding = {

@@ -1,21 +1,21 @@
 import type { FindingName } from '../finding-kinds.ts';
 
-/** A kind of message whose meaning is known. */
+/** A rule for a kernel message whose meaning is known. */
 export interface KernelComplaint {
   readonly name: FindingName;
   readonly key: string;
-  /** Its first group that matches is the subject, e.g. a link or a process. */
+  /** The first capture group that matches is the subject, e.g. a link or a process. */
   readonly words: RegExp;
-  /** It counts if it happened this often within `minutes`. */
+  /** The message is reported if it occurred this many times within `minutes`. */
   readonly times: number;
-  /** While the machine works, it is only a notice until it has happened this often. Default: `times`. */
+  /** On a healthy machine, the finding is a notice until it occurs this often. The default is `times`. */
   readonly problemTimes?: number;
   readonly minutes: number;
-  /** What it broke may stay broken: on a machine that has a problem, it counts for a day. */
+  /** The damage may last, so on an unhealthy machine the message counts for a day. */
   readonly lingers?: true;
-  /** It counts during the boot too. */
+  /** The message also counts during the boot. */
   readonly atBoot?: true;
-  /** It does not explain why something else is down. */
+  /** The message never explains another problem. */
   readonly isAlone?: true;
   readonly text: (subject: string) => string;
   readonly next: string;
@@ -23,7 +23,7 @@ export interface KernelComplaint {
 
 const newerKernel = 'If it began after a Talos upgrade, roll back or try the latest patch release.';
 
-/** The first that matches counts. */
+/** The first matching rule applies. */
 export const kernelComplaints: readonly KernelComplaint[] = [
   {
     name: 'network-card',
@@ -59,7 +59,7 @@ export const kernelComplaints: readonly KernelComplaint[] = [
   {
     name: 'disk',
     key: 'reset',
-    // Each iSCSI volume says this once when it is attached, under a new address.
+    // Each iSCSI volume logs this once when it is attached, under a new address.
     words: /^sd (\S+): Power-on or device reset/,
     times: 3,
     minutes: 60,

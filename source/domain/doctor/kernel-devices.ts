@@ -3,36 +3,34 @@ import { lastValue } from '../loaded.ts';
 import { type KernelMessage, oncePerLog } from './kernel-log.ts';
 import type { Patient } from './patient.ts';
 
-/* Which disk a kernel message is about, and what the machine uses that disk for. */
-
 /**
- * `system`: Talos or etcd needs it. `volume`: attached over the network for a pod. `media`: a CD-ROM, an image or the
- * virtual drive of a BMC, whose errors are normal.
+ * Talos or etcd needs a `system` disk. A `volume` is attached over the network for a pod. `media` is a CD-ROM, an image
+ * or a BMC's virtual drive, whose errors are normal.
  */
 export type DiskUse = 'system' | 'data' | 'volume' | 'media';
 
 export interface NamedDisk {
-  /** E.g. "nvme0n1"; the port, e.g. "ata3", if its disk is unknown. */
+  /** The disk's name, e.g. "nvme0n1", or the port, e.g. "ata3", if the disk is unknown. */
   readonly id: string;
   readonly use: DiskUse;
   readonly isMounted: boolean;
-  /** Missing if Talos does not list it (any more). */
+  /** This is missing if Talos does not currently list the disk. */
   readonly disk?: Disk;
 }
 
 /** Without these volumes, Talos does not run its services. */
 export const systemVolumes: readonly string[] = ['EPHEMERAL', 'STATE', 'ETCD'];
 
-/** "/dev/nvme0n1p4" is on "nvme0n1", "sda6" on "sda". */
+/** Returns "nvme0n1" for "/dev/nvme0n1p4", and "sda" for "sda6". */
 const wholeDisk = (device: string): string =>
   device
     .replace('/dev/', '')
     .replace(/(?<=\d)p\d+$/, '')
     .replace(/(?<=^(?:[hsv]|xv)d[a-z]+)\d+$/, '');
 
-/** What the log says about devices that may be gone by now. */
+/** Reads from the log how devices were attached, because they may be gone by now. */
 const attachmentsOf = oncePerLog((messages: readonly KernelMessage[]) => {
-  /** By SCSI address, e.g. "5:0:0:1". */
+  /** This maps a SCSI address such as "5:0:0:1" to a disk name. */
   const names = new Map<string, string>();
   const remote = new Set<string>();
   const iscsiHosts = new Set<string>();
@@ -52,7 +50,7 @@ const attachmentsOf = oncePerLog((messages: readonly KernelMessage[]) => {
   return { names, remote, hasLostIscsi };
 });
 
-/** The disks that Talos runs from, with those below an encrypted volume or a RAID. */
+/** Finds the disks that Talos runs from, including encrypted or RAID devices that are built on them. */
 function systemDisksOf({ exam }: Pick<Patient, 'exam'>, disks: readonly Disk[]): ReadonlySet<string> {
   const ids = [
     lastValue(exam('systemDisk')),
@@ -68,7 +66,7 @@ function systemDisksOf({ exam }: Pick<Patient, 'exam'>, disks: readonly Disk[]):
 const isOverNetwork = ({ transport, model, busPath }: Disk): boolean =>
   transport === 'iscsi' || model === 'VIRTUAL-DISK' || /\/session\d|nvme-fabrics/.test(busPath ?? '');
 
-/** @returns the disk of a partition, a controller ("nvme0", "mmc0"), a port ("ata3", "2-1") or a SCSI address */
+/** The resolver accepts a partition, a controller ("nvme0", "mmc0"), a port ("ata3", "2-1") or a SCSI address. */
 export function diskFinder(
   patient: Pick<Patient, 'exam'>,
   messages: readonly KernelMessage[],
@@ -81,7 +79,7 @@ export function diskFinder(
   const placesOf = (id: string): readonly string[] =>
     mounts.filter(({ device }) => wholeDisk(device) === id).map(({ place }) => place);
 
-  // The lines about its attachment may have left the log.
+  // The lines about a disk's attachment may already have dropped out of the log.
   const wasRemote = (id: string): boolean =>
     remote.has(id) || (hasLostIscsi && id.startsWith('sd') && ![...names.values()].includes(id));
 
@@ -105,11 +103,11 @@ export function diskFinder(
   };
 }
 
-/** "system disk nvme0n1". */
+/** Returns a label such as "system disk nvme0n1". */
 export const diskTitle = ({ id, use }: NamedDisk): string =>
   use === 'system' ? `system disk ${id}` : use === 'volume' ? `pod volume ${id}` : `disk ${id}`;
 
-/** What identifies the disk for somebody who has to replace it. */
+/** Returns the model and serial number, which help whoever has to replace the disk. */
 export function diskEvidence({ disk }: NamedDisk): readonly { label: string; text: string }[] {
   const text = [disk?.model, disk?.serial && `serial ${disk.serial}`].filter(Boolean).join(', ');
   return text === '' ? [] : [{ label: 'disk', text }];

@@ -11,21 +11,21 @@ import {
 import type { Patient } from './patient.ts';
 
 /**
- * `dead` and `stopped` (a file system) last until the next `mounted`. After a `reset` or a timeout, the kernel tries again;
- * after an `error`, it has given up on a request. `detail` only accompanies the others.
+ * `dead` and `stopped` (of a file system) last until the next `mounted`. The kernel retries after a `reset` or a
+ * timeout, but has given up on a request after an `error`. `detail` only accompanies other events.
  */
 type DiskEvent = 'dead' | 'stopped' | 'corrupt' | 'error' | 'reset' | 'mounted' | 'unmounted' | 'detail';
 
 const complaints: readonly DiskEvent[] = ['dead', 'stopped', 'corrupt', 'error', 'reset'];
 
-/** The first that matches counts. Its group is the device. */
+/** The first matching rule applies, and its capture group is the device. */
 const events: readonly (readonly [DiskEvent, RegExp])[] = [
   // A disk that cannot discard or zero a range is not broken.
   ['detail', /error, dev ([\w-]+), sector .*\((?:DISCARD|WRITE_ZEROES)\)/],
   ['dead', /^nvme (nvme\d+): (?:Disabling device after|Removing after probe|Device not ready; aborting init)/],
   ['dead', /^(ata\d+)[.\d]*: (?:disable device|reset failed, giving up)/],
   ['dead', /^sd ([\d:]+): .*(?:rejecting I\/O to offline device|Device offlined)/],
-  // EUCLEAN: another mount would fail the same way.
+  // Error -117 is EUCLEAN, so another mount would fail the same way.
   ['corrupt', /^XFS \(([\w-]+)\): log mount.* failed: error -117/],
   ['stopped', /^XFS \(([\w-]+)\): .*(?:has been shut down|Shutting down filesystem|log mount.* failed)/],
   ['stopped', /^EXT4-fs \(([\w-]+)\): Remounting filesystem read-only/],
@@ -63,20 +63,19 @@ const diskMessagesOf = oncePerLog((messages: readonly KernelMessage[]): readonly
   }),
 );
 
-/** Whether a kernel log complains about a disk, so that it matters which disks the machine has. */
+/** The machine's disks only need to be read if the kernel log has disk errors. */
 export const namesDisks = (lines: readonly string[]): boolean =>
   only(diskMessagesOf(kernelMessagesOf(lines)), ...complaints).length > 0;
 
 const only = (messages: readonly DiskMessage[], ...wanted: DiskEvent[]): readonly DiskMessage[] =>
   messages.filter(({ event }) => wanted.includes(event));
 
-/** What came after the last of these events. */
 const after = (messages: readonly DiskMessage[], ...ends: DiskEvent[]): readonly DiskMessage[] =>
   messages.slice(messages.findLastIndex(({ event }) => ends.includes(event)) + 1);
 
 const day = 24 * 60;
 
-/** Volumes come and go, and print errors when they do: only one that still fails, or is still mounted, is a problem. */
+/** Volumes log errors when they are attached or detached, so only one that keeps failing or is still mounted counts. */
 function volumeFinding(volume: NamedDisk, all: readonly DiskMessage[], patient: Patient): NodeFinding | null {
   const open = after(all, 'mounted', 'unmounted');
   const isAttached = volume.disk !== undefined || volume.isMounted;
@@ -107,15 +106,15 @@ const advice = {
 };
 
 interface DiskVerdict extends Pick<NodeFinding, 'name' | 'text' | 'next'> {
-  /** The messages that prove it. */
+  /** These messages support the verdict. */
   readonly proof: readonly DiskMessage[];
   readonly isOver?: true;
 }
 
-/** Errors this close to a shutdown belong to it. */
+/** Errors this close to a file system shutdown are part of the same fault. */
 const sameFaultMs = 10 * 60_000;
 
-/** What stays broken until the disk is mounted again. */
+/** Detects failures that last until the disk is mounted again. */
 function lastingVerdict(disk: NamedDisk, all: readonly DiskMessage[], patient: Patient): DiskVerdict | null {
   const title = diskTitle(disk);
   const mounts = new Map(only(all, 'mounted').map(({ device, at }) => [device, at]));
@@ -148,7 +147,7 @@ function lastingVerdict(disk: NamedDisk, all: readonly DiskMessage[], patient: P
   return stop ? { name: 'file-system', text, next: advice.stopped, proof: stopped } : null;
 }
 
-/** Errors and resets of a disk that still works. */
+/** Detects errors and resets of a disk that still works. */
 function faultVerdict(disk: NamedDisk, all: readonly DiskMessage[], patient: Patient): DiskVerdict | null {
   // The kernel resets ports, and reads from empty card readers, while it probes them.
   const faults = all.filter(({ isOfBoot, event }) => !isOfBoot || (disk.use === 'system' && event === 'error'));
@@ -182,7 +181,7 @@ function diskFinding(disk: NamedDisk, all: readonly DiskMessage[], patient: Pati
   };
 }
 
-/** One finding for each disk that the kernel complains about, the system disk first. */
+/** Returns one finding for each disk with kernel errors, with the system disk first. */
 export function kernelDiskFindings(messages: readonly KernelMessage[], patient: Patient): readonly NodeFinding[] {
   const told = diskMessagesOf(messages);
   if (told.length === 0) return [];

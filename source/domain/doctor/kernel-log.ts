@@ -7,18 +7,18 @@ import type { Patient } from './patient.ts';
 
 /** A line that the kernel wrote itself. Talos writes to the same log with the facility `user`. */
 export interface KernelMessage {
-  /** By the machine's clock, in ms since the epoch. */
+  /** The time by the machine's clock, in ms since the epoch. */
   readonly at: number;
   readonly level: Level;
   readonly text: string;
-  /** Written while the kernel probed the hardware, when healthy machines print errors too. */
+  /** The kernel was still probing the hardware, when even healthy machines log errors. */
   readonly isOfBoot: boolean;
 }
 
-/** Makes `read` run once for each log: the doctor judges the same log again whenever the live view changes. */
+/** Runs `read` once per log, because the doctor re-evaluates the same log whenever the live view changes. */
 export function oncePerLog<Log extends readonly unknown[], T>(read: (log: Log) => T): (log: Log) => T {
   const known = new WeakMap<readonly unknown[], T>();
-  // A log that was not read is a new empty list each time.
+  // An unread log is a new empty array each time, so all empty logs share one cache key.
   const empty: readonly unknown[] = [];
   return (log) => {
     const key = log.length === 0 ? empty : log;
@@ -30,21 +30,20 @@ export function oncePerLog<Log extends readonly unknown[], T>(read: (log: Log) =
 
 const probingMs = 120_000;
 
-/** The kernel's own messages in the output of `dmesg`, oldest first. */
+/** Extracts the kernel's own messages from the output of `dmesg`, oldest first. */
 export const kernelMessagesOf = oncePerLog((lines: readonly string[]): readonly KernelMessage[] => {
   const messages = lines.flatMap((line) => {
     if (!line.startsWith('kern:')) return [];
     const { time, level, message } = readLine(line, 0);
     return time === null ? [] : { at: time, level, text: message.replaceAll('\\x0a', ' ') };
   });
-  // Once the buffer has wrapped around, the messages of the boot are gone.
+  // Once the ring buffer has wrapped around, the boot messages are gone.
   const bootAt = messages.find(({ text }) => text.startsWith('Linux version'))?.at ?? -Infinity;
   return messages
     .map((one) => ({ ...one, isOfBoot: one.at >= bootAt && one.at - bootAt < probingMs }))
     .toSorted((a, b) => a.at - b.at);
 });
 
-/** Those of the last minutes. */
 export function ofLastMinutes<T extends KernelMessage>(
   messages: readonly T[],
   minutes: number,
@@ -54,7 +53,7 @@ export function ofLastMinutes<T extends KernelMessage>(
   return messages.filter(({ at }) => at >= from);
 }
 
-/** Those up to a moment by our clock. A container has none: its kernel log is the host's. */
+/** `at` is by our clock. A container has no messages, because its kernel log belongs to the host. */
 export function kernelMessagesBefore(at: number, withinMs: number, { node, exam }: Patient): readonly KernelMessage[] {
   const lines = isContainer(node) ? null : lastValue(exam('kernelLog'));
   const end = at + node.clockDifferenceMs;
@@ -63,13 +62,13 @@ export function kernelMessagesBefore(at: number, withinMs: number, { node, exam 
 
 const episodeGapMs = 6 * 3_600_000;
 
-/** Those since the last long silence: a link that went down once last month has not been flapping since then. */
+/** Returns the messages since the last long gap, so that an incident last month does not set the start time. */
 export function lastEpisode(messages: readonly KernelMessage[]): readonly KernelMessage[] {
   const start = messages.findLastIndex(({ at }, index) => at - (messages[index - 1]?.at ?? at) > episodeGapMs);
   return messages.slice(Math.max(0, start));
 }
 
-/** How often it happened. One event often prints many lines within a second. */
+/** Lines within about a second count once, because one event often logs many lines. */
 export function occasionsOf(messages: readonly KernelMessage[]): number {
   let count = 0;
   let last = -Infinity;
@@ -81,13 +80,13 @@ export function occasionsOf(messages: readonly KernelMessage[]): number {
   return count;
 }
 
-/** The same for messages that differ only in numbers and addresses. */
+/** Returns the same value for messages that differ only in numbers and addresses. */
 export const kernelPatternOf = ({ text }: KernelMessage): string =>
   text.replace(/\b[\da-f]{2,}\b|0x[\da-f]+|\d+/g, '#');
 
 const mostQuotes = 3;
 
-/** Since when the kernel complains, and the latest message of each of the first patterns. @param first - to quote first */
+/** Returns the start time and the latest message of the first few signatures, starting with those in `first`. */
 export function quoteKernel(
   messages: readonly KernelMessage[],
   { node }: Pick<Patient, 'node'>,

@@ -5,7 +5,7 @@ import type { Patient } from './patient.ts';
 
 interface MemoryKill extends KernelMessage {
   readonly process: string;
-  /** Whose memory ran out. */
+  /** This says whose memory limit was reached. */
   readonly limit: 'machine' | 'service' | 'pod';
 }
 
@@ -19,7 +19,7 @@ const ofCluster = /^(?:kube-|cilium-|calico-|flanneld|coredns)/;
 
 const killsOf = oncePerLog((messages: readonly KernelMessage[]): readonly MemoryKill[] => {
   const kills: MemoryKill[] = [];
-  /** The cgroup that reached its limit, from the summary before the kill. */
+  /** The summary line before a kill names the cgroup that reached its limit. */
   let group: string | undefined;
   for (const message of messages) {
     if (message.text.startsWith('oom-kill:')) group = /oom_memcg=([^,]+)/.exec(message.text)?.[1];
@@ -53,7 +53,7 @@ const wording = {
 
 const ofApplication = { name: 'application', gravity: 'warning', isAlone: true } as const;
 
-/** What the kernel killed to free memory. A pod that hit its own limit once or twice is not the cluster's problem. */
+/** A pod that hit its own limit only once or twice is not a cluster problem, and is not reported. */
 export function kernelMemoryFindings(messages: readonly KernelMessage[], patient: Patient): readonly NodeFinding[] {
   const recent = ofLastMinutes(killsOf(messages), 6 * 60, patient);
   const groups = Map.groupBy(recent, ({ limit, process }) => (limit === 'pod' ? `pod:${process}` : limit));

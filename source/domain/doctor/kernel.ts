@@ -27,7 +27,7 @@ const [warning, error, critical] = [3, 4, 5];
 
 const isKernelNoise = ({ text }: KernelMessage): boolean => isHarmlessIn('kernel', text);
 
-/** The messages of each known complaint, and of each pattern that no rule knows. */
+/** Groups known messages by rule and subject, and unknown messages by signature. */
 const sortMessages = oncePerLog((messages: readonly KernelMessage[]) => {
   const known: KnownMessage[] = [];
   const unknown: KernelMessage[] = [];
@@ -55,7 +55,7 @@ function knownFinding(key: string, all: readonly KnownMessage[], patient: Patien
   const isIll = hasSigns(patient);
   const recent = ofLastMinutes(all, lingers && isIll ? 24 * 60 : minutes, patient);
   if (occasionsOf(recent) < times) return [];
-  // What happened hours ago is worth knowing, but must not take the blame for today's problem.
+  // An event from hours ago is worth reporting, but must not be blamed for a current problem.
   const explains = !isAlone && ofLastMinutes(all, Math.max(minutes, 60), patient).length > 0;
   const isBroken = occasionsOf(ofLastMinutes(all, minutes, patient)) >= problemTimes;
   return [
@@ -72,7 +72,7 @@ function knownFinding(key: string, all: readonly KnownMessage[], patient: Patien
   ];
 }
 
-/** Whether a message is too grave or too frequent to be noise, whatever it says. */
+/** Checks whether a message is too severe or too frequent to be noise, whatever its text. */
 function isStorm(same: readonly KernelMessage[], patient: Patient): boolean {
   const level = same.at(-1)?.level ?? 0;
   if (level >= critical) return ofLastMinutes(same, 60, patient).length > 0;
@@ -82,10 +82,10 @@ function isStorm(same: readonly KernelMessage[], patient: Patient): boolean {
   return occasionsOf(recent) >= 10 && recent.length >= (hasSigns(patient) ? 10 : 30);
 }
 
-/** The evidence has the whole message. */
+/** The full message is still shown in the evidence. */
 const headlineOf = (text: string): string => (text.length > 140 ? `${text.slice(0, 139).toWellFormed()}…` : text);
 
-/** One finding for all storms, because one fault usually prints several lines. */
+/** Returns one finding for all storms, because one fault usually logs several different lines. */
 function stormFindings(patterns: Iterable<readonly KernelMessage[]>, patient: Patient): readonly NodeFinding[] {
   const storms = [...patterns]
     .filter((same) => isStorm(same, patient))
@@ -103,7 +103,7 @@ function stormFindings(patterns: Iterable<readonly KernelMessage[]>, patient: Pa
         .flatMap((same) => same.slice(0, 1).map(kernelPatternOf))
         .toSorted()
         .join(),
-      // The kernel keeps this level for what is broken, such as a disk of a RAID.
+      // The kernel reserves this level for real failures, such as a failed RAID disk.
       gravity: first.level >= critical ? 'warning' : 'notice',
       isAlone: true,
       text: `the kernel ${worst.length > 1 ? 'keeps reporting' : 'reported'}: ${headlineOf(first.text)}`,
@@ -113,7 +113,7 @@ function stormFindings(patterns: Iterable<readonly KernelMessage[]>, patient: Pa
   ];
 }
 
-/** The driver and the address of a PCI device. */
+/** This captures the driver and the address of a PCI device. */
 const ofDevice = /^([\w-]+):? (\w{4}:\w\w:\w\w\.\d): /;
 /** `dev_err_probe` prints "error -ENODEV: " before the reason. */
 const gaveUp = /[Ff]atal error|probe (?:with driver \S+ )?failed|: error -E[A-Z]+: |declaring it wedged/;
@@ -158,13 +158,13 @@ function kernelFindings(lines: readonly string[], patient: Patient): readonly No
   ];
 }
 
-/** A program only learns an error number, and the kernel logs why. @param at - by our clock */
+/** A program only gets an error number, while the kernel logs the reason. `at` is by our clock. */
 export function kernelErrorsBefore(at: number, patient: Patient): NonNullable<NodeFinding['evidence']> {
   const errors = kernelMessagesBefore(at, 10_000, patient).filter((one) => one.level >= error && !isKernelNoise(one));
   return quoteKernel(errors.slice(-2), patient).evidence;
 }
 
-/** What the kernel complains about. A container has none of its own: its log is the host's. */
+/** Containers are skipped, because their kernel log belongs to the host. */
 export const kernelChecks = (patient: Patient): readonly DoctorCheck[] =>
   isContainer(patient.node)
     ? []

@@ -19,16 +19,16 @@ import { notReadySince, type Patient } from './patient.ts';
 import type { PodFailure } from './pod-failure.ts';
 import { cleanLine, cleanMessage } from './witness-line.ts';
 
-/** The kubelet's own words while no network for pods is installed. */
+/** The kubelet logs these errors while no pod network is installed. */
 const withoutNetwork = /cni plugin not initialized|NetworkPluginNotReady/;
 
 type Asked = Pick<Patient, 'node' | 'exam' | 'object'>;
 
-/** The kubelet's words when it cannot report to the API server, and those of Go when a request hangs. */
+/** These patterns match kubelet errors about reporting to the API server, and Go errors for a hung request. */
 const cannotReport = /Failed to update lease|Failed to ensure lease|Error updating node status|Unable to register node/;
 const hangs = /deadline exceeded|Client\.Timeout|use of closed network connection/;
 
-/** A restart only helps a kubelet that waits on dead connections to an API server that serves others. */
+/** A restart only helps if the kubelet is stuck on dead connections while the API server serves other clients. */
 function cutOff(line: string, { object }: Asked): Pick<NodeFinding, 'text' | 'next' | 'fix'> {
   const text = 'not ready in Kubernetes: the kubelet cannot report to the API server';
   return object !== undefined && hangs.test(line)
@@ -95,17 +95,17 @@ export const examineKubernetes = (patient: Asked): DoctorCheck =>
     fine: (told) => (told === null ? 'not registered' : 'Ready'),
   });
 
-/** An upgrade of Kubernetes with this program, after which the older patch can be had back. */
+/** A Kubernetes upgrade made with talos-tui that can be undone by returning to the older patch release. */
 export interface WayBack {
   readonly from: string;
   readonly to: string;
 }
 
-/** A new Kubernetes may be the reason. */
+/** A Kubernetes upgrade may have caused findings about the kubelet or a static pod. */
 export const isOfKubernetes = ({ key }: Pick<DoctorFinding, 'key'>): boolean =>
   key === 'service:kubelet' || key.startsWith('static-pod:');
 
-/** The same findings, also with the way back from a new patch that turned out bad. */
+/** Adds the advice to roll back to findings that a new Kubernetes patch release may have caused. */
 export function withWayBack(check: DoctorCheck, node: NodeRecord, wayBack: WayBack | null): DoctorCheck {
   if (!wayBack || !check.findings.some(isOfKubernetes)) return check;
   const { from, to } = wayBack;
@@ -124,7 +124,7 @@ export function withWayBack(check: DoctorCheck, node: NodeRecord, wayBack: WayBa
   return { ...check, findings };
 }
 
-/** What more is known of Talos' own findings; the IDs come from machined's diagnostics/diagnostic.go. */
+/** Returns extra advice for Talos' own diagnostics. The IDs come from machined's diagnostics/diagnostic.go. */
 const knownDiagnostics = (): Readonly<
   Record<string, { readonly name: FindingName; readonly opens: FindingPlace; readonly next: string }>
 > => ({
@@ -152,7 +152,7 @@ function diagnosticFinding(diagnostic: Diagnostic, node: NodeRecord): NodeFindin
     text: message,
     next: [known?.next.replace(/\.$/, ''), more].filter(Boolean).join('. ') || 'Talos gives no further details.',
     opens: known?.opens ?? { type: 'diagnostics.runtime.talos.dev', id },
-    // Talos has already said what is wrong.
+    // No log needs to be read, because Talos has already explained the problem.
     witness: [],
     since: toOurClock(node, since),
     evidence: [{ label: 'ID', text: id }, ...details.map((text) => ({ label: 'details', text }))],
@@ -168,11 +168,11 @@ export const diagnosticsCheck = ({ node, exam }: Patient): DoctorCheck =>
     fine: () => 'nothing found',
   });
 
-/** A Node object; of some, the addresses were not read. */
+/** A Kubernetes Node whose addresses may not have been read. */
 type NodeObject = Pick<KubernetesMachine, 'name' | 'ready' | 'changedAt'> &
   Partial<Pick<KubernetesMachine, 'addresses'>>;
 
-/** Node objects that are left from an earlier name of a machine, by their names. */
+/** Finds Node objects left over from a machine's earlier name. The result is keyed by that name. */
 export function formerNames(
   objects: readonly NodeObject[],
   nodes: readonly NodeRecord[],
@@ -222,26 +222,26 @@ export function nodeObjectsCheck(
   };
 }
 
-/** A pod that waits for its image, or a warning event about something that makes pods. */
+/** A pod that is waiting for its image, or a warning event about a controller that creates pods. */
 export interface PodWarning {
   readonly namespace: string;
-  /** E.g. "ReplicaSet/web-6d4cf56db6". */
+  /** An example is "ReplicaSet/web-6d4cf56db6". */
   readonly object: string;
   readonly reason: string;
   readonly message: string;
-  /** Since when, in ms since the epoch; null if not reported. */
+  /** The start time in ms since the epoch, or null if not reported. */
   readonly at: number | null;
-  /** When Kubernetes said so last; missing if it holds now. */
+  /** The time when Kubernetes last reported the warning. It is missing for a current status. */
   readonly lastAt?: number | null;
-  /** The whole pod waits for a node, or for its end. */
+  /** This is set if the whole pod is waiting to be scheduled or to terminate. */
   readonly held?: { readonly state: 'Pending' | 'Terminating'; readonly node: string };
-  /** Its pod belongs to a DaemonSet. */
+  /** The pod belongs to a DaemonSet. */
   readonly isDaemon?: true;
-  /** The container that it is about, and the name of its node; missing for an event. */
+  /** This describes the affected container and its node. It is missing for an event. */
   readonly pod?: PodFailure & { readonly node: string; readonly isReady: boolean };
 }
 
-/** What events say about pods that never start, by the words of the API server and the kubelet. */
+/** These rules match API server and kubelet messages about pods that never start. */
 const podTroubles: readonly (readonly [
   RegExp,
   Pick<DoctorFinding, 'name' | 'next'>,
@@ -270,17 +270,17 @@ const podTroubles: readonly (readonly [
   ],
 ];
 
-/** Only a real name gets into a command that somebody copies. */
+/** Only a valid name may appear in a command that the user copies. */
 const isName = /^[a-z\d-]+$/;
 
-/** Unknown times last. */
+/** Unknown times sort last. */
 const earliest = (a: number | null, b: number | null): number =>
   (a ?? Number.POSITIVE_INFINITY) - (b ?? Number.POSITIVE_INFINITY) || 0;
 
-/** A controller tries again after 17 minutes at the latest: what it has not repeated for longer has passed. */
+/** A controller retries within 17 minutes, so an event that has not recurred for longer is resolved. */
 const triesAgainMs = 20 * 60_000;
 
-/** Pods that cannot start, one finding for each namespace and reason. */
+/** Returns one finding for each namespace and reason. */
 export function podsCheck(warnings: Loaded<readonly PodWarning[]>, now: number): DoctorCheck {
   // The events of a pod outlive it, so only its status counts.
   const isCurrent = ({ lastAt, object }: PodWarning): boolean =>

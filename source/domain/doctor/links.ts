@@ -8,7 +8,7 @@ const opens = { tab: 'network' } as const;
 
 const isPort = (link: Link): boolean => !isVirtualLink(link) && link.kind === '';
 
-/** A spare port has no cable, but it has no address either. Auto-negotiation that fails ends in half duplex. */
+/** A down port only matters if it has an address, unlike a spare one. Failed auto-negotiation ends in half duplex. */
 function portFindings(links: readonly Link[], { exam }: Patient): readonly NodeFinding[] {
   const addresses = (lastValue(exam('addresses')) ?? []).filter(({ scope }) => scope === 'global');
   const common = { name: 'network-card', gravity: 'warning', isAlone: true, opens } as const;
@@ -20,7 +20,7 @@ function portFindings(links: readonly Link[], { exam }: Patient): readonly NodeF
       const next = 'Check its cable and the port at the other end.';
       return [{ ...common, key: `no signal:${name}`, text, next }];
     }
-    // Faster links have no half duplex, whatever their driver says.
+    // Faster links have no half duplex, whatever their driver reports.
     if (duplex !== 'Half' || !isLinkUp(link) || (speedMegabits ?? 0) > 100) return [];
     const text = `${name} runs at half duplex (${speedMegabits} Mbit/s), so packets collide`;
     const next = 'Check its cable, and that the switch port negotiates speed and duplex automatically.';
@@ -42,7 +42,6 @@ function bondFindings(links: readonly Link[]): readonly NodeFinding[] {
     });
 }
 
-/** What VXLAN adds to each packet. */
 const vxlanBytes = 50;
 
 /** Before Talos 1.14, Flannel takes its MTU from the physical link, even if its packets go through KubeSpan. */
@@ -63,7 +62,7 @@ function mtuFindings(links: readonly Link[]): readonly NodeFinding[] {
   ];
 }
 
-/** Links that the configuration names, but the machine does not have: mostly renamed by a new kernel. */
+/** Finds configured links that the machine does not have, usually because a new kernel renamed them. */
 function missingLinks(links: readonly Link[], wanted: readonly WantedLink[]): readonly NodeFinding[] {
   const known = new Set(links.flatMap(({ name, otherNames = [] }) => [name, ...otherNames]));
   const physical = links.filter(isPort).map(({ name }) => name);

@@ -16,11 +16,11 @@ import type { LogToRead } from './witness.ts';
 import { readWitnessLine } from './witness-line.ts';
 import { joinValues, lastWords } from './witness-words.ts';
 
-/** These are about a single application or request. A missing CNI config makes the node NotReady. */
+/** These errors concern a single application or request. A missing CNI config is already reported as NotReady. */
 const ordinary =
   /CrashLoopBackOff|ImagePull|ErrImage|PullImage|ExecSync|(?:Start|Create)Container|NotFound|took too long|context canceled|use of closed network connection|Post-timeout|reload cni configuration/;
 
-/** Warnings and errors, by their message. */
+/** Groups warnings and errors by message, largest group first. */
 const complaintsIn = oncePerLog((lines: readonly string[]) => {
   const complaints = joinValues(lines).flatMap((line) => {
     const { level, time, message } = readWitnessLine(line, 0);
@@ -29,7 +29,7 @@ const complaintsIn = oncePerLog((lines: readonly string[]) => {
       ? []
       : { line, level, time, message, pod };
   });
-  // CoreDNS names another host in each line, and only the reason at the end stays the same.
+  // Also group by the final reason, because CoreDNS names a different host in each line.
   const kinds = [
     Map.groupBy(complaints, ({ message }) => kindOfMessage(message)),
     Map.groupBy(complaints, ({ message }) => kindOfMessage(message.split(': ').at(-1) ?? '')),
@@ -37,13 +37,13 @@ const complaintsIn = oncePerLog((lines: readonly string[]) => {
   return kinds.flatMap((kind) => [...kind.values()]).toSorted((a, b) => b.length - a.length);
 });
 
-/** A service or a container that runs, and its log. */
+/** A running service or container, and the log to read for it. */
 interface Running extends Pick<LogToRead, 'part' | 'name'> {
-  /** E.g. "kubelet" or "coredns". */
+  /** Examples are "kubelet" and "coredns". */
   readonly id: string;
 }
 
-/** The control plane, the system pods and the extensions of a node. DNS is first, because all pods need it. */
+/** Lists a node's control plane pods, system pods and extensions. DNS is first because all pods need it. */
 function runningOn({ node, exam }: Patient): readonly Running[] {
   const containers = (lastValue(exam('pods')) ?? []).flatMap((one): readonly Running[] => {
     const { pod } = containerParts(one.id);
@@ -61,10 +61,10 @@ function runningOn({ node, exam }: Patient): readonly Running[] {
 const isSettled = ({ node, now }: Patient): boolean =>
   node.contact.state === 'answering' && now - (bootedAt(node) ?? 0) > freshBoot;
 
-/** Each log costs a process. */
+/** Reading each log starts a process. */
 const mostLogs = 18;
 
-/** The logs in which to look for storms: every API server, one of each other workload, and all on nodes with a problem. */
+/** Selects every API server, one instance of each other workload, and everything on unhealthy nodes. */
 export function logsOfRunning(patients: readonly Patient[], found: readonly DoctorFinding[]): readonly LogToRead[] {
   const ill = found.flatMap(({ node }) => node ?? []);
   const rank = ({ node }: Patient): number => (ill.includes(node.address) ? 0 : 1);
@@ -86,7 +86,7 @@ export function logsOfRunning(patients: readonly Patient[], found: readonly Doct
     .map(({ log: { part, name, addresses } }) => ({ part, name, addresses }));
 }
 
-/** What Go says while an API server restarts. */
+/** Go errors mention these ports while an API server restarts. */
 const ofApiServer = /:(?:6443|7445|443)\b/;
 
 /** Only the end of a log is read, and a fast storm fills it within seconds. */
@@ -97,7 +97,7 @@ function isStorm(said: readonly string[], { times, lastsMs }: Recurrence, read: 
   return said.length >= 100 || (said.length >= 25 && times.length >= 10 && lastsMs >= 30_000);
 }
 
-/** @param from - by our clock; errors only count if they have gone on since then */
+/** @param from - a time by our clock; errors only count if they have continued after it */
 function stormIn(
   { id, part, name }: Running,
   lines: readonly string[],
@@ -109,7 +109,7 @@ function stormIn(
     // etcd logs nearly everything that goes wrong as a warning.
     const errors = same.filter(({ level }) => id === 'etcd' || level > 3);
     const times = errors.map(({ time }) => time);
-    // The housekeeping of a healthy kubelet complains every five minutes.
+    // A healthy kubelet's housekeeping logs an error every five minutes, so the allowed gap is shorter.
     const series = recurrenceOf(times, itsNow, 4.5 * minute);
     const pods = new Set(errors.flatMap(({ pod }) => pod ?? []));
     if (!series || pods.size === 1 || pods.size === 2) return [];
@@ -119,7 +119,7 @@ function stormIn(
     return lastWords(said, { now: itsNow })
       .slice(0, 1)
       .map((quote) => ({
-        // Other pods fail if the network's do, so those are listed under it.
+        // Other pods fail when the network pods do, so their findings are listed under this one.
         ...(isNetworkWorkload(id) ? { name: 'network-pod' } : { name: 'log-errors', isAlone: true }),
         key: `log-errors:${id}`,
         subject: kindOfMessage(quote),
@@ -139,10 +139,10 @@ function stormIn(
 
 const services = ['kubelet', 'cri', 'etcd'].map((id): Running => ({ id, part: 'serviceLog', name: id }));
 
-/** What a node shows when its pod network fails. */
+/** A node shows these findings when its pod network fails. */
 const ofPodNetwork: readonly FindingName[] = ['system-pod', 'network-pod', 'cni', 'condition'];
 
-/** Errors that keep coming on nodes without another problem. An outage of the cluster makes every node complain. */
+/** Finds recurring errors on otherwise healthy nodes. During a cluster outage, every node logs errors. */
 export function logStorms(patients: readonly Patient[], found: readonly DoctorFinding[]): readonly DoctorFinding[] {
   if (found.some(({ gravity }) => gravity === 'bad')) return [];
   const explaining = found.filter(({ isAlone }) => !isAlone);
@@ -153,7 +153,7 @@ export function logStorms(patients: readonly Patient[], found: readonly DoctorFi
   const arePodsStuck = found.some(({ name }) => name === 'pods');
   const echoes = (id: string): boolean =>
     arePodsStuck && ['kubelet', 'cri', 'kube-controller-manager', 'kube-scheduler'].includes(id);
-  // Everybody complains while a control plane reboots.
+  // Every component logs errors while a control plane reboots.
   const boots = patients.flatMap(({ node }) => (roleOfNode(node) === 'controlplane' && bootedAt(node)) || []);
   const from = Math.max(0, ...boots) + freshBoot;
   return patients.filter(isSettled).flatMap((patient) => {

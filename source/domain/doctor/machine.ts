@@ -14,7 +14,7 @@ import { stuckBoot, stuckEnding } from './stuck.ts';
 
 type Machine = Pick<Patient, 'node' | 'now' | 'exam' | 'object'>;
 
-/** What a machine that refuses the talosconfig, or says nothing, is without credentials. */
+/** A request without credentials can reveal why a machine rejects the talosconfig or does not respond. */
 const strangers: Partial<
   Record<NonNullable<Patient['withoutCredentials']>, Pick<NodeFinding, 'name' | 'text' | 'next'>>
 > = {
@@ -45,7 +45,7 @@ const checkPower = 'Check its power, its console, and whether its port 50000 can
 const stillReady =
   'Kubernetes still reports it as Ready, so try again: this computer or the endpoint may be busy. If that persists, the machine is running and only its Talos API is down: check that it reaches trustd on port 50001 of the control planes.';
 
-/** Whether it responds at all. A single failure may be a lost packet. @param told - what is known without asking it */
+/** A single failure is ignored because it may be a lost packet. `overrides` holds what other sources know. */
 export function contactCheck(
   patient: Pick<Patient, 'node' | 'object' | 'withoutCredentials'>,
   told: Partial<Pick<DoctorFinding, 'text' | 'next' | 'gravity' | 'since' | 'evidence'>> = {},
@@ -53,7 +53,7 @@ export function contactCheck(
   const { node, withoutCredentials } = patient;
   const { contact } = node;
   const why = contact.error?.message ?? 'no response';
-  // It asks a stranger for a certificate, as it should: only the way through the endpoint fails.
+  // The machine correctly demands a certificate when contacted directly, so only the route via the endpoint fails.
   const isThere = withoutCredentials === 'configured' && contact.error?.kind !== 'certificate';
   const stranger = isThere
     ? {
@@ -87,7 +87,7 @@ export function contactCheck(
   };
 }
 
-/** Where to look for each unmet condition; the names come from machined's runtime/machine_status.go. */
+/** The condition names come from machined's runtime/machine_status.go. */
 const conditions: Readonly<Record<string, readonly [next: string, opens: FindingPlace]>> = {
   time: ['It is waiting for a time server. Check that it can reach one.', { tab: 'network' }],
   network: [
@@ -99,7 +99,7 @@ const conditions: Readonly<Record<string, readonly [next: string, opens: Finding
   nodeReady: ['Talos does not see the node as Ready in Kubernetes. Check the kubelet log.', { log: 'kubelet' }],
 };
 
-/** The two things that make a machine connected (network/status.go). */
+/** Talos' connectivity condition depends on the default route and on network probes (network/status.go). */
 const noRoute = [
   'It has no default route, or a network probe fails. Check its gateway in the machine config or in DHCP.',
   { tab: 'network' },
@@ -114,7 +114,6 @@ const eventsTell = ['The events show what the machine is doing.', { tab: 'events
 
 const endings = ['rebooting', 'shutting down', 'resetting', 'upgrading'];
 
-/** On its way down. */
 export const isEnding = ({ facts }: NodeRecord): boolean =>
   endings.includes(lastValue(facts.machineStatus)?.stage ?? '');
 
@@ -174,7 +173,6 @@ export const memoryCheck = ({ node }: Patient): DoctorCheck =>
     fine: ({ usedBytes, totalBytes }) => `${gibibytesText(usedBytes)} of ${gibibytesText(totalBytes)} used`,
   });
 
-/** Older ones have passed. */
 const recentMs = 6 * 60 * minute;
 
 function memoryFindings(actions: readonly MemoryAction[], now: number): readonly NodeFinding[] {
@@ -224,21 +222,21 @@ const unsynchronised: NodeFinding = {
   next: 'Check that it can reach its time servers. The network tab lists them.',
 };
 
-/** The distance from the other machines, which is known without asking a time server. */
+/** Compares the clock with the other machines, which needs no time server. */
 export function clockFindings(node: NodeRecord): readonly DoctorFinding[] {
   const offset = clockOffset(node);
   if (offset === null) return [];
   return [{ ...clockProblem, node: node.address, gravity: 'bad', text: `its clock is ${offset}` }];
 }
 
-/** Two looks at the time: whether it is synchronised, and how far it is off. */
+/** Checks whether the clock is synchronised, and how far it is off. */
 export function clockChecks({ node, exam }: Patient): readonly DoctorCheck[] {
   const sync = exam('timeStatus');
   const asked: Loaded<TimeCheck> = exam('timeCheck');
   const isSyncOff = lastValue(sync)?.syncDisabled === true;
   const off = clockFindings(node);
   const compare = lastValue(asked);
-  // How far it is off says more than that it is.
+  // A measured offset is more useful than a finding that the clock is not synchronised.
   const isMeasured = off.length > 0 || (compare !== null && isClockOff(compare));
   const synchronised = checkOf(node, {
     name: 'time',
@@ -247,9 +245,9 @@ export function clockChecks({ node, exam }: Patient): readonly DoctorCheck[] {
     findings: ({ synced, syncDisabled }) => (synced || syncDisabled || isMeasured ? [] : [unsynchronised]),
     fine: ({ syncDisabled }) => (syncDisabled ? 'disabled in the machine configuration' : 'synchronised'),
   });
-  // The distance is known also if the rest cannot be read.
+  // The offset is known even if the time status cannot be read.
   const time = { ...synchronised, findings: isSilent(node) ? [] : [...synchronised.findings, ...off] };
-  // Without synchronisation there is no time server to ask.
+  // With synchronisation disabled, there is no time server to query.
   if (isSyncOff && asked.status === 'failed') return [time];
   const compared = checkOf(node, {
     name: 'clock',
@@ -262,7 +260,7 @@ export function clockChecks({ node, exam }: Patient): readonly DoctorCheck[] {
   return [time, compared];
 }
 
-/** A machine that has just started is not ready yet, which is no trouble. */
+/** It is normal for a machine that has just booted not to be ready yet. */
 export function isStarting({ node, now }: Pick<Patient, 'node' | 'now'>): boolean {
   const at = bootedAt(node);
   return at !== null && now - at < freshBoot;

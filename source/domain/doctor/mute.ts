@@ -1,6 +1,6 @@
 import type { DoctorFinding } from './finding.ts';
 
-/** Names one finding on one node. With its gravity, so that a muted finding comes back if it gets worse. */
+/** Identifies one finding on one node. The severity is included, so a muted finding returns if it gets worse. */
 export const muteIdOf = ({ name, key, subject = '', gravity, node }: DoctorFinding): string =>
   JSON.stringify([name, key, subject, gravity, node]);
 

@@ -12,7 +12,7 @@ const opens = { tab: 'network' } as const;
 
 function nameServerFindings(servers: readonly NameServer[], node: NodeRecord): readonly NodeFinding[] {
   const ill = servers.filter(({ isHealthy }) => !isHealthy).map(({ address }) => address);
-  // With one that works, names resolve.
+  // Names still resolve as long as one server works.
   if (ill.length === 0 || ill.length < servers.length) return [];
   return [
     {
@@ -22,7 +22,7 @@ function nameServerFindings(servers: readonly NameServer[], node: NodeRecord): r
       text: 'names do not resolve: no name server responds',
       next: 'Check that it can reach them, or set others in its configuration.',
       opens,
-      // Since the last of them fell silent.
+      // The outage started when the last server stopped responding.
       since: toOurClock(node, Math.max(...servers.map(({ changedAt }) => changedAt ?? 0)) || null),
       evidence: [{ label: 'asked', text: listed(ill) }],
     },
@@ -73,7 +73,7 @@ export const kubeSpanCheck = (patient: Patient, others: readonly NodeRecord[]): 
     fine: (peers) => (peers.length === 0 ? 'not in use' : `${counted(peers.length, 'peer')} up`),
   });
 
-/** No control plane has the virtual IP. Unknown unless all were read: a silent one may have it. */
+/** Reports a virtual IP that no control plane has. The result is unknown if an unresponsive one might have it. */
 export function virtualAddressCheck(patients: readonly Patient[]): DoctorCheck {
   const controlPlanes = patients.filter(({ node }) => roleOfNode(node) === 'controlplane');
   const asked = controlPlanes.filter(({ node }) => !isSilent(node));

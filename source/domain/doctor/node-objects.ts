@@ -26,13 +26,13 @@ export const conditionFindings = ({ node, object }: Patient): readonly DoctorFin
     evidence: message === '' ? [] : [{ label: type, text: message }],
   }));
 
-/** Nodes that are not Ready and have no machine in the list. Discovery forgets a dead machine after 30 minutes. */
+/** Finds NotReady Nodes that have no listed machine. Discovery forgets a dead machine after 30 minutes. */
 export function lostNodeFindings(
   machines: readonly KubernetesMachine[],
   patients: readonly Patient[],
   now: number,
 ): readonly DoctorFinding[] {
-  // With `--nodes`, the others are left out on purpose.
+  // With `--nodes`, the other machines are left out on purpose.
   if (patients.some(({ node }) => node.sources.includes('configuration'))) return [];
   return machines
     .filter(({ ready, changedAt }) => !ready && now - (changedAt ?? now) > 10 * minute)

@@ -13,50 +13,50 @@ import type { Diagnostic } from '../tabs/diagnostics.ts';
 import type { Link } from '../tabs/network.ts';
 import type { TimeCheck, TimeStatus } from '../tabs/overview.ts';
 
-/** `get kubespanpeerstatuses`. */
+/** A peer from `get kubespanpeerstatuses`. */
 export interface KubeSpanPeer {
-  /** Its host name. */
+  /** This is the peer's host name. */
   readonly name: string;
-  /** "up", "down" or "unknown". */
+  /** This is "up", "down" or "unknown". */
   readonly state: string;
-  /** In ms since the epoch; null if there never was one. */
+  /** The time of the last handshake in ms since the epoch, or null if there never was one. */
   readonly handshakeAt: number | null;
 }
 
-/** `get oomactions`: Talos has ended processes to free memory. */
+/** An entry from `get oomactions`, which records that Talos killed processes to free memory. */
 export interface MemoryAction {
   readonly at: number | null;
   readonly processes: readonly string[];
 }
 
-/** `get dnsupstreams`: a name server that the machine asks for its pods. */
+/** An upstream name server from `get dnsupstreams`, which the machine queries for its pods. */
 export interface NameServer {
   readonly address: string;
   readonly isHealthy: boolean;
-  /** When that changed last, by the machine's clock; null or missing if unknown. */
+  /** The time when the health last changed, by the machine's clock, if known. */
   readonly changedAt?: number | null;
 }
 
-/** `get linkspecs`: a link as it should be. */
+/** The desired state of a link, from `get linkspecs`. */
 export interface WantedLink {
   readonly name: string;
-  /** It has to be there: Talos does not create it. */
+  /** A physical link must already exist, because Talos does not create it. */
   readonly isPhysical: boolean;
-  /** "configuration", "platform", "operator", "default" … */
+  /** Examples are "configuration", "platform", "operator" and "default". */
   readonly layer: string;
 }
 
-/** `get operatorspecs`: a virtual IP that this control plane may take. */
+/** A virtual IP that this control plane may take, from `get operatorspecs`. */
 export interface SharedAddress {
   readonly address: string;
   readonly link: string;
 }
 
-/** `service ID`. */
+/** The output of `talosctl service ID`. */
 export interface ServiceHistory {
-  /** Why its health check fails; empty if it does not. */
+  /** This is empty if the health check passes. */
   readonly healthError: string;
-  /** Newest first, by our clock. */
+  /** The events are newest first, with times by our clock. */
   readonly events: readonly {
     readonly state: string;
     readonly message: string;
@@ -64,13 +64,13 @@ export interface ServiceHistory {
   }[];
 }
 
-/** What is read of a machine beyond the live view, by the names of the readings. */
+/** The data that the doctor reads from a machine in addition to the live view. */
 export interface Exam {
   readonly diagnostics: readonly Diagnostic[];
   readonly mounts: readonly Mount[];
   readonly volumes: readonly VolumeStatus[];
   readonly disks: readonly Disk[];
-  /** The id of the disk that Talos is installed on. */
+  /** This is the ID of the disk that Talos is installed on. */
   readonly systemDisk: string | null;
   readonly diskHealth: readonly DiskHealth[];
   readonly links: readonly Link[];
@@ -83,60 +83,57 @@ export interface Exam {
   readonly nameServers: readonly NameServer[];
   readonly wantedLinks: readonly WantedLink[];
   readonly sharedAddresses: readonly SharedAddress[];
-  /** Host and port of the Kubernetes API in its configuration; null if it has none. */
+  /** The host and port of the Kubernetes API in the machine's configuration, or null if it has none. */
   readonly clusterEndpoint: string | null;
-  /** The entry of systemd-boot that it runs; null with another boot loader. */
+  /** The systemd-boot entry that was booted, or null with another boot loader. */
   readonly bootedEntry: string | null;
-  /** The Talos version of the default entry. */
+  /** This is the Talos version of the default boot entry. */
   readonly defaultVersion: string;
-  /** When the configuration was changed last, by its own clock. */
+  /** The time of the last configuration change, by the machine's clock. */
   readonly configurationAt: number | null;
-  /** The last lines of these logs, oldest first. */
+  /** Each log holds only its last lines, oldest first. */
   readonly etcdLog: readonly string[];
   readonly kubeletLog: readonly string[];
   readonly kernelLog: readonly string[];
-  /** Of the service or the container that the word names. */
+  /** These three are read for the service or container that is named in the `argument` parameter. */
   readonly serviceLog: readonly string[];
   readonly serviceHistory: ServiceHistory;
   readonly containerLog: readonly string[];
-  /** The containers of Kubernetes. */
+  /** These are the Kubernetes containers. */
   readonly pods: readonly Container[];
 }
 
 export type ExamPart = keyof Exam;
 
-/** A machine with everything known about it. */
+/** A node with everything that the doctor knows about it. */
 export interface Patient {
   readonly node: NodeRecord;
-  /** In ms since the epoch. */
+  /** The current time in ms since the epoch. */
   readonly now: number;
-  /** `loading` for what nobody has asked for. */
+  /** Returns `loading` for a detail that has not been requested. */
   readonly exam: <K extends ExamPart>(part: K, word?: string) => Loaded<Exam[K]>;
-  /** Its member of etcd; undefined for a worker. */
+  /** The node's etcd member, or undefined for a worker. */
   readonly member: MemberView | undefined;
   readonly etcd: EtcdSummary;
-  /** Its Node object; missing if it has none, or nobody has read it. */
+  /** The Kubernetes Node object, if it exists and has been read. */
   readonly object?: KubernetesMachine;
-  /** What was done to it with this program, oldest first; missing if nobody has read that. */
+  /** The changes that talos-tui made to the node, oldest first, if they have been read. */
   readonly changes?: readonly PastChange[];
-  /** How a silent machine answers somebody without credentials; missing if nobody has tried. */
+  /** How an unresponsive machine reacts to a request without credentials, if that has been tried. */
   readonly withoutCredentials?: WithoutCredentials;
 }
 
-/** Since when Kubernetes has it as not Ready; null if it is, or nobody has read it. */
+/** Returns null if the node is Ready in Kubernetes, or if its Node object has not been read. */
 export const notReadySince = ({ object }: Pick<Patient, 'object'>): number | null =>
   object?.ready === false ? (object.changedAt ?? null) : null;
 
-/**
- * Since when a machine says nothing; null if unknown. Of one that has said nothing since this program has started, only
- * Kubernetes knows it.
- */
+/** Returns null if unknown. If the machine has never responded since talos-tui started, only Kubernetes knows the time. */
 export function silentSince(patient: Pick<Patient, 'node' | 'object'>): number | null {
   const { contact, facts } = patient.node;
   return lastValue(facts.machineStatus) === null ? notReadySince(patient) : contact.since;
 }
 
-/** What the live view knows of a machine; only the doctor's page reads more. */
+/** Wraps a node from the live view, which has no details. Only the doctor's page reads those. */
 export const liveView = (node: NodeRecord, now: number): Pick<Patient, 'node' | 'now' | 'exam'> => ({
   node,
   now,
@@ -144,8 +141,8 @@ export const liveView = (node: NodeRecord, now: number): Pick<Patient, 'node' | 
 });
 
 /**
- * Whether the machine's certificate does not list the address that was dialed, e.g. behind NAT. Go checks that before the
- * CA (crypto/x509, HostnameError), so it says nothing about the machine's secrets.
+ * Checks whether the machine's certificate lacks the dialled address, e.g. behind NAT. Go checks this before the CA
+ * (crypto/x509, HostnameError), so the error says nothing about the machine's secrets.
  */
 export const lacksAddress = ({ contact: { error } }: NodeRecord): boolean =>
   error?.kind === 'certificate' &&

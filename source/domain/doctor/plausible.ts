@@ -2,24 +2,22 @@ import { hour } from '../duration.ts';
 import type { FindingName } from '../finding-kinds.ts';
 import { type DoctorFinding, isFailure } from './finding.ts';
 
-/** What Talos and other programs said. */
 const quotesOf = ({ evidence = [] }: DoctorFinding): string => evidence.map(({ text }) => text).join('\n');
 
 const serviceOf = ({ key }: DoctorFinding): string | null => /^(?:service|image):(.*)/.exec(key)?.[1] ?? null;
 
 /** Go's resolver starts each of its errors with "lookup NAME". */
 const failedLookup = /\blookup [\w.-]+(?: on \S+)?: /;
-/** Only a registry that was found says these. */
+/** These errors prove that the registry's name was resolved. */
 const registryResponded = /\b40[134]\b|NotFound|unauthorized|denied|x509/i;
 
-/** A name server only explains what has to look up a name. */
+/** A DNS failure only explains problems that involve a name lookup. */
 function needsDns(effect: DoctorFinding): boolean {
   const quotes = quotesOf(effect);
   if (effect.name === 'image-pull' && !registryResponded.test(quotes)) return true;
   return effect.key === 'clock:sync' || failedLookup.test(quotes);
 }
 
-/** etcd runs without these. */
 const besideEtcd = ['kubelet', 'dashboard', 'syslogd', 'auditd'];
 
 const isOfEtcd = ({ name, key }: DoctorFinding): boolean =>
@@ -31,7 +29,7 @@ function needsEtcd(effect: DoctorFinding, { name }: DoctorFinding): boolean {
   return name !== 'etcd-quorum' || !isOfEtcd(effect) || !isFailure(effect);
 }
 
-/** What a failing controller does not provide makes others wait, not crash. */
+/** A failing controller makes other components wait, but does not crash them. */
 function needsController(effect: DoctorFinding, { key }: DoctorFinding): boolean {
   if (isFailure(effect)) return false;
   if (key.includes('Manifest')) return ['cni', 'kubernetes', 'condition', 'stage'].includes(effect.name);
@@ -46,9 +44,9 @@ function isOfItsKind(cause: DoctorFinding, effect: DoctorFinding): boolean {
   if (cause.name === 'controller') return needsController(effect, cause);
   // A node that goes down stops its services. It does not crash them.
   if (cause.name === 'stuck') return canFollowStop(effect);
-  // As warnings, the disk still has room, and the API may only be closed to this computer.
+  // With only a warning, the disk still has space, and the API may be unreachable from this computer alone.
   if (cause.name === 'disk-full' || cause.name === 'api-down') return cause.gravity === 'bad';
-  // The images of pods, not those of Talos.
+  // A cluster-wide pull failure concerns pod images, not the images of Talos services.
   if (cause.name === 'image-pull' && cause.node === null) return !isService && !isOfEtcd(effect);
   if (isService && (cause.name === 'service' || cause.name === 'extension')) {
     return quotesOf(effect).includes(`"${serviceOf(cause)}"`);
@@ -57,16 +55,16 @@ function isOfItsKind(cause: DoctorFinding, effect: DoctorFinding): boolean {
   return !isOfEtcd(effect) || !besideEtcd.includes(serviceOf(cause) ?? '');
 }
 
-/** A machine usually survives these, so they only explain what began at about the same time. */
+/** A machine usually survives these incidents, so they only explain problems that started at about the same time. */
 const incidents: readonly FindingName[] = ['out-of-memory', 'kernel', 'network-card', 'hardware'];
-/** It is known when these began. Of others, a log may only show the latest part. */
+/** The start time of these findings is reliable. For others, a log may show only the latest part. */
 const dated: readonly FindingName[] = ['not-responding', 'stuck'];
 
 function isOfItsTime(cause: DoctorFinding, effect: DoctorFinding): boolean {
-  // A volume that cannot be closed keeps the time of its last change of phase.
+  // A volume that cannot be closed keeps the time of its last phase change, so its time means little.
   if (cause.since == null || effect.since == null || effect.name === 'volume') return true;
   const lead = effect.since - cause.since;
-  // What is killed again and again began to fail long before the latest kill.
+  // A process that is killed repeatedly started failing long before the latest kill.
   if (cause.name === 'out-of-memory' && effect.witness?.some(({ wasKilled }) => wasKilled)) return lead < hour;
   if (cause.gravity !== 'bad' && incidents.includes(cause.name)) return Math.abs(lead) < hour;
   return !dated.includes(cause.name) || lead > -hour;
@@ -78,7 +76,7 @@ const isProxy = ({ key }: DoctorFinding): boolean => key.endsWith(':kube-proxy')
 const isInOrder = (cause: DoctorFinding, effect: DoctorFinding): boolean =>
   cause.name !== 'network-pod' || effect.name !== 'network-pod' || (isProxy(cause) && !isProxy(effect));
 
-/** Whether this very finding can have caused the other, by its kind, its time and its place. */
+/** Checks whether one finding can have caused another, given their kinds, times and namespaces. */
 export const canCause = (cause: DoctorFinding, effect: DoctorFinding): boolean =>
   isOfItsKind(cause, effect) &&
   isOfItsTime(cause, effect) &&

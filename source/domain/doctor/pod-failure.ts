@@ -8,15 +8,15 @@ import type { DoctorFinding, Witness } from './finding.ts';
 import type { Patient } from './patient.ts';
 import { cleanMessage } from './witness-line.ts';
 
-/** What is known of a pod that fails: from the kubelet, the Kubernetes API or the list of containers. */
+/** A failing pod, as reported by the kubelet, the Kubernetes API or the container list. */
 export interface PodFailure extends Pick<StaticPod, 'id' | 'restarts' | 'running' | 'lastExit' | 'waiting'> {
-  /** The name of the container that fails, if known. */
+  /** The name of the failing container, if known. */
   readonly container?: string;
-  /** E.g. "kata" or "nvidia", which an extension of Talos provides; missing for the default runtime. */
+  /** A runtime from a Talos extension, e.g. "kata" or "nvidia". It is missing for the default runtime. */
   readonly runtimeClass?: string;
 }
 
-/** After a longer run the kubelet forgets earlier crashes, too. */
+/** After a run of this length, the kubelet also forgets earlier crashes. */
 export const longRunMs = 10 * minute;
 
 /** A container without a readiness probe is ready in the seconds between two crashes. */
@@ -26,7 +26,7 @@ export function isBetweenCrashes({ restarts, running, lastExit }: PodFailure, no
   return now - running.since < Math.max(minute, 2 * ranMs);
 }
 
-/** It is ready now, but its last run was short and ended long after the boot, so the next exit is due. */
+/** Detects a ready pod whose last run was short and ended long after the boot, so that another exit is likely. */
 export function restartsOften({ restarts, running, lastExit }: PodFailure, now: number, bootAt: number): boolean {
   if (!running || (restarts ?? 0) < 5 || !lastExit?.ranMs || lastExit.code === 0) return false;
   const { ranMs } = lastExit;
@@ -34,8 +34,8 @@ export function restartsOften({ restarts, running, lastExit }: PodFailure, now: 
 }
 
 /**
- * How often a pod has just crashed in a row, by the kubelet's pause before the next start, which doubles from 10 s. Its log
- * says so also while Kubernetes is down.
+ * Counts a pod's consecutive crashes from the kubelet's back-off delay, which doubles from 10 s. The kubelet log has
+ * this even while Kubernetes is down.
  */
 export function crashesInLog(id: string, { node, now, exam }: Pick<Patient, 'node' | 'now' | 'exam'>): number {
   const pod = ` pod=${id.split('/').toReversed().join('_')}(`;
@@ -48,7 +48,7 @@ export function crashesInLog(id: string, { node, now, exam }: Pick<Patient, 'nod
 
 const hasEnded = ({ status }: Container): boolean => status === 'CONTAINER_EXITED';
 
-/** Pods whose sandbox is up, while all their containers have exited. A finished job has no sandbox. */
+/** Finds pods whose sandbox is up while all their containers have exited. A finished job has no sandbox. */
 export function exitedPods(containers: readonly Container[]): readonly PodFailure[] {
   return [...Map.groupBy(containers, ({ id }) => containerParts(id).pod)].flatMap(([id, rows]) => {
     const inPod = rows.filter(({ isInPod }) => isInPod);
@@ -57,13 +57,13 @@ export function exitedPods(containers: readonly Container[]): readonly PodFailur
   });
 }
 
-/** The container that exited last, then another one, then what the kubelet says about the pod. */
+/** Lists the log of the container that exited last, then one more container's, then the kubelet's. */
 function witnessesOfPod(pod: PodFailure, containers: readonly Container[]): readonly Witness[] {
   const { id, container, lastExit } = pod;
   const listed = containers.filter((one) =>
     one.id.startsWith(container === undefined ? `${id}:` : `${id}:${container}`),
   );
-  // "containerd://HASH"; Talos shows its first 12 digits.
+  // The ID has the form "containerd://HASH", and Talos shows the first 12 digits.
   const hash = lastExit?.container.split('//')[1]?.slice(0, 12);
   const ended = [
     ...(hash && container ? [`${id}:${container}:${hash}`] : []),
@@ -82,10 +82,10 @@ function witnessesOfPod(pod: PodFailure, containers: readonly Container[]): read
   return [...logs.slice(0, 2), { kind: 'service', name: 'kubelet', about: id.replace(/^.*\//, '') }];
 }
 
-/** 128 and the number of SIGKILL. */
+/** This is 128 plus the signal number. */
 const killed = 137;
 
-/** "exit code 1, 9 restarts". */
+/** Returns a text such as "exit code 1, 9 restarts". */
 export function exitText({ lastExit, restarts }: PodFailure): string {
   const code = lastExit && `exit code ${lastExit.code}${lastExit.code === killed ? ' (killed)' : ''}`;
   return [code, restarts && counted(restarts, 'restart')].filter(Boolean).join(', ');
@@ -109,7 +109,7 @@ function adviceFor({ waiting, lastExit, running }: PodFailure, hasCrashed: boole
   return running ? 'It is running but fails its readiness probe. Check its log.' : 'Check its log and the kubelet log.';
 }
 
-/** What every finding about a pod has: advice that follows from how it fails, its exit, and the logs that say why. */
+/** Returns the fields that all pod findings share: the remedy, the last exit and the logs to quote. */
 export function aboutPod(
   pod: PodFailure,
   containers: readonly Container[],
@@ -131,7 +131,7 @@ export function aboutPod(
   return {
     next: adviceFor(pod, hasCrashed),
     opens: { tab: 'containers' },
-    // The kubelet would only add that it backs off.
+    // No logs are needed if the error is known, because the kubelet would only add that it is backing off.
     witness: startError || pod.waiting?.includes(': ') ? [] : witnessesOfPod(asked, listed),
     evidence: evidence.filter(({ text }) => text !== ''),
   };

@@ -1,8 +1,8 @@
 import { minute } from '../duration.ts';
 
-/** Something that happens again and again, and is due again. */
+/** An event that keeps repeating and is expected again. */
 export interface Recurrence {
-  /** Oldest first. */
+  /** The times are sorted oldest first. */
   readonly times: readonly number[];
   readonly since: number;
   readonly lastsMs: number;
@@ -13,7 +13,7 @@ const sameMs = 1000;
 /** The doctor reads once a minute. */
 const leastPatienceMs = 3 * minute;
 
-/** The latest series without a longer gap than this; null if it has paused for twice as long as it usually does. */
+/** Returns the latest series with no gap over `maxGapMs`, or null if it has paused for twice its median gap. */
 export function recurrenceOf(all: readonly number[], now: number, longestGapMs: number): Recurrence | null {
   const sorted = all.toSorted((a, b) => a - b);
   const distinct = sorted.filter((at, index) => at - (sorted[index - 1] ?? 0) >= sameMs);
@@ -26,5 +26,5 @@ export function recurrenceOf(all: readonly number[], now: number, longestGapMs: 
   return now - last > Math.max(2 * usual, leastPatienceMs) ? null : { times, since, lastsMs: last - since };
 }
 
-/** The same for all messages that differ only in numbers and IDs. */
+/** Returns the same value for messages that differ only in numbers and IDs. */
 export const kindOfMessage = (text: string): string => text.replace(/[\da-f]*\d[\da-f]*/g, '0').slice(0, 40);

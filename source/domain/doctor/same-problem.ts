@@ -3,13 +3,12 @@ import type { DoctorFinding } from './finding.ts';
 type Same = readonly [DoctorFinding, ...DoctorFinding[]];
 type NameOf = (address: string) => string;
 
-/** With a placeholder for the name of this node. */
 function withoutName(text: string, node: string | null, nameOf: NameOf): string {
   const own = node === null ? null : nameOf(node);
   return text.replace(/\w(?:[\w.-]*\w)?/g, (word) => (word === own ? '<node>' : word));
 }
 
-/** The findings that are one problem on several nodes, even if each text names its own node. Keeps their order. */
+/** Groups findings that are one problem on several nodes, even if each text names its own node. Order is kept. */
 export function sameProblems(findings: readonly DoctorFinding[], nameOf: NameOf): readonly Same[] {
   const idOf = ({ name, key }: DoctorFinding, text: string): string => JSON.stringify([name, key, text]);
   const equal = Map.groupBy(findings, (one) => idOf(one, one.text));
@@ -22,10 +21,10 @@ export function sameProblems(findings: readonly DoctorFinding[], nameOf: NameOf)
 }
 
 const mostEvidence = 5;
-/** The hashes in the names of pods and containers. */
+/** This matches the hashes in the names of pods and containers. */
 const hash = /\b(?=[a-z]*\d)(?=\d*[a-z])[a-z\d]{5,}\b/g;
 
-/** Each piece once. It starts with the name of its node, unless all nodes have the very same. */
+/** Lists each item once, prefixed with its node's name unless all nodes have exactly the same item. */
 function joinedEvidence(same: Same, nameOf: NameOf): NonNullable<DoctorFinding['evidence']> {
   const told = same.flatMap(({ node, evidence = [] }) => evidence.map((one) => ({ ...one, node })));
   const alike = Map.groupBy(told, ({ node, text }) => withoutName(text, node, nameOf).replace(hash, ''));
@@ -37,7 +36,7 @@ function joinedEvidence(same: Same, nameOf: NameOf): NonNullable<DoctorFinding['
   );
 }
 
-/** One finding for all these nodes, dated by the first that had it. */
+/** Returns one finding for all the nodes, with the earliest start time. */
 export function joined(same: Same, nameOf: NameOf): DoctorFinding {
   const [first] = same;
   if (same.length === 1) return first;

@@ -11,17 +11,16 @@ import { type Recurrence, recurrenceOf } from './recurring.ts';
 type Events = ServiceHistory['events'];
 type Machine = Pick<Patient, 'node' | 'now' | 'exam' | 'changes'>;
 
-/** Talos writes one of these whenever a process ends without being asked to (system/runner/restart). */
+/** Talos logs one of these messages whenever a process exits unexpectedly (system/runner/restart). */
 export const isExit = ({ message }: Pick<Service, 'message'>): boolean =>
   /^(?:Error running|Runner) .*?, going to restart /.test(message);
 
-/** A service that exits again and again. */
 export interface RestartLoop {
-  /** Talos keeps only the last 64 events, so there may have been more. */
+  /** Talos keeps only the last 64 events, so there may have been more exits. */
   readonly exits: number;
-  /** The first of these exits, in ms since the epoch. */
+  /** The time of the first exit, in ms since the epoch. */
   readonly since: number;
-  /** The event of the last exit. */
+  /** This is the event message of the last exit. */
   readonly message: string;
 }
 
@@ -30,7 +29,7 @@ const leastExits = 3;
 /** Exits that are further apart are separate incidents. */
 const longestGapMs = 30 * minute;
 
-/** The latest series of exits, newest first. Empty if the service was started on request since then. */
+/** Returns the latest series of exits, newest first, or nothing if the service was since started on request. */
 function lastExits(events: Events): readonly { readonly at: number; readonly message: string }[] {
   const latest = events.find((event) => isExit(event) || event.state === 'Starting');
   if (!latest || !isExit(latest)) return [];
@@ -51,14 +50,14 @@ function loopIn(events: Events, service: Service, readAt: number, now: number): 
   const gaps = exits.slice(1, 6).map(({ at }, index) => (exits[index]?.at ?? at) - at);
   const usual = gaps.toSorted((a, b) => a - b)[Math.floor((gaps.length - 1) / 2)] ?? 0;
   const patienceMs = Math.max(2 * usual, service.health === 'Fail' ? minute : 20_000);
-  // The events are read once a minute, and a loop goes on in between.
+  // Events are read only once a minute, so the quiet time is measured up to the last read if that is recent.
   const quietMs = (now - readAt < 2 * minute ? readAt : now) - last.at;
   const isRecent = quietMs < patienceMs && now - (service.changedAt ?? now) < patienceMs;
   if (!isExit(service) && !(service.state === 'Running' && isRecent)) return null;
   return { exits: exits.length, since: exits.at(-1)?.at ?? last.at, message: last.message };
 }
 
-/** The events that Talos has copied to the kernel log, by service, newest first and by the machine's clock. */
+/** Groups the service events in the kernel log by service, newest first, with times by the machine's clock. */
 const eventsInKernelLog = oncePerLog((lines: readonly string[]) => {
   const events = lines.flatMap((line) => {
     const [, id, state, message] = /\[talos\] service\[([^\]]+)\]\((\w+)\): (.*)/.exec(line) ?? [];
@@ -68,7 +67,7 @@ const eventsInKernelLog = oncePerLog((lines: readonly string[]) => {
   return Map.groupBy(events.toSorted((a, b) => a.at - b.at).toReversed(), ({ id }) => id);
 });
 
-/** The loop that the service is in, also while it runs; null if neither its events nor the kernel log show one. */
+/** Looks for a loop in the service's events and in the kernel log, even if the service is running now. */
 export function restartLoopOf(service: Service, { node, now, exam }: Machine): RestartLoop | null {
   const own = exam('serviceHistory', service.id);
   const log = exam('kernelLog');
@@ -80,16 +79,15 @@ export function restartLoopOf(service: Service, { node, now, exam }: Machine): R
     loopIn(lastValue(own)?.events ?? [], service, own.status === 'ok' ? own.at : now, now),
     loopIn(logged, service, log.status === 'ok' ? log.at : now, now),
   ];
-  // Either may have lost its oldest events.
+  // Either source may have lost its oldest events, so use the one with more exits.
   return loops.flatMap((loop) => loop ?? []).toSorted((a, b) => b.exits - a.exits)[0] ?? null;
 }
 
-/** A boot or a few changes to the machine config restart a service less often. */
+/** A boot or a few changes to the machine config restart a service fewer times than this. */
 const leastStops = 5;
 
-/** An event that keeps coming back. */
 export interface Repeated extends Recurrence {
-  /** Of the latest. */
+  /** This is the message of the latest occurrence. */
   readonly message: string;
 }
 
@@ -112,10 +110,10 @@ function repeatedEvent(
   return all.find(({ times }) => times.length >= least) ?? null;
 }
 
-/** What Talos logs when somebody applies a machine config, or stops or restarts a service. */
+/** Talos logs these when someone applies a machine config, or stops or restarts a service. */
 const request = /apply config request|MachineService\/Service(?:Restart|Stop)/;
 
-/** A controller can stop and start a service for ever, and each time it is healthy again within seconds. */
+/** A controller can stop and start a service forever, although it is healthy again within seconds each time. */
 export function orderlyLoopOf(service: Service, machine: Machine): Repeated | null {
   const loop = repeatedEvent(service, machine, leastStops, ({ state }) => state === 'Finished');
   if (!loop) return null;
@@ -124,12 +122,12 @@ export function orderlyLoopOf(service: Service, machine: Machine): Repeated | nu
     .filter((line) => request.test(line))
     .map((line) => (readLine(line, now).time ?? 0) - node.clockDifferenceMs);
   const requests = [...logged, ...changes.filter(({ kind }) => kind !== 'read').map(({ at }) => at)];
-  // A restart that somebody asked for is no failure.
+  // A restart that someone requested is not a failure.
   const times = loop.times.filter((at) => !requests.some((asked) => Math.abs(at - asked) < 30_000));
   return times.length >= leastStops ? { ...loop, times } : null;
 }
 
-/** It keeps losing its health without a restart. A check also fails after each start, which does not count. */
+/** Detects a service that keeps turning unhealthy without a restart. The failed check after a start is ignored. */
 export const flappingOf = (service: Service, machine: Machine): Repeated | null =>
   repeatedEvent(
     service,
@@ -138,14 +136,14 @@ export const flappingOf = (service: Service, machine: Machine): Repeated | null 
     ({ message }, before) => message.startsWith('Health check failed') && before?.message === 'Health check successful',
   );
 
-/** The services of a healthy machine are up by then, and do not change any more. */
+/** The services of a healthy machine are up and stable by this time after the boot. */
 const settlesMs = 90_000;
-/** The same service in a loop on more nodes has the same cause. */
+/** If a service loops on even more nodes, the cause is the same. */
 const mostNodes = 30;
-/** Each service costs a process. */
+/** Reading each service's events starts a process. */
 const mostServices = 6;
 
-/** Whose events to read: running services that are unhealthy, or that changed recently and long after the boot. */
+/** Selects running services that are unhealthy, or that changed recently and long after the boot. */
 export function historiesToRead(
   nodes: readonly NodeRecord[],
   now: number,

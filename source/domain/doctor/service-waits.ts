@@ -30,7 +30,7 @@ function ofService(id: string, services: readonly Service[]): Advice {
       };
 }
 
-/** The other conditions of Talos' services, the most basic first. */
+/** Talos services also wait for these conditions. The most basic one comes first. */
 const conditions: readonly (readonly [words: RegExp, next: string])[] = [
   [/\bvolumes .* to be mounted/, 'It starts once its volumes are mounted. Check them in the disks tab.'],
   [/\bnetwork\b/, 'It needs an address, a route and a host name. Check them in the network tab.'],
@@ -45,7 +45,7 @@ const conditions: readonly (readonly [words: RegExp, next: string])[] = [
   ],
 ];
 
-/** What to do about a service that Talos has not started, by what it waits for. A restart would wait for the same. */
+/** Chooses a remedy by what the service is waiting for. A restart would only wait for the same thing. */
 export function adviceForWait({ id, message }: Service, services: readonly Service[]): Advice {
   if (message.includes('extension service config')) {
     return {

@@ -15,12 +15,12 @@ type Machine = Pick<Patient, 'node' | 'now' | 'exam' | 'changes'>;
 interface Reason {
   readonly words: RegExp;
   readonly name: FindingName;
-  /** What it says of the service. */
+  /** This text follows the service's name. */
   readonly text: string;
   readonly next: string;
 }
 
-/** What a service that is not up waits for, by the words of Talos and containerd. */
+/** These rules match Talos and containerd messages that explain why a service is not up. */
 const reasons: readonly Reason[] = [
   {
     words: /failed to pull|failed to resolve reference/,
@@ -42,10 +42,10 @@ const reasons: readonly Reason[] = [
   },
 ];
 
-/** In these states its log says why; otherwise the last event says what it waits for. */
+/** In these states, the service's log has the cause. In others, its last event says what it is waiting for. */
 const withLog: readonly string[] = ['Running', 'Stopping'];
 
-/** What failed before it ran, e.g. because its image is missing, has written nothing. */
+/** A service that failed before it ran, e.g. because its image is missing, has no log to open. */
 export const placeOfService = ({ id, state, message }: Pick<Service, 'id' | 'state' | 'message'>): FindingPlace =>
   (withLog.includes(state) || hasServiceFailed({ state, message }) || isExit({ message })) &&
   !/failed to run pre stage/i.test(message)
@@ -54,7 +54,7 @@ export const placeOfService = ({ id, state, message }: Pick<Service, 'id' | 'sta
 
 const isExtension = (id: string): boolean => id.startsWith('ext-');
 
-/** Newer versions of Talos add the last lines of the log to an exit, quoted by Go. */
+/** Newer Talos versions append the last log lines to an exit event, as a quoted Go string. */
 function lastLogOf(message: string, wasKilled: boolean): string | null {
   const [, quoted] = / \(last log "(.*)/.exec(message) ?? [];
   const lines = (quoted ?? '')
@@ -65,7 +65,7 @@ function lastLogOf(message: string, wasKilled: boolean): string | null {
   return lastWords(lines, { now: 0, hasExited: true, wasKilled })[0] ?? null;
 }
 
-/** E.g. "exit code 1", or why the process could not be started. */
+/** Returns e.g. "exit code 1", or the reason why the process could not be started. */
 function exitOf(message: string): string {
   if (message.startsWith('Runner ')) return 'exit code 0';
   return lastEventOf({ message }).replace(/ \(last log ".*/, '');
@@ -80,7 +80,7 @@ const lastRunOf = (name: string, exit: string, wasKilled: boolean): readonly Wit
     ? []
     : [{ kind: 'service', name, hasExited: true, ...(wasKilled && { wasKilled }) }];
 
-/** Talos restarts it every few seconds, so another restart is no cure. */
+/** Talos already restarts the service every few seconds, so another restart would not help. */
 function exitFinding(service: Service, loop: RestartLoop | null): NodeFinding {
   const { id, changedAt } = service;
   const { message } = loop ?? service;
@@ -109,7 +109,7 @@ function exitFinding(service: Service, loop: RestartLoop | null): NodeFinding {
   };
 }
 
-/** For a service that is not up and has not exited. Talos restarts only the kubelet and extensions on request. */
+/** The service is down but has not exited. Talos restarts only the kubelet and extensions on request. */
 function adviceFor(service: Service, services: readonly Service[]): Pick<NodeFinding, 'next' | 'fix'> {
   const { id, state, message } = service;
   if (state === 'Waiting') return adviceForWait(service, services);
@@ -120,7 +120,7 @@ function adviceFor(service: Service, services: readonly Service[]): Pick<NodeFin
     };
   }
   const isFailed = state === 'Failed';
-  // It was unhealthy before this start, so it may be in a loop whose events nobody has read.
+  // The service was unhealthy before this start, so it may be in a loop whose events have not been read.
   if (message.startsWith('Started task')) {
     return {
       next: 'It has not been healthy since it started. Check its log, and its events for earlier exits.',
@@ -152,7 +152,7 @@ function adviceFor(service: Service, services: readonly Service[]): Pick<NodeFin
 function downFinding(service: Service, { node, exam }: Machine): NodeFinding {
   const { id, state, message, changedAt } = service;
   const known = reasons.find(({ words }) => words.test(message));
-  // After a restart, the last event is the start, and the failing health check makes no new one.
+  // After a restart, the last event is the start, and a failing health check adds no new event.
   const health = state === 'Running' ? (lastValue(exam('serviceHistory', id))?.healthError ?? '') : '';
   return {
     name: known?.name ?? (isExtension(id) ? 'extension' : 'service'),
@@ -179,7 +179,7 @@ function orderlyFinding({ id }: Service, { times, since }: Recurrence): NodeFind
     text: `${id} is in a restart loop: Talos keeps stopping and starting it`,
     next: 'Talos restarts a service when its settings change, such as an address, the host name or a certificate. Find what keeps changing in the Talos log, and set it in the machine config.',
     opens: { log: 'controller-runtime' },
-    // Reading it also shows which restarts were requested.
+    // Reading this log also shows which restarts were requested.
     witness: [{ kind: 'service', name: 'machined', about: `service[${id}](Failed)` }],
     since,
     evidence: [{ label: 'restarted', text: `at least ${times.length} times` }],
@@ -194,7 +194,7 @@ function flappingFindings(service: Service, machine: Machine): readonly NodeFind
     {
       name: 'service',
       key: `service:${id}`,
-      // A few minutes of heavy load are enough for the first three.
+      // A few minutes of heavy load can cause the first three failures.
       gravity: flaps.times.length >= 5 && flaps.lastsMs >= 15 * 60_000 ? 'warning' : 'notice',
       text: `${id} is healthy now, but keeps failing its health check`,
       next: `Check its log, and the load on the node's CPU, memory and disk${id === 'etcd' ? ', and the network between the members' : ''}.`,

@@ -10,21 +10,21 @@ import { type DoctorFinding, isFailure, toOurClock } from './finding.ts';
 import { isAwayToRestart } from './history.ts';
 import type { Patient } from './patient.ts';
 
-/** Why a machine is not ready for a few minutes. Each needs evidence, and each ends. */
+/** A reason why a machine is not ready for a few minutes. Each one needs evidence and has a time limit. */
 type Transition = 'away' | 'going down' | 'booting' | 'joining' | 'reconfigured';
 
-/** A drain and the installer together. */
+/** This allows for a drain followed by the installer. */
 const goesDownMs = 15 * minute;
 /** The kubelet or a static pod restarts within this time. */
 const restartsMs = 2 * minute;
 /** Smaller differences between clocks are not corrected (clocks.ts). */
 const clockErrorMs = 2 * minute;
 
-/** A time far in the future would never pass. */
+/** A time far in the future is rejected, because it would stay recent indefinitely. */
 const isWithin = (at: number | null, ms: number, now: number): boolean =>
   at !== null && now - at < ms && at - now < clockErrorMs;
 
-/** Each includes what is normal in those before it. */
+/** A finding that is normal in one transition is also normal in all later ones in this list. */
 const transitions = ['reconfigured', 'joining', 'booting', 'going down'] as const;
 
 function isNormal(name: FindingName, transition: Transition): boolean {
@@ -33,7 +33,7 @@ function isNormal(name: FindingName, transition: Transition): boolean {
   return normalWhile !== undefined && transitions.indexOf(normalWhile) <= transitions.indexOf(transition);
 }
 
-/** Found elsewhere, but only about the machines in `concerns`. */
+/** These findings appear elsewhere, but are really about the machines in their `concerns`. */
 const aboutOthers: readonly FindingName[] = ['kubespan', 'virtual-ip', 'data-degraded', 'unknown', 'api-down'];
 
 function isUpFor({ facts }: NodeRecord, ms: number, now: number): boolean {
@@ -78,7 +78,7 @@ function isReconfigured(patient: Patient, own: readonly DoctorFinding[], changes
   return isWithin(at, restartsMs, now) && restarted.length > 0 && restarted.every(isOfChange);
 }
 
-/** The stage may have been read just before our own command, which still runs, took the machine down. */
+/** The stage may have been read just before our own command, which is still running, took the machine down. */
 const isBeingRestarted = ({ node, now }: Patient, changes: readonly PastChange[]): boolean =>
   changes.some(
     ({ node: of, restarts, endedAt, at }) =>
@@ -103,7 +103,7 @@ function transitionOf(
     return !isMissed && stage !== 'shutting down' && isAwayToRestart(patient, changes) ? 'away' : null;
   }
   if (isWithin(bootedAt(node), freshBoot, now)) return 'booting';
-  // The time of the stage is renewed whenever a condition changes, so the services count, too.
+  // The stage's timestamp is reset whenever a condition changes, so the services' times are checked too.
   const hangs = ({ name, since }: DoctorFinding): boolean =>
     name === 'stuck' || (name === 'service' && now - (since ?? now) > goesDownMs);
   const isEnding = stage === 'rebooting' || stage === 'upgrading';
@@ -118,7 +118,10 @@ function transitionOf(
   return isReconfigured(patient, own, changes) ? 'reconfigured' : null;
 }
 
-/** The machines that provably start or restart, and the findings that this does not explain. A lost quorum always stays. */
+/**
+ * Returns the machines that are known to be starting or restarting, and the findings that this does not explain. A lost
+ * quorum is always kept.
+ */
 export function withoutStarts(
   findings: readonly DoctorFinding[],
   patients: readonly Patient[],

@@ -17,7 +17,7 @@ import {
   restartsOften,
 } from './pod-failure.ts';
 
-/** "kube-apiserver" of "kube-system/kube-apiserver-ryzen"; undefined if the pod is no part of the control plane. */
+/** Returns "kube-apiserver" for "kube-system/kube-apiserver-ryzen", or undefined for other kinds of pod. */
 export const componentOf = (id: string): string | undefined =>
   staticPods.find((name) => id.startsWith(`kube-system/${name}-`));
 
@@ -26,7 +26,7 @@ function isInLoop(pod: PodFailure, { node, now }: Pick<Patient, 'node' | 'now'>)
   return isBetweenCrashes(pod, now + ahead) || restartsOften(pod, now + ahead, (bootedAt(node) ?? 0) + ahead);
 }
 
-/** The scheduler and the controller manager exit a few times while they wait for their API server, which waits for nothing. */
+/** The scheduler and controller manager exit a few times while they wait for the API server, so they get more tries. */
 const failureOf = (id: string, patient: Patient) =>
   crashesInLog(id, patient) >= (componentOf(id) === 'kube-apiserver' ? 3 : 5) && ({ hasFailed: true } as const);
 
@@ -38,7 +38,7 @@ function podFinding(
   const { node, now } = patient;
   const { id, phase, unmet = [], changedAt, lastExit, running, isReady } = pod;
   const container = componentOf(id);
-  // Without its machine, so that the same problem on several is reported once.
+  // The node name is removed so that the same problem on several nodes is reported once.
   const name = container ?? id.replace(/^kube-system\//, '').replace(`-${nodeName(node)}`, '');
   const hasCrashed =
     isInLoop(pod, { node, now }) ||
@@ -50,7 +50,7 @@ function podFinding(
     ...about,
     name: 'static-pods',
     key: `static-pod:${name}`,
-    // It exits whenever it loses its lease, and another control plane takes over.
+    // These components exit whenever they lose their lease, and another control plane then takes over.
     gravity: isReady && container !== 'kube-apiserver' && (lastExit?.ranMs ?? 0) >= longRunMs ? 'notice' : 'warning',
     ...failureOf(id, patient),
     text: `${name} ${hasCrashed && pod.waiting === undefined ? 'keeps crashing' : 'is not ready'}`,
@@ -68,7 +68,7 @@ const none: NodeFinding = {
   fix: { does: 'restart', service: 'kubelet' },
   opens: { log: 'machined' },
   witness: [
-    // Without an API server, most of the kubelet's errors are about that.
+    // Without an API server, most kubelet errors are about its absence, so filtered logs are tried first.
     { kind: 'service', name: 'kubelet', about: 'kube-apiserver' },
     { kind: 'service', name: 'controller-runtime', about: 'k8s.Render' },
     { kind: 'service', name: 'kubelet' },
@@ -82,7 +82,7 @@ function unreported(patient: Patient, containers: readonly Container[]): readonl
   return patient.exam('pods').status === 'failed' ? [] : [none];
 }
 
-/** What the live view knows of the API server, with its exit and its logs. */
+/** Adds the pod's last exit and logs to an API server finding from the live view. */
 function withPod(finding: DoctorFinding, patient: Patient, containers: readonly Container[]): DoctorFinding {
   const isServer = ({ id }: { readonly id: string }): boolean => componentOf(id) === 'kube-apiserver';
   const listed = containers.find(isServer);
@@ -91,7 +91,7 @@ function withPod(finding: DoctorFinding, patient: Patient, containers: readonly 
     (listed && { id: containerParts(listed.id).pod, restarts: null });
   if (!pod) {
     const hasNone = patient.exam('pods').status === 'ok' && !containers.some(({ id }) => componentOf(id));
-    // Then there is no log of the API server to check.
+    // Without static pods, there is no API server log to check.
     return hasNone ? { ...finding, ...none, key: finding.key } : finding;
   }
   const isUp = containers.some((one) => one.isInPod && isServer(one) && isRunning(one));
@@ -101,7 +101,6 @@ function withPod(finding: DoctorFinding, patient: Patient, containers: readonly 
   return { ...finding, ...about, ...failureOf(pod.id, patient), since, ...(hasCrashed && { next }) };
 }
 
-/** A control plane runs its part of Kubernetes as static pods. */
 export function staticPodsCheck(patient: Patient): readonly DoctorCheck[] {
   const { node, now, exam } = patient;
   if (roleOfNode(node) !== 'controlplane') return [];

@@ -13,9 +13,8 @@ import type { PodWarning } from './kubernetes.ts';
 import type { Patient } from './patient.ts';
 
 const days = 7;
-/** Older stops are not reported. */
 export const stopsCountMs = days * 24 * hour;
-/** One or two may be a power cut, or somebody who pulled a plug, so they are only shown for an hour. */
+/** One or two stops may be a power cut or a pulled plug, so they are only shown for an hour. */
 const leastStops = 3;
 
 const common = { name: 'reboots', key: 'reboots', opens: { log: 'kernel' }, witness: [] } as const;
@@ -26,7 +25,7 @@ const single = {
   next: `If nobody cut its power or reset it, check its power supply, cooling and memory. ${nextTimeAdvice}`,
 } as const;
 
-/** Talos gives up on a boot after 70 minutes, so a machine in such a loop has always booted since. */
+/** Talos gives up on a boot after 70 minutes, so a machine in such a loop reboots within this time. */
 const bootTimeoutMs = 75 * minute;
 
 function failedBootFindings({ node, now }: Patient, boots: readonly KnownBoot[]): readonly DoctorFinding[] {
@@ -48,7 +47,7 @@ function failedBootFindings({ node, now }: Patient, boots: readonly KnownBoot[])
   ];
 }
 
-/** @param boots - those that followed an unexpected stop or a failure of Talos, oldest first */
+/** @param boots - the boots that followed an unexpected stop or a Talos failure, oldest first */
 export function stopsCheck(patient: Patient, boots: readonly KnownBoot[] = []): readonly DoctorCheck[] {
   const { failed = [], stopped = [] } = Object.groupBy(boots, ({ cause }) => (cause === 'failed' ? cause : 'stopped'));
   const findings = [...failedBootFindings(patient, failed), ...stopFindings(patient, stopped)];
@@ -85,7 +84,10 @@ function stopFindings({ node, now }: Patient, boots: readonly KnownBoot[]): read
   return [finding];
 }
 
-/** What XFS said of a volume that was not unmounted. Those of pods are only mounted after the kubelet has started. */
+/**
+ * XFS logs a recovery if a volume was not unmounted cleanly. Pod volumes do not count, as they mount after the kubelet
+ * starts.
+ */
 const recoveryBefore = (kubeletAt: number, patient: Patient): string | undefined =>
   kernelMessagesBefore(kubeletAt, 5 * minute, patient).find(
     ({ at, text }) => at < kubeletAt + patient.node.clockDifferenceMs && /^XFS .*: Starting recovery/.test(text),
@@ -100,7 +102,7 @@ export function rebootFindings(
   const { node, now } = patient;
   const name = `Node/${kubernetesNameOf(node)}`;
   const events = warnings.filter(({ object, reason }) => reason === 'Rebooted' && object === name);
-  // The message has the boot ID.
+  // The message contains the boot ID, so it identifies the boot.
   const boots = new Map(events.map(({ message, at }) => [message, at ?? 0]));
   const times = [...boots.values()].filter((at) => now - at < hour);
   const ours = changes.filter((one) => one.node === node.address && now - one.at < hour);
@@ -111,7 +113,7 @@ export function rebootFindings(
   if (others >= leastStops && now - last <= hour / 2) {
     const next =
       'Unless somebody rebooted it on purpose, check its power, cooling and watchdog. Watch its console, or follow its kernel log until the next reboot.';
-    // Somebody has asked for a clean reboot.
+    // Without an XFS recovery, the reboot was clean, so someone must have requested it.
     const failure = text ? ({ gravity: 'bad', hasFailed: true } as const) : ({ gravity: 'notice' } as const);
     return [{ ...about, ...failure, text: 'keeps rebooting', next, evidence }];
   }

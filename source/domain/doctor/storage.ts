@@ -11,7 +11,7 @@ import type { Patient } from './patient.ts';
 
 const sizeText = (bytes: number | null): string => (bytes === null ? '–' : bytesText(bytes));
 
-/** Nothing of Talos is on the volumes of pods, which are often meant to be well filled, nor on those of the user. */
+/** Pod and user volumes hold no Talos data, and pod volumes are often meant to be nearly full. */
 const ofPods = '/var/lib/kubelet/';
 const ofUser = '/var/mnt/';
 
@@ -21,7 +21,7 @@ function fullFindings(fileSystem: FileSystem): readonly NodeFinding[] {
   const isOfPod = place.startsWith(ofPods);
   if (fullness === null || (isOfPod && fullness !== 'full')) return [];
   const room = `${sizeText(availableBytes)} of ${sizeText(totalBytes)} free`;
-  // The kubelet evicts pods before its own disk is full.
+  // This is a warning because the kubelet evicts pods before its own disk is full.
   const filling = place.startsWith(ofUser) ? 'notice' : 'warning';
   const used = Math.round(usedPercent ?? 0);
   const words = fullness !== 'full' ? 'is filling up' : used < 100 ? 'is nearly full' : 'is full';
@@ -47,7 +47,7 @@ export const fileSystemsCheck = ({ node, exam }: Patient): DoctorCheck =>
     fine: (mounts) => `${counted(fileSystemsOf(mounts).length, 'file system')} with free space`,
   });
 
-/** What helps, by the words of Talos' volume manager. The first that matches counts. */
+/** The patterns match errors from Talos' volume manager. The first match wins. */
 const volumeAdvice: readonly (readonly [RegExp, string])[] = [
   [/input\/output error/, 'Check its disk: the kernel log shows why it cannot be read or written.'],
   [/still in use|resource busy/, 'Something still uses it, usually a pod or a network volume. Its data is intact.'],
@@ -71,7 +71,7 @@ const volumeAdvice: readonly (readonly [RegExp, string])[] = [
 
 function volumeFinding({ name, phase, error, changedAt }: VolumeStatus, node: NodeRecord): NodeFinding {
   const hasFailed = phase === 'failed' || error !== null;
-  // The boot waits for the partitions of machine.disks, which are named after their device.
+  // The boot waits for the partitions in `machine.disks`, which are named after their device.
   const holdsBoot = name.startsWith('/dev/') && lastValue(node.facts.machineStatus)?.stage === 'booting';
   return {
     name: 'volume',
@@ -104,10 +104,10 @@ export const volumesCheck = ({ node, exam }: Patient): DoctorCheck =>
     fine: (volumes) => `${counted(volumes.length, 'volume')} ready`,
   });
 
-/** Disks that report themselves as failing. Such a disk may still work, so it explains nothing else. */
+/** Checks the SMART status. A failing disk may still work, so it is not used to explain other findings. */
 export function diskHealthChecks(patient: Patient): readonly DoctorCheck[] {
   const loaded = patient.exam('diskHealth');
-  // Before Talos 1.15 there is nothing to read.
+  // Talos reports no SMART status before version 1.15.
   if (errorOf(loaded)?.kind === 'unimplemented') return [];
   const failing = ({ id, message }: DiskHealth): NodeFinding => {
     const disk = diskFinder(patient, [])(id);

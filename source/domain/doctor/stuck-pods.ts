@@ -16,27 +16,27 @@ interface StuckPod {
   readonly node: string;
   readonly state: State;
   readonly since: number | null;
-  /** Of its last event; empty if it has none. */
+  /** The reason of the pod's last event. It is empty if the pod has no event. */
   readonly reason: string;
   readonly message: string;
-  /** It fails for a reason that lies with the machine, or may. */
+  /** Whether the failure may be caused by the machine rather than by the application. */
   readonly isOfMachine: boolean;
-  /** System pods have their own findings. */
+  /** This is false for system pods, which have their own findings. */
   readonly isApplication: boolean;
 }
 
-/** 128 and the number of SIGILL: the CPU lacks an instruction. */
+/** This is 128 plus the signal number of SIGILL, which means that the CPU lacks an instruction. */
 const illegalInstruction = 132;
 
-/** The scheduler finds no huge pages, no storage, or no device of a plugin, such as nvidia.com/gpu. */
+/** Matches scheduler errors about missing huge pages, storage or plugin devices such as nvidia.com/gpu. */
 const lacksDevice = /Insufficient (?:hugepages|[\w.-]+\/)|did not have enough free storage/;
 
-/** The runtime cannot start a container for many reasons, but only this one lies with its image. */
+/** Of the many reasons why a container may fail to start, only this one is caused by its image. */
 const lacksProgram = /\bexec: /;
 
 const idOf = ({ namespace, object }: PodWarning): string => object.replace('Pod', namespace);
 
-/** How a pod fails whose containers have started. */
+/** Returns the failure state of a pod whose containers have started, or null if it is not failing. */
 function failureOf(pod: NonNullable<PodWarning['pod']>, now: number): State | null {
   const { id, isReady, running, lastExit } = pod;
   if (isBetweenCrashes(pod, now) || (!isReady && !running && keepsExiting(pod))) return 'crashing';
@@ -46,7 +46,7 @@ function failureOf(pod: NonNullable<PodWarning['pod']>, now: number): State | nu
 
 function stateOf(warning: PodWarning, now: number): State | null {
   const { pod, held, reason, at } = warning;
-  // Images and system pods have their own findings.
+  // Image pull errors and system pods have their own findings.
   if (/Image/.test(reason)) return null;
   const failure = pod ? failureOf(pod, now) : null;
   if (failure !== 'crashing' && (at === null || now - at < podStartMs)) return null;
@@ -77,7 +77,7 @@ function stuckPodsIn(warnings: readonly PodWarning[], now: number): readonly Stu
       .filter(({ lastAt, reason }) => lastAt !== undefined && reason !== 'BackOff')
       .toSorted((a, b) => (a.lastAt ?? 0) - (b.lastAt ?? 0))
       .at(-1);
-    // A pod with init containers says PodInitializing while it waits for its sandbox or its volumes, too.
+    // A pod with init containers also reports PodInitializing while it waits for its sandbox or volumes.
     const waits = (one: PodWarning): PodWarning =>
       event && isOfPlatform(event) && one.reason === 'PodInitializing' ? { ...one, reason: '' } : one;
     const own = all.find((one) => stateOf(waits(one), now));
@@ -102,7 +102,7 @@ function stuckPodsIn(warnings: readonly PodWarning[], now: number): readonly Stu
   });
 }
 
-/** No application causes these, except by naming a ConfigMap or a Secret that does not exist. */
+/** An application cannot cause these failures, except by naming a missing ConfigMap or Secret. */
 const isOfPlatform = ({ reason, message }: Pick<StuckPod, 'reason' | 'message'>): boolean =>
   /^Failed(?:CreatePodSandBox|CreatePodContainer|AttachVolume|Mount|MapVolume|KillPod)$/.test(reason) &&
   !/(?:configmap|secret) "/.test(message);
@@ -156,9 +156,8 @@ function findingOf(same: readonly StuckPod[], key: string): readonly DoctorFindi
 }
 
 /**
- * Pods of any namespace that fail. Single applications have a name of their own, so that users can mute only those.
- *
- * @param away - names of nodes that are not Ready, which explains their pods
+ * Reports failing pods in any namespace. Failures of single applications use a separate finding name, so that users can
+ * mute only those. Pods on `notReadyNodes` are skipped, because the node explains their state.
  */
 export function stuckPodFindings(
   warnings: readonly PodWarning[],
@@ -166,19 +165,19 @@ export function stuckPodFindings(
   now: number,
 ): readonly DoctorFinding[] {
   const pods = stuckPodsIn(warnings, now).filter(({ node }) => (node === '' ? away.size === 0 : !away.has(node)));
-  // A pod that is not ready often waits for one that cannot run.
+  // Unready pods come last, because they often just wait for a pod that cannot run.
   const ordered = pods.toSorted((a, b) => Number(a.state === 'not ready') - Number(b.state === 'not ready'));
   return [...Map.groupBy(ordered, ({ state, reason }) => `${state}:${reason}`)].flatMap(([key, same]) =>
     findingOf(same, key),
   );
 }
 
-/** If a controller keeps failing for one of these, some storage, address or pod is missing. */
+/** If a controller keeps failing on one of these objects, some storage, address or pod is missing. */
 const platformObjects =
   /^(?:PersistentVolume(?:Claim)?|Service(?:Account)?|DaemonSet|ReplicaSet|StatefulSet|Job|VirtualMachineInstance|CephCluster)\//;
 const hasOwnRule = /Rebooted|PodSecurity|failed calling webhook/;
 
-/** Warning events that Kubernetes has repeated for minutes, and still does. */
+/** Reports warning events that Kubernetes has been repeating for minutes. */
 export function eventFindings(warnings: readonly PodWarning[], now: number): readonly DoctorFinding[] {
   const lasting = warnings.filter(
     ({ object, reason, message, at, lastAt }) =>
@@ -209,10 +208,10 @@ export function eventFindings(warnings: readonly PodWarning[], now: number): rea
   }));
 }
 
-/** A CronJob whose runs have failed this often within an hour keeps crashing. */
+/** A CronJob with this many failed runs within an hour counts as crashing. */
 const minFailedRuns = 3;
 
-/** Kubernetes says once that it has given up on a job, and keeps the event for an hour. */
+/** Kubernetes reports only once that it has given up on a job, and keeps that event for an hour. */
 export function jobFindings(warnings: readonly PodWarning[]): readonly DoctorFinding[] {
   const failed = warnings.filter(({ reason }) => reason === 'BackoffLimitExceeded');
   // A CronJob appends the scheduled time to the name of each run.

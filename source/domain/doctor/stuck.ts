@@ -11,15 +11,15 @@ import { cleanLine } from './witness-line.ts';
 
 type Machine = Pick<Patient, 'node' | 'now' | 'exam'>;
 
-/** A step of a boot, reboot, upgrade or reset that Talos has begun and not finished. */
+/** A step of a boot, reboot, upgrade or reset that Talos has started but not finished. */
 interface OpenTask {
   readonly name: string;
-  /** By the machine's clock; null if the log no longer has its start. */
+  /** The time is by the machine's clock. It is null if the log no longer contains the task's start. */
   readonly startedAt: number | null;
   readonly lastWords: string;
 }
 
-/** The task that wrote last, unless it has ended. Those of one phase run at the same time. */
+/** Returns the unfinished task that logged last. The tasks of one phase run concurrently. */
 const openTaskIn = oncePerLog((lines: readonly string[]): { readonly task: OpenTask | null } => {
   const open = new Map<string, OpenTask>();
   for (const line of lines) {
@@ -33,7 +33,7 @@ const openTaskIn = oncePerLog((lines: readonly string[]): { readonly task: OpenT
   return { task: [...open.values()].at(-1) ?? null };
 });
 
-/** When a reboot or shutdown last began or ended a phase, by the machine's clock; null if none is under way. */
+/** Returns the machine time of the last phase change in a reboot or shutdown, or null if none is running. */
 function lastPhaseAt(log: readonly string[]): number | null {
   const sequence = log.findLast((line) => /\[talos\] \w+ sequence: /.test(line)) ?? '';
   const phase = log.findLast((line) => /\[talos\] phase /.test(line));
@@ -43,7 +43,7 @@ function lastPhaseAt(log: readonly string[]): number | null {
 function evidenceOf(task: OpenTask | null, { node, exam }: Machine): NonNullable<NodeFinding['evidence']> {
   const log = lastValue(exam('kernelLog')) ?? [];
   const from = toOurClock(node, task?.startedAt) ?? Number.POSITIVE_INFINITY;
-  // What the task waits for is done by a controller of the volumes.
+  // The task waits for work that a volume controller does, so that controller's error is relevant.
   const failure = talosMessagesOf({ node, exam }).findLast(
     ({ at, controller, error }) => at >= from && error !== '' && controller?.startsWith('block.'),
   );
@@ -57,7 +57,7 @@ function evidenceOf(task: OpenTask | null, { node, exam }: Machine): NonNullable
 
 const atTask = (task: OpenTask | null): string => (task ? `, at the task ${task.name}` : '');
 
-/** The names are from Talos' v1alpha1_sequencer_tasks.go. */
+/** The task names come from Talos' v1alpha1_sequencer_tasks.go. */
 const writesDisk = /^(?:upgrade|install|wipe|reset)/;
 const hints: readonly (readonly [task: RegExp, hint: string])[] = [
   [/^cordonAndDrain/, 'Check which pods are left on it, and their PodDisruptionBudgets.'],
@@ -80,9 +80,9 @@ function adviceFor({ node }: Machine, stage: string, task: OpenTask | null): Pic
       next: 'It is writing to its disk, which can take a long time. Watch its kernel log, and keep it powered on.',
     };
   }
-  // Without the task, it may be writing to its disk.
+  // If the task is unknown, the machine may be writing to its disk, so no power cycle is suggested.
   if (task === null && (stage === 'upgrading' || stage === 'resetting')) return { next: hintFor(task) };
-  // Talos lets a reboot interrupt only a reboot or a reset (runtime/sequencer.go), and a reset would stay half done.
+  // A reboot can interrupt only a reboot or a reset (runtime/sequencer.go), and would leave a reset half done.
   const version = lastValue(node.facts.version)?.talosVersion ?? null;
   return stage === 'rebooting' && isFrom('1.12', version) === true
     ? {
@@ -95,17 +95,17 @@ function adviceFor({ node }: Machine, stage: string, task: OpenTask | null): Pic
 /** An orderly shutdown takes a few minutes at most. */
 const stuckAfterMs = 10 * 60_000;
 
-/** For a machine on its way down: nothing has moved for long, mostly because a volume cannot be unmounted. */
+/** Reports a shutdown that has stopped making progress, usually because a volume cannot be unmounted. */
 export function stuckEnding(machine: Machine): NodeFinding | null {
   const { node, now, exam } = machine;
   const { stage = '', changedAt } = lastValue(node.facts.machineStatus) ?? {};
   const log = lastValue(exam('kernelLog')) ?? [];
   const open = openTaskIn(log).task;
-  // That is left from the boot, so the log is older than the stage.
+  // A start task is left over from the boot, which means that the log predates the current stage.
   const task = open?.name.startsWith('start') ? null : open;
-  // The drain comes first, and changes no service.
+  // Service changes alone cannot date the start, because the drain comes first and changes no service.
   const begun = toOurClock(node, task?.startedAt ?? lastPhaseAt(log) ?? changedAt) ?? 0;
-  // Health checks and restart loops go on while it hangs.
+  // Health checks and restart loops continue while the machine hangs, so they do not count as progress.
   const stops = (lastValue(node.facts.services) ?? []).filter(
     ({ state }) => begun === 0 || (state !== 'Running' && state !== 'Waiting'),
   );
@@ -123,7 +123,7 @@ export function stuckEnding(machine: Machine): NodeFinding | null {
   };
 }
 
-/** A boot that does not get past one task. It usually waits for something that is a finding itself. */
+/** Reports a boot that is stuck at one task. The cause usually has a finding of its own. */
 export function stuckBoot(machine: Machine): NodeFinding | null {
   const { node, now, exam } = machine;
   if (lastValue(node.facts.machineStatus)?.stage !== 'booting') return null;

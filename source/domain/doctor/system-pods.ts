@@ -7,42 +7,41 @@ import { aboutPod, crashesInLog, exitedPods, isBetweenCrashes, longRunMs, type P
 import { componentOf } from './static-pods.ts';
 import { cleanMessage } from './witness-line.ts';
 
-/** The CNI and kube-proxy: without them, no other pod on the node works. */
+/** Matches the CNI and kube-proxy, without which no other pod on the node works. */
 const network = /flannel|cilium|calico|canal|kube-proxy|kube-router|kube-ovn|weave|antrea|multus/;
 
 export const isNetworkWorkload = (workload: string): boolean =>
   network.test(workload) && !workload.includes('operator');
 
-/** The namespaces in which storage, load balancers and device plugins usually run. */
+/** Matches the namespaces in which storage, load balancers and device plugins usually run. */
 const platform =
   /-system$|rook|ceph|longhorn|openebs|mayastor|piraeus|linstor|\bcsi\b|metallb|gpu-operator|nvidia|tigera/;
 
-/** The logs of the user's own pods may hold secrets, and are not read. */
+/** Only the logs of system pods are read, because those of the user's own pods may hold secrets. */
 export const isSystemPod = (id: string): boolean => {
   const [namespace = ''] = id.split('/');
   return (platform.test(namespace) || network.test(namespace)) && componentOf(id) === undefined;
 };
 
-/** A DaemonSet serves the node in whichever namespace it runs. */
+/** A DaemonSet pod serves its node regardless of its namespace. */
 export const servesNode = ({ pod, isDaemon }: PodWarning): boolean =>
   pod !== undefined && (isDaemon === true || isSystemPod(pod.id));
 
-/** "coredns" of "kube-system/coredns-97b497d9-c5twl". The hash of a ReplicaSet has no vowels. */
+/** Turns "kube-system/coredns-97b497d9-c5twl" into "coredns". A ReplicaSet's hash has no vowels. */
 export const workloadOf = (id: string): string =>
   id.replace(/^.*\//, '').replace(/(?:-[^aeiouy-]{5,10})?-[a-z\d]{5}$/, '');
 
-/** A pod may take this long to start. */
 export const podStartMs = 5 * 60_000;
 
 interface Failing {
   readonly pod: PodFailure;
   readonly hasCrashed: boolean;
   readonly since: number | null;
-  /** Kubernetes' last warning about it, which says why it cannot be created. */
+  /** The last Kubernetes warning about the pod, which explains why it cannot be created. */
   readonly event?: string | undefined;
 }
 
-/** One exit after a long run is no loop: operators exit whenever their API server restarts. */
+/** An exit after a long run is not a crash loop, as operators exit whenever their API server restarts. */
 export const keepsExiting = ({ restarts, lastExit }: PodFailure): boolean =>
   (restarts ?? 0) >= 3 && (lastExit?.ranMs ?? 0) < longRunMs;
 
@@ -51,10 +50,10 @@ function failingOf(
   all: readonly PodWarning[],
   now: number,
 ): readonly Failing[] {
-  // Images that cannot be pulled are reported by namespace.
+  // Image pull errors are reported separately, per namespace.
   if (!pod || /Image/.test(reason)) return [];
   const { lastExit, running, isReady } = pod;
-  // The container of a job has finished.
+  // This is the container of a job that has completed.
   if (lastExit?.code === 0 && pod.restarts === 0) return [];
   const isLate = !isReady && at !== null && now - at >= podStartMs;
   const isLoop = keepsExiting(pod);
@@ -63,7 +62,7 @@ function failingOf(
   const isAbout = (one: PodWarning): boolean =>
     one.lastAt != null && one.object === object && one.namespace === namespace;
   const event = /^(?:ContainerCreating|PodInitializing)$/.test(reason) ? all.findLast(isAbout) : undefined;
-  // It only waits for an init container, unless the pod has no sandbox or volume yet.
+  // Without a sandbox or volume failure, the pod is just waiting for an init container.
   if (reason === 'PodInitializing' && !event?.reason.startsWith('Failed')) return [];
   return [{ pod, hasCrashed, since: isReady ? null : at, event: event?.message }];
 }
@@ -71,7 +70,7 @@ function failingOf(
 function findingsOfNode(patient: Patient, reported: readonly Failing[]): readonly DoctorFinding[] {
   const { node, exam } = patient;
   const containers = lastValue(exam('pods')) ?? [];
-  // The node lists its containers while Kubernetes is down, too. After a drain, they may just have been stopped for a reboot.
+  // A node lists containers even while Kubernetes is down. After a drain, they may be stopped on purpose.
   const exited = exitedPods(lastValue(node.facts.kubernetes)?.cordoned ? [] : containers)
     .filter(({ id }) => isSystemPod(id))
     .map((pod): Failing => ({ pod, hasCrashed: true, since: null }));
@@ -93,7 +92,7 @@ function findingsOfNode(patient: Patient, reported: readonly Failing[]): readonl
   );
 }
 
-/** CoreDNS, the CNI, kube-proxy and the other system pods, on the nodes that respond. */
+/** Checks CoreDNS, the CNI, kube-proxy and the other system pods on the nodes that respond. */
 export function systemPodChecks(
   warnings: Loaded<readonly PodWarning[]>,
   patients: readonly Patient[],

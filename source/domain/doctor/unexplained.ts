@@ -10,13 +10,13 @@ import { counted } from '../words.ts';
 import { etcdTroubles } from './etcd.ts';
 import type { DoctorFinding } from './finding.ts';
 
-/** What the live view judges a cluster by. */
+/** The data from which the live view assesses the cluster's health. */
 interface LiveView {
   readonly nodes: readonly NodeRecord[];
   readonly etcd: EtcdSummary;
-  /** The list of Node objects. */
+  /** The list of Kubernetes Node objects. */
   readonly machines: Loaded<unknown>;
-  /** The doctor's own request to Kubernetes. */
+  /** The result of the doctor's own request to Kubernetes. */
   readonly warnings: Loaded<unknown>;
 }
 
@@ -25,7 +25,6 @@ export const tryAgain =
 
 const addressesOf = (nodes: readonly NodeRecord[]): readonly string[] => nodes.map(({ address }) => address);
 
-/** Its first response is still on the way. */
 export const isAwaited = (node: NodeRecord): boolean =>
   !isSilent(node) && [node.facts.machineStatus, node.facts.services].some(({ status }) => status === 'loading');
 
@@ -47,7 +46,7 @@ function ofNode(node: NodeRecord): readonly DoctorFinding[] {
   ];
 }
 
-/** No member reports a status, but the service lists may show that too few are left. */
+/** Even if no member reports a status, the service lists may show that too few members are left. */
 function unreadEtcd({ nodes, etcd }: LiveView, planes: readonly NodeRecord[]): readonly DoctorFinding[] {
   // With `--nodes`, the other members are left out on purpose.
   const isPart = nodes.some(({ sources }) => sources.includes('configuration'));
@@ -80,7 +79,7 @@ function unreadEtcd({ nodes, etcd }: LiveView, planes: readonly NodeRecord[]): r
           text: etcd.error ? 'no etcd member reports its status' : unknownEtcd(etcd),
           evidence: etcd.error ? [{ label: 'error', text: etcd.error.message }] : [],
           next: 'etcd may have lost its quorum. Check the etcd service and its log on each control plane.',
-          // Talos' own health check of etcd needs a quorum.
+          // Talos' own etcd health check needs a quorum, so etcd probably has one if no service is down.
           ...(etcd.error?.kind === 'timeout' && down.length === 0 && { gravity: 'warning', next: tryAgain }),
         },
   ];
@@ -119,9 +118,9 @@ function ofApi({ nodes, etcd, machines, warnings }: LiveView, planes: readonly N
     return [{ ...common, gravity: 'bad', text: noApiServer, next }];
   }
   const error = errorOf(machines);
-  // A timeout proves nothing: many firewalls let only the Talos API through.
+  // A timeout proves nothing, because many firewalls let only the Talos API through.
   if (error?.kind !== 'refused' && error?.kind !== 'unavailable') return [];
-  // The live view lists the nodes too rarely for one failure to count.
+  // The live view lists the nodes rarely, so wait for the doctor's own request before trusting one failure.
   if (planes.every(isSilent) || warnings.status === 'loading') return [];
   return [
     {
@@ -134,7 +133,7 @@ function ofApi({ nodes, etcd, machines, warnings }: LiveView, planes: readonly N
   ];
 }
 
-/** What the live view does not call healthy and no check has named, so that the doctor is never calmer than the live view. */
+/** Reports the problems that the live view shows but no check found, so that the doctor never misses them. */
 export function unexplainedIn(view: LiveView, found: readonly DoctorFinding[]): readonly DoctorFinding[] {
   const planes = view.nodes.filter((node) => roleOfNode(node) === 'controlplane');
   const ill = new Set(found.map(({ node }) => node));

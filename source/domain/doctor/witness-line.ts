@@ -2,7 +2,7 @@ import { unescaped } from '../logs/format-fields.ts';
 import { criPrefix } from '../logs/format-system.ts';
 import { type LogLine, readLine } from '../logs/line.ts';
 
-/** A whole message on one line, and with container IDs as short as Talos shows them. */
+/** Joins a message into one line and shortens container IDs to the length that Talos shows. */
 export const cleanMessage = (text: string): string =>
   text
     .replace(/(?<!sha256:)\b([\da-f]{12})[\da-f]{52}\b/g, '$1')
@@ -11,11 +11,10 @@ export const cleanMessage = (text: string): string =>
 
 const field = /(?:^| )([\w.@/-]{1,60})=((?:"(?:[^"\\]|\\.)*"|[^\s"])+)/g;
 const errorKeys = ['err', 'error', 'reason'];
-/** They tell where in the program a line was written, not what happened. */
+/** These fields describe where in the program a line was written, not what happened. */
 const aboutTheProgram =
   /^(?:caller|stack(?:trace)?|logger|v|component|subsys|reflector|interval|errCauses|errorVerbose|\w*UID|local-member-.*)$/;
 
-/** In characters. */
 const longest = { input: 8000, line: 400, field: 80 };
 const mostFields = 3;
 
@@ -25,19 +24,17 @@ function fieldValue(value: string): string {
   return name ?? (value.startsWith('"') ? unescaped(value.slice(1, -1)) : value);
 }
 
-/** The cause of an error of Go stands at its end, so the middle goes. */
+/** A Go error has its cause at the end, so the middle is cut instead. */
 const shortened = (text: string): string =>
   text.length <= longest.line
     ? text
     : `${text.slice(0, longest.line / 2)} … ${text.slice(-longest.line / 2)}`.toWellFormed();
 
-/** How the runtime of Go begins its last message. */
 export const goPanic = /^(?:panic|fatal error): /;
 
-/** A line without what the container runtime puts before it. */
 export const bodyOfLine = (line: string): string => line.slice(criPrefix(line)?.end ?? 0);
 
-/** `readLine`, also for a panic, and for JSON without a message. */
+/** Works like `readLine`, but also handles Go panics and JSON lines without a message. */
 export function readWitnessLine(text: string, near: number): LogLine {
   const line = readLine(text, near);
   if (goPanic.test(bodyOfLine(text))) return { ...line, level: 5, message: bodyOfLine(text), rest: '' };
@@ -46,7 +43,7 @@ export function readWitnessLine(text: string, near: number): LogLine {
   return message === '' ? { ...line, message, rest } : line;
 }
 
-/** The message, its error, and a few short fields. */
+/** Returns the message, its error and a few short fields. */
 export function quoteOf({ message, rest }: Pick<LogLine, 'message' | 'rest'>): string {
   const fields = [...rest.slice(0, longest.input).matchAll(field)].map(([, key = '', value = '']) => ({
     key,
@@ -63,5 +60,5 @@ export function quoteOf({ message, rest }: Pick<LogLine, 'message' | 'rest'>): s
   return shortened(cleanMessage(whole));
 }
 
-/** A line of any log as people read it: no time, level, caller, stack or JSON. */
+/** Strips the time, level, caller, stack and JSON syntax from a line of any log. */
 export const cleanLine = (text: string): string => quoteOf(readWitnessLine(text, 0));

@@ -2,49 +2,49 @@ import { minute } from '../duration.ts';
 import { isHarmlessIn } from './harmless.ts';
 import { bodyOfLine, goPanic, quoteOf, readWitnessLine } from './witness-line.ts';
 
-/** What is known of the program that wrote a log. Times are by the machine's clock, in ms since the epoch. */
+/** Describes the program that wrote a log. Times are epoch milliseconds by the machine's clock. */
 export interface Hearing {
   readonly now: number;
-  /** It has exited, so the end of its log says why, however old that is. */
+  /** If the program has exited, the end of its log gives the reason, however old it is. */
   readonly hasExited?: boolean;
-  /** It was killed, so the end of its log does not say why. */
+  /** If the program was killed, the end of its log does not give the reason. */
   readonly wasKilled?: boolean;
-  /** When the problem began. */
+  /** The time at which the problem started. */
   readonly since?: number | null | undefined;
-  /** Only lines with this text count. */
+  /** Only lines that contain this text are considered. */
   readonly about?: string;
 }
 
 interface Statement {
   readonly text: string;
-  /** Of the line before, if it has none; null if no line has had one. */
+  /** A line without a time inherits that of the previous line. This is null if no line has had one yet. */
   readonly at: number | null;
-  /** `plain`: the format has no levels. */
+  /** `plain` means that the log format has no levels. */
   readonly weight: 'fatal' | 'error' | 'warning' | 'info' | 'plain' | 'usage';
 }
 
-/** The stack below a panic of Go, and whatever else is indented below a line. */
+/** Matches the stack trace below a Go panic, and any other indented continuation line. */
 const stack =
   /^(?:\s|$|goroutine \d|created by |\[signal |exit status \d|runtime stack:|stack backtrace:|note: .*RUST_BACKTRACE|[\w./*()[\]{}-]+\(.*\)$)/;
 const usage = /^\s*usage\b/i;
-/** Only for lines without a level, and for warnings: etcd logs most of its errors as warnings. */
+/** This applies only to lines without a level and to warnings, since etcd logs most errors as warnings. */
 const complaint =
   /\b(?:error|fail(?:ed|ure)?|fatal|panicked|cannot|unable|invalid|denied|refused|rejected|unhealthy|timeout|fault|illegal|unknown|missing|no such|not (?:found|permitted))\b/i;
-/** A request to the API of Talos, most likely ours. */
+/** Matches a logged Talos API request, which most likely came from this program. */
 const request = /\[\/[\w.]+\/\w+\] /;
-/** What a program says because it stops, not why. */
+/** These messages are a result of stopping, not the reason for it. */
 const farewell =
   /context canceled|use of closed network connection|^(?:\W*\w+\W+)?(?:shutting down|shutdown|stopping|stopped|exiting|closing|closed|terminated)\b[^:]*$|SIGTERM|received signal/i;
 
-/** The kubelet says this of every pod that crashes. Only the API server's crash explains other problems. */
+/** The kubelet logs this for every crashing pod, but only an API server crash explains other problems. */
 const backsOff = /for "(?!kube-apiserver")[^"]+" with CrashLoopBackOff/;
-/** These repeat fastest, but only follow from another error. */
+/** These errors repeat most often, but are only consequences of another error. */
 const echo =
   /node "[^"]*" not found|Unable to write event|Failed to watch|Failed to get status for pod|CrashLoopBackOff|Authorization error|webhook authorizer request|status check may not have completed yet/;
 
 const weights = ['plain', 'info', 'info', 'warning', 'error', 'fatal'] as const;
 
-/** klog writes a value of several lines between `=<` and ` >`. */
+/** klog writes a multi-line value between `=<` and ` >`. */
 export function joinValues(lines: readonly string[]): readonly string[] {
   const bodies = lines.map(bodyOfLine);
   return lines.map((line, index) => {
@@ -55,7 +55,7 @@ export function joinValues(lines: readonly string[]): readonly string[] {
   });
 }
 
-/** All that a log says, without stacks and requests. */
+/** Parses a log, leaving out stack traces and API requests. */
 function statementsOf(lines: readonly string[], now: number): readonly Statement[] {
   let at: number | null = null;
   return joinValues(lines).flatMap((line): readonly Statement[] => {
@@ -69,7 +69,7 @@ function statementsOf(lines: readonly string[], now: number): readonly Statement
   });
 }
 
-/** A usage text says nothing, but the line before it says which flag was wrong. */
+/** Drops usage text, but marks the line before it as fatal, because that line names the wrong flag. */
 function withoutUsage(statements: readonly Statement[]): readonly Statement[] {
   let isUsage = false;
   return statements.flatMap((one, index): readonly Statement[] => {
@@ -80,11 +80,11 @@ function withoutUsage(statements: readonly Statement[]): readonly Statement[] {
   });
 }
 
-/** A logger that panics has just said the same, with its fields. */
+/** A logger that panics has just logged the same message, with its fields. */
 const isNew = ({ text }: Statement, index: number, all: readonly Statement[]): boolean =>
   !goPanic.test(text) || !all[index - 1]?.text.startsWith(text.replace(goPanic, ''));
 
-/** The doctor judges again whenever the live view changes, but each reading of a log is parsed once. */
+/** The doctor runs again whenever the live view changes, so each reading of a log is parsed only once. */
 const parsed = new WeakMap<readonly string[], readonly Statement[]>();
 
 function statementsIn(lines: readonly string[], now: number): readonly Statement[] {
@@ -100,17 +100,16 @@ function statementsIn(lines: readonly string[], now: number): readonly Statement
   return statements;
 }
 
-/** What a running program said longer ago has passed, unless the problem is as old. */
+/** Older errors of a running program count as resolved, unless the problem is just as old. */
 const recentMs = 10 * minute;
-/** Errors that ended this long before the last one are about something else. */
+/** Errors that stopped more than this long before the last one count as unrelated. */
 const togetherMs = 2 * minute;
-/** So many lines may follow the reason for an exit. */
 const lastLines = 5;
 
 const isError = ({ weight }: Statement): boolean => weight === 'fatal' || weight === 'error';
 const shapeOf = ({ text }: Statement): string => text.replace(/[\da-f]*\d[\da-f.]*/g, '0').slice(0, 60);
 
-/** The last line of each kind: the most frequent first, then the newest. */
+/** Returns the last entry of each message template, sorted by frequency and then by recency. */
 function byFrequency(statements: readonly Statement[]): readonly Statement[] {
   const newest = statements.at(-1)?.at ?? 0;
   return [...Map.groupBy(statements.toReversed(), shapeOf).values()]
@@ -118,7 +117,6 @@ function byFrequency(statements: readonly Statement[]): readonly Statement[] {
     .flatMap(([last]) => (last && newest - (last.at ?? newest) <= togetherMs ? [last] : []));
 }
 
-/** Why it exited, if the end of its log says so. */
 function exitLine(statements: readonly Statement[]): Statement | undefined {
   const end = statements.slice(-lastLines);
   const last = end.at(-1);
@@ -130,7 +128,7 @@ function exitLine(statements: readonly Statement[]): Statement | undefined {
   );
 }
 
-/** The one or two lines of a log that best say what is wrong, cleaned; none if it has no error. */
+/** Returns up to two cleaned lines that best explain what is wrong, or none if the log has no error. */
 export function lastWords(lines: readonly string[], hearing: Hearing): readonly string[] {
   const { now, hasExited = false, wasKilled = false, since = null, about } = hearing;
   const from = hasExited ? 0 : Math.min(now - recentMs, (since ?? now) - togetherMs);

@@ -7,11 +7,11 @@ type Asked = Pick<Patient, 'node' | 'now' | 'exam'>;
 
 const parts = { service: 'serviceLog', container: 'containerLog' } as const;
 
-/** The logs that may explain a finding, the best first. */
+/** Returns the logs that may explain a finding, the most promising first. */
 function witnessesOf({ witness, opens, key }: DoctorFinding, { node }: Asked): readonly Witness[] {
   if (witness) return witness;
   const services = lastValue(node.facts.services) ?? [];
-  // A service that never ran has no log. machined says why it could not start it, as the event of a failed one does.
+  // A service that never ran has no log, but machined logs why. A failed one has the reason in its event.
   const starter = services
     .filter(({ id, state }) => key === `service:${id}` && state !== 'Failed')
     .map(({ id }): Witness => ({ kind: 'service', name: 'machined', about: id }));
@@ -43,7 +43,7 @@ function quoted(finding: DoctorFinding, patient: Asked): DoctorFinding {
   return read ? { ...finding, cleanLog: labelOf(read) } : finding;
 }
 
-/** The same checks, with the last words of a log as the first evidence of each finding. */
+/** Adds the key error lines of a log as the first evidence of each finding. */
 export function withWitnesses(checks: readonly DoctorCheck[], patients: readonly Asked[]): readonly DoctorCheck[] {
   const byAddress = new Map<string | null, Asked>(patients.map((one) => [one.node.address, one]));
   return checks.map((check) => {
@@ -56,24 +56,23 @@ export function withWitnesses(checks: readonly DoctorCheck[], patients: readonly
   });
 }
 
-/** One log, read from all these nodes with one call. */
+/** A log that is read from all of these nodes in one call. */
 export interface LogToRead {
   readonly part: (typeof parts)[Witness['kind']];
   readonly name: string;
   readonly addresses: readonly string[];
 }
 
-/** A finding names no more logs than this. */
+/** A finding refers to at most this many logs. */
 export const mostWitnesses = 3;
-/** The same problem on more nodes has the same cause. */
+/** The same problem on further nodes is assumed to have the same cause. */
 const mostNodes = 3;
-/** Each log costs a process. */
+/** Each log is read by a separate process. */
 const mostLogs = 12;
 
 /**
- * The logs to read next: the first witness of each finding, and in later rounds the next one where those before said nothing.
- *
- * @param findings - the most important first
+ * Returns each finding's first evidence log or, in later rounds, its next one if the earlier ones had no errors.
+ * `findings` must be sorted with the most important first.
  */
 export function logsToRead(
   findings: readonly DoctorFinding[],

@@ -1,13 +1,12 @@
-/** The nodes that get a patch: all, those of one role, or these, by host name or address. */
+/** The nodes that get a patch: all of them, those with one role, or a list of host names or addresses. */
 export type PatchNodes = 'all' | 'controlplane' | 'worker' | readonly string[];
 
-/** The nodes of each patch, in the order in which the patches are applied. This is what config.json stores. */
+/** config.json stores this. The keys are in the order in which the patches are applied. */
 export type PatchAnswers = Readonly<Record<string, PatchNodes>>;
 
-/** Where an assignment comes from. */
 export type AssignedBy =
   | { readonly kind: 'config' | 'answer' | 'layout' | 'hostname' | 'address' | 'type' | 'name' }
-  /** A talosctl command in a script, Makefile or README. */
+  /** A recipe is a talosctl command in a script, Makefile or README. */
   | { readonly kind: 'recipe'; readonly file: string; readonly line: number }
   | { readonly kind: 'nodes' | 'similar name' | 'nothing' };
 
@@ -20,7 +19,7 @@ export interface Assignment {
 /** The patches of a folder that does not follow the standard layout, in the order in which they are applied. */
 export interface Assignments {
   readonly patches: readonly Assignment[];
-  /** config.json has all of them. Until then, nothing is applied. */
+  /** This is true once config.json lists all the patches. Until then, nothing is applied. */
   readonly isConfirmed: boolean;
 }
 
@@ -45,7 +44,7 @@ const sources: Readonly<Record<Exclude<AssignedBy['kind'], 'recipe'>, string>> =
   nothing: 'a guess',
 };
 
-/** One line for each patch: the file, its nodes, and where that comes from. */
+/** Returns one line per patch, with its file, its nodes and the source of the assignment. */
 export function assignmentLines(patches: readonly Assignment[]): readonly string[] {
   return patches.map(({ file, nodes, by }) => {
     const who = typeof nodes === 'string' ? groups[nodes] : nodes.join(', ') || 'no node';
@@ -54,7 +53,7 @@ export function assignmentLines(patches: readonly Assignment[]): readonly string
   });
 }
 
-/** What to add to config.json to confirm them. */
+/** Returns the lines to add to config.json to confirm the assignments. */
 export const answerLines = (folder: string, patches: readonly Assignment[]): readonly string[] => [
   `"configPatches": { ${JSON.stringify(folder)}: {`,
   ...patches.map(
@@ -65,7 +64,7 @@ export const answerLines = (folder: string, patches: readonly Assignment[]): rea
 
 export const howToReassign = 'a file and its nodes (all, controlplane, worker, none or host names)';
 
-/** The patches after an answer such as "gpu.yaml ryzen intel". @param known - the names of the nodes */
+/** Updates the assignments from a user's answer such as "gpu.yaml ryzen intel". */
 export function reassigned(
   patches: readonly Assignment[],
   typed: string,

@@ -6,8 +6,8 @@ import { pairEntries } from './layers.ts';
 import { isOpenValue, isSameValue, type PublicKeyOf } from './open-values.ts';
 
 /**
- * The values that Talos uses for missing fields, so writing them out changes nothing. Fields that are false, empty or zero by
- * default need no line here. From the types of Talos 1.6 to 1.14 (pkg/machinery/config/types).
+ * Talos uses these values for missing fields, so writing them out changes nothing. Defaults that are false, empty or
+ * zero need no entry. The source is pkg/machinery/config/types in Talos 1.6 to 1.14.
  */
 const defaults: Readonly<Record<string, unknown>> = {
   'v1alpha1.persist': true,
@@ -42,20 +42,20 @@ const defaults: Readonly<Record<string, unknown>> = {
   'VolumeConfig.mount.secure': true,
 };
 
-/** @param place - the kind of the document and the names of the fields, without list entries. */
+/** `location` is the document kind and the field names, joined by dots and without list entries. */
 export const defaultAt = (place: string): unknown => defaults[place];
 
-/** Where the comparison is in a document. */
+/** The current position of the comparison in a document. */
 interface Place {
   readonly document: Pick<ConfigurationDocument, 'kind' | 'name'>;
   readonly path: readonly KeyStep[];
-  /** What is known of the field here. */
+  /** The schema information for the current field. */
   readonly field: KnownField;
-  /** In a part that may hold any names, e.g. labels and sysctls: an empty value is a value there. */
+  /** This is true inside maps with arbitrary keys, such as labels and sysctls, where empty values count. */
   readonly isOpen: boolean;
-  /** The field that holds this value, and its name there: they decide what of the value may be shown. */
+  /** The parent field and this value's key in it, which decide how much of the value may be shown. */
   readonly holder: { readonly field: KnownField; readonly key: string };
-  /** For an entry of a list: both sides of it, as they may be shown. */
+  /** For a list entry, this holds its value on both sides, with secrets hidden. */
   readonly entry: { readonly folder: unknown; readonly node: unknown } | null;
   readonly publicKeyOf: PublicKeyOf;
 }
@@ -69,20 +69,20 @@ function into(place: Place, key: string): Place {
   const holder = { field, key };
   const path = [...place.path, key];
   const inside = { ...place, path, holder, entry: null };
-  // Everything below follows the same rule.
+  // All nested fields follow the same rule.
   if (field.rule === 'any' || field.fields === null) return { ...inside, isOpen: true };
   const known = field.fields.get(key) ?? field.fields.get('*') ?? unknownField;
   return { ...inside, field: known, isOpen: !field.fields.has(key) && known.fields === null };
 }
 
-/** @returns true if Talos does the same as if the value were not there. */
+/** Returns true if Talos behaves as if the value were missing. */
 function isNothing(value: unknown, place: Place): boolean {
   if (value === undefined || value === null || isOpenValue(value)) return true;
   const { document, path, isOpen, publicKeyOf } = place;
   const standard = defaultAt([document.kind, ...path.filter((step) => typeof step === 'string')].join('.'));
   if (standard !== undefined) return isSameValue(value, standard, publicKeyOf);
   if (isOpen) return false;
-  // In the newer documents an empty list may have a meaning.
+  // In the newer document kinds, an empty list may be meaningful.
   if (Array.isArray(value)) return value.length === 0 && document.kind === 'v1alpha1';
   if (!isFields(value)) return value === false || value === '' || value === 0;
   return Object.entries(value).every(([key, one]) => isNothing(one, into(place, key)));
@@ -97,7 +97,7 @@ function differenceAt({ document, path, holder, entry }: Place, folder: unknown,
   return { ...document, path, folder: here, node: there, isSecret: hasHidden(here) || hasHidden(there) };
 }
 
-/** What one side has alone: named by the innermost field that holds all of it. */
+/** Reports a value that only one side has, at the innermost field that contains all of it. */
 function missing(value: unknown, place: Place, isInFolder: boolean): readonly Difference[] {
   if (isFields(value)) {
     const entries = Object.entries(value).filter(([key, one]) => !isNothing(one, into(place, key)));
@@ -117,7 +117,7 @@ function differInLists(folder: readonly unknown[], node: readonly unknown[], pla
   if (isReordered) return [differenceAt(place, folder, node)];
   if (pairs.length === 0) return [];
   const { field, key } = place.holder;
-  // A list is hidden as a whole: an argument may be secret because of the one before it.
+  // Secrets are hidden across the whole list, because an argument may be secret due to the one before it.
   const [here, there] = [folder, node].map((list) => listOf(shownField(field, key, list)));
   return pairs.flatMap(({ label, folder: one, node: other }) => {
     const entry = { folder: here?.[one?.index ?? -1], node: there?.[other?.index ?? -1] };
@@ -127,16 +127,16 @@ function differInLists(folder: readonly unknown[], node: readonly unknown[], pla
   });
 }
 
-/** Whether there is nothing to compare below: both have the same value, or none, or one side does not show it. */
+/** Returns true if both sides have the same value or none, or if one side does not reveal its value. */
 function isAlike(folder: unknown, node: unknown, place: Place): boolean {
   if (folder === node || (isNothing(folder, place) && isNothing(node, place))) return true;
   if (isOpenValue(folder) || isOpenValue(node)) return true;
   if ([folder, node].some((one) => typeof one === 'object' || one === undefined)) return false;
-  // Labels and the like are texts, whatever they look like.
+  // Labels and similar values are compared as strings, whatever they look like.
   return place.isOpen ? String(folder) === String(node) : isSameValue(folder, node, place.publicKeyOf);
 }
 
-/** In the order of the folder; what only the node has comes last. */
+/** Differences follow the folder's order. Fields that only the node has come last. */
 function differ(folder: unknown, node: unknown, place: Place): readonly Difference[] {
   if (isAlike(folder, node, place)) return [];
   if (isFields(folder) && isFields(node)) {
@@ -153,8 +153,8 @@ function differ(folder: unknown, node: unknown, place: Place): readonly Differen
 const keyOf = ({ kind, name }: ConfigurationDocument): string => `${kind} ${name ?? ''}`;
 
 /**
- * Where the configurations of folder and node differ in meaning. Order, comments, quotes, defaults that are written out and other
- * spellings of a value do not count.
+ * Returns the differences in meaning between the folder's and the node's configuration. It ignores order, comments,
+ * quotes, explicit defaults and alternative spellings of a value.
  */
 export function compareConfigurations(
   folder: readonly ConfigurationDocument[],

@@ -1,19 +1,17 @@
-/** A document of a machine configuration. */
 export interface ConfigurationDocument {
-  /** "v1alpha1" for the main document, which has no kind. */
+  /** This is "v1alpha1" for the main document, which has no kind. */
   readonly kind: string;
-  /** null for kinds of which there is one. */
+  /** This is null for kinds that occur only once. */
   readonly name: string | null;
   readonly value: Readonly<Record<string, unknown>>;
 }
 
-/** A step into a document: the name of a field, or an entry of a list. */
 export type KeyStep = string | ListEntry;
 
 interface ListEntry {
-  /** Identifies the entry, e.g. "eth0"; its number if nothing else does. */
+  /** The label identifies the entry, e.g. "eth0". It falls back to the entry's number. */
   readonly label: string;
-  /** Where it is in the folder's list, from 0; null if only the node has it. */
+  /** The zero-based index in the folder's list, or null if only the node has the entry. */
   readonly index: number | null;
 }
 
@@ -21,17 +19,17 @@ interface ListEntry {
 export interface Difference {
   readonly kind: string;
   readonly name: string | null;
-  /** Empty if the whole document is missing on one side. */
+  /** The path is empty if the whole document is missing on one side. */
   readonly path: readonly KeyStep[];
-  /** undefined: the folder does not have it. */
+  /** This is undefined if the folder lacks the value. */
   readonly folder: unknown;
-  /** undefined: the node does not have it. */
+  /** This is undefined if the node lacks the value. */
   readonly node: unknown;
-  /** Part of the value, or all of it, is hidden. */
+  /** Whether part or all of the value is hidden. */
   readonly isSecret: boolean;
 }
 
-/** "machine.network.interfaces[eth0].mtu"; a name with a dot is quoted. */
+/** Returns e.g. "machine.network.interfaces[eth0].mtu". Names that contain a dot are quoted. */
 export function pathText(path: readonly KeyStep[]): string {
   return path.reduce<string>((text, step) => {
     if (typeof step !== 'string') return `${text}[${step.label}]`;
@@ -40,7 +38,7 @@ export function pathText(path: readonly KeyStep[]): string {
   }, '');
 }
 
-/** "machine.sysctls" in the main document, "LinkConfig eth0: mtu" in others. */
+/** Returns e.g. "machine.sysctls" for the main document, or "LinkConfig eth0: mtu" for another one. */
 export function placeText({ kind, name, path }: Pick<Difference, 'kind' | 'name' | 'path'>): string {
   const document = kind === 'v1alpha1' ? '' : [kind, name].filter((part) => part !== null).join(' ');
   return [document, pathText(path)].filter((part) => part !== '').join(': ') || 'the main document';
@@ -49,16 +47,14 @@ export function placeText({ kind, name, path }: Pick<Difference, 'kind' | 'name'
 /** A patch in the form that `talosctl patch machineconfig` takes. */
 type Patch = Readonly<Record<string, unknown>>;
 
-/** Why there is no patch for a difference, in words. */
 interface NoPatch {
   readonly why: string;
 }
 
-/** The fields that identify a document. */
 const headOf = ({ kind, name }: Difference): Patch =>
   kind === 'v1alpha1' ? {} : { apiVersion: 'v1alpha1', kind, ...(name === null ? {} : { name }) };
 
-/** The patch that gives the node what the folder has. Secrets and entries that only the node has need an editor. */
+/** Builds the patch that makes the node match the folder. Secrets and node-only list entries need an editor. */
 export function fixOf(difference: Difference): Patch | NoPatch {
   const { kind, path, folder, isSecret } = difference;
   if (kind === 'running') return { why: 'an upgrade changes this, not a patch' };
@@ -82,8 +78,8 @@ export function fixOf(difference: Difference): Patch | NoPatch {
 }
 
 /**
- * A place in a document that the folder deletes, e.g. with `$patch: delete`; the whole document if the path is empty. An entry of a list
- * is named by one of its values.
+ * A path that the folder deletes from a document, e.g. with `$patch: delete`. An empty path means the whole document. A
+ * list entry is identified by one of its values.
  */
 export interface Deletion {
   readonly kind: string;

@@ -7,84 +7,84 @@ import type { LeftToNode } from './left-to-node.ts';
 import type { FolderEntry } from './match-nodes.ts';
 import type { NodeDrift, RunningVersions } from './node-drift.ts';
 
-/** A line of the folder that gets the version that runs. */
+/** An edit that updates one line in the folder to the running version. */
 export interface VersionEdit {
-  /** Below the folder. */
+  /** The path is relative to the folder. */
   readonly file: string;
-  /** From 1. */
+  /** Lines are numbered from 1. */
   readonly line: number;
   readonly before: string;
   readonly after: string;
 }
 
-/** What is shown before it is written. */
+/** These edits are shown to the user before they are written. */
 export interface VersionEdits {
   readonly folder: string;
   readonly edits: readonly VersionEdit[];
-  /** The whole text of each file when it was read: it is written only if it is still the same. */
+  /** The text of each file when it was read. A file is only written if it has not changed since. */
   readonly texts: Readonly<Record<string, string>>;
 }
 
-/** Where something is written in the folder. */
 export interface FolderPlace {
-  /** Below the folder. */
+  /** The path is relative to the folder. */
   readonly file: string;
-  /** From 1. */
+  /** Lines are numbered from 1. */
   readonly line: number;
 }
 
-/** Why a configuration was not read whole, and how to get the rest. Such a configuration may be compared, but never applied. */
+/**
+ * Explains why a configuration was only partly read, and how to get the rest. Such a configuration may be compared, but
+ * never applied.
+ */
 export interface MissingPart {
-  /** E.g. "topf is not installed here". */
+  /** An example is "topf is not installed here". */
   readonly reason: string;
   readonly next: string;
-  /** The file of the folder's mistake or note that reports the same cause, if there is one. */
+  /** The file of the folder error or note that reports the same cause, if there is one. */
   readonly reportedAt?: string;
 }
 
-/** A machine configuration of the folder, as it is given to a node. Full of secrets: only compared, never shown. */
+/** The folder's machine configuration for one node. It contains secrets, so it is compared but never shown. */
 export interface FolderConfiguration extends FolderEntry {
   readonly documents: readonly ConfigurationDocument[];
-  /** Why it could not be read or made; it has no documents then. */
+  /** The reason why the configuration could not be read or rendered. If set, there are no documents. */
   readonly problem?: string;
-  /** Values that the folder leaves to the node. */
   readonly leftToNode?: LeftToNode;
-  /** Instead of documents: the patches that can be read, in the order in which they apply. Only what they say is compared. */
+  /** The readable patches in the order they apply, used instead of `documents`. Only their fields are compared. */
   readonly layers?: readonly (readonly ConfigurationDocument[])[];
-  /** The names of fields that something else may set, too; if missing, that may be any. */
+  /** The names of the fields that something else may also set. If this is undefined, any field may be. */
   readonly alsoSet?: ReadonlySet<string>;
-  /** Only without it was the configuration read whole. */
+  /** This is set if the configuration was only partly read. */
   readonly missing?: MissingPart;
-  /** The versions that the node should run, if the documents do not say. */
+  /** The versions that the node should run, if the documents do not specify them. */
   readonly wanted?: RunningVersions;
-  /** What the folder deletes from a node that has it, e.g. with `$patch: delete`. */
+  /** The paths that the folder deletes from the node's configuration, e.g. with `$patch: delete`. */
   readonly deletes?: readonly Deletion[];
-  /** Values without a place in the folder are defaults of talosctl for a new cluster, which nobody has chosen. */
+  /** If set, values with no location in the folder are talosctl's defaults for a new cluster, not choices. */
   readonly hasDefaults?: true;
-  /** Where it begins, if it is one entry of a file. */
+  /** The location where the configuration starts, if it is one of the entries in a file. */
   readonly place?: FolderPlace;
-  /** Where a difference comes from; null if that is not known. */
+  /** Returns the location that a difference comes from, or null if that is unknown. */
   readonly placeOf?: (difference: Difference) => FolderPlace | null;
 }
 
-/** A line of a conversion's preview. A detail belongs to the heading above it. */
+/** A detail line belongs to the heading above it. */
 export interface ConversionLine {
   readonly kind: 'warning' | 'heading' | 'detail';
   readonly text: string;
 }
 
-/** A file that could not be read as a configuration. */
 export interface FolderMistake {
-  /** Below the folder. */
+  /** The path is relative to the folder. */
   readonly file: string;
-  /** From 1; null if it is about the whole file. */
+  /** Lines are numbered from 1. This is null if the error concerns the whole file. */
   readonly line: number | null;
   readonly reason: string;
-  /** What to do about it, if it is more than correcting the line. */
+  /** The remedy, if it takes more than correcting the line. */
   readonly next?: string;
 }
 
-/** A hint about the folder that is not a mistake, with the next step. */
+/** A hint about the folder that is not an error. */
 export interface FolderNote extends FolderMistake {
   readonly next: string;
 }
@@ -92,11 +92,10 @@ export interface FolderNote extends FolderMistake {
 /** Values that the folder lacks and that were taken from the running nodes, e.g. "cluster name homelab". */
 type GivenByNodes = readonly string[];
 
-/** The result of reading the folder. */
 export type FolderReading =
   | { readonly kind: 'none' }
   | { readonly kind: 'failed'; readonly path: string; readonly error: Failure }
-  /** It is rendered by a program that the user has not allowed here yet. */
+  /** The folder is rendered by a program that the user has not yet allowed for it. */
   | { readonly kind: 'untrusted'; readonly path: string; readonly command: readonly string[] }
   | {
       readonly kind: 'read';
@@ -104,73 +103,70 @@ export type FolderReading =
       readonly entries: readonly FolderConfiguration[];
       readonly mistakes: readonly FolderMistake[];
       readonly given: GivenByNodes;
-      /** Some of them hold for the whole cluster, so they can be written into the folder. */
+      /** Some of the `given` values apply to the whole cluster, so they can be written into the folder. */
       readonly lacksValues?: true;
       readonly notes?: readonly FolderNote[];
       readonly assignments?: Assignments;
-      /** The program that would make whole configurations, while the user has not allowed it. */
+      /** The command that would render complete configurations. It is set until the user allows it. */
       readonly asks?: readonly string[];
     };
 
-/** The same for the screen: without the configurations. */
+/** The folder reading as it is displayed, without the configurations. */
 export type FolderView =
   | { readonly kind: 'reading' }
   | Exclude<FolderReading, { readonly kind: 'read' }>
   | (Omit<Extract<FolderReading, { readonly kind: 'read' }>, 'entries'> & {
-      /** Files that are for none of the nodes. */
+      /** The files that match none of the nodes. */
       readonly unmatched: readonly string[];
-      /** Where those of them begin that are one entry of a file. */
+      /** The start of each unmatched configuration that is one of the entries in a file. */
       readonly unmatchedPlaces?: Readonly<Record<string, FolderPlace>>;
-      /** When all nodes were last compared with it, in ms since 1970; null before the first time. */
+      /** The time of the last comparison of all nodes in epoch milliseconds, or null before the first one. */
       readonly comparedAt: number | null;
     });
 
-/** The program of the folder that the user has not allowed yet; null if there is none. */
 export function askedCommand(folder: FolderView): readonly string[] | null {
   if (folder.kind === 'untrusted') return folder.command;
   return folder.kind === 'read' ? (folder.asks ?? null) : null;
 }
 
-/** How one node compares with the folder. */
+/** The result of comparing one node with the folder. */
 export type NodeComparison =
   | { readonly kind: 'reading' }
   | { readonly kind: 'no file' }
-  /** Several configurations are for it. */
+  /** Several configurations match the node. */
   | { readonly kind: 'ambiguous'; readonly files: readonly string[] }
   | { readonly kind: 'unread'; readonly reason: string }
   | {
       readonly kind: 'compared';
       readonly file: string;
       readonly drift: NodeDrift;
-      /** Documents of the folder whose settings the node still has in the old form, with the same values. */
+      /** The folder's documents whose settings the node still has in the legacy format, with the same values. */
       readonly oldForm?: readonly string[];
-      /** Only what can be read without the folder's own program was compared. */
+      /** If true, only the parts that can be read without the folder's own program were compared. */
       readonly isPart?: boolean;
-      /** Why, and how to get the rest. */
       readonly missing?: MissingPart;
-      /** Where each of the differences comes from, if the folder tells. */
+      /** The location that each difference comes from, if it is known. */
       readonly places?: readonly (FolderPlace | null)[];
     };
 
 interface OldForm {
-  /** How many can be written, and how many only by hand. */
+  /** `files` counts those that can be converted automatically. The others must be converted by hand. */
   readonly files: number;
   readonly byHand: number;
 }
 
 export interface DriftState {
   readonly folder: FolderView;
-  /** By address. Empty while there is no folder. */
+  /** The keys are node addresses. This is empty while there is no folder. */
   readonly nodes: Readonly<Record<string, NodeComparison>>;
-  /** New versions for the folder that wait for a confirmation. */
   readonly edits?: VersionEdits | null;
-  /** Which nodes get which patch, while the user is asked. */
+  /** The proposed patch assignments, while the user is being asked to confirm them. */
   readonly proposal?: { readonly folder: string; readonly patches: readonly Assignment[] };
-  /** Files that can leave the form from before Talos 1.14; looked for while the page is open. */
+  /** The files that can be converted from the pre-1.14 format. They are searched for while the page is open. */
   readonly oldForm?: OldForm | null;
-  /** What the conversion of these files does, in lines, while it waits for a confirmation. */
+  /** The preview of the conversion, while it awaits confirmation. */
   readonly conversion?: readonly ConversionLine[];
-  /** Whether nodes make the same of their converted configuration since their reboot, in a sentence each. */
+  /** These report whether each node still derives the same state from its converted configuration after a reboot. */
   readonly proofs?: readonly ConversionProof[];
 }
 
@@ -179,7 +175,7 @@ export interface ConversionProof {
   readonly isSame: boolean;
 }
 
-/** How a node compares with the folder: words of the JSON, which stay as they are. */
+/** These values appear in the JSON output, so they must not change. */
 export type DriftWord =
   | 'in step'
   | 'in part'
@@ -191,7 +187,7 @@ export type DriftWord =
   | 'other cluster'
   | 'not read';
 
-/** What is not compared yet counts as not read. */
+/** A node that has not been compared yet counts as "not read". */
 export function driftWord(comparison: NodeComparison | undefined): DriftWord {
   if (comparison?.kind === 'no file') return 'no file';
   if (comparison?.kind === 'ambiguous') return 'several files';
@@ -203,7 +199,7 @@ export function driftWord(comparison: NodeComparison | undefined): DriftWord {
   return comparison.isPart ? 'in part' : 'in step';
 }
 
-/** Where a difference comes from. Another node may have the same one from another file. */
+/** The location is looked up per node, because another node may get the same difference from another file. */
 export function placeIn(comparison: NodeComparison | undefined, difference: Difference): FolderPlace | null {
   if (comparison?.kind !== 'compared' || !comparison.places) return null;
   const text = placeText(difference);
@@ -211,7 +207,7 @@ export function placeIn(comparison: NodeComparison | undefined, difference: Diff
   return comparison.places[at] ?? null;
 }
 
-/** In a word or two, for a column: "in sync", "3 differences", "staged". null while it is read. */
+/** Returns a short label such as "in sync", "3 differences" or "staged", or null while the node is being read. */
 export function comparisonText(comparison: NodeComparison | undefined): string | null {
   if (comparison === undefined || comparison.kind === 'reading') return null;
   if (comparison.kind === 'ambiguous') return `${comparison.files.length} files`;
@@ -223,21 +219,20 @@ export function comparisonText(comparison: NodeComparison | undefined): string |
   return counted(comparison.drift.differences.length, 'difference');
 }
 
-/** A difference, with all nodes that have it. */
 interface SharedDifference {
-  /** Its own among all, and the same while place and values are. */
+  /** The key is unique, and stays the same as long as the location and the values do. */
   readonly key: string;
   readonly difference: Difference;
   readonly addresses: readonly string[];
 }
 
-/** Fields by name: nodes have them in the order of their patches. */
+/** Keys are sorted because their order on a node depends on the order of its patches. */
 const inOrder = (_key: string, value: unknown): unknown =>
   isFields(value)
     ? Object.fromEntries(Object.entries(value).toSorted(([one], [other]) => (one < other ? -1 : 1)))
     : value;
 
-/** The differences of these nodes, each once: nodes share it if place and both values are the same. */
+/** Groups the differences of these nodes that have the same location and the same values on both sides. */
 export function sharedDifferences(
   nodes: DriftState['nodes'],
   addresses: readonly string[],
@@ -249,7 +244,7 @@ export function sharedDifferences(
   });
   const groups = Map.groupBy(found, ({ difference }) => {
     const { folder, node } = difference;
-    // What is missing must not look like null.
+    // The values are wrapped in objects so that a missing value is not serialised as null.
     return JSON.stringify([placeText(difference), { folder }, { node }], inOrder);
   });
   return [...groups].flatMap(([key, [first, ...others]]) =>

@@ -1,6 +1,6 @@
 import type { ConfigurationDocument } from './difference.ts';
 
-/** The value at this path of the document of this kind; undefined if there is none. */
+/** Returns the value at `path` in the first document of this kind, or undefined if there is none. */
 export function valueAt(
   documents: readonly ConfigurationDocument[],
   kind: string,
@@ -18,13 +18,12 @@ const listOf = (value: unknown): readonly unknown[] => (Array.isArray(value) ? v
 const fieldOf = (value: unknown, key: string): unknown =>
   typeof value === 'object' && value !== null ? (value as Readonly<Record<string, unknown>>)[key] : undefined;
 
-/** What a configuration says of the machine that it is for, and of its cluster. Secrets are not among it. */
+/** The non-secret information that a configuration gives about its machine and its cluster. */
 export interface ConfigurationFacts {
   readonly role: 'controlplane' | 'worker' | null;
   readonly hostname: string | null;
-  /** Addresses of its own, without the length of their network; shared ones are not among them. */
+  /** The machine's own addresses, without their prefix length. Shared addresses are left out. */
   readonly addresses: readonly string[];
-  /** The image that installs Talos. */
   readonly installImage: string | null;
   readonly kubeletImage: string | null;
 }

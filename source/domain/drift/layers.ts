@@ -2,31 +2,30 @@ import { type Fields, isFields } from '../fields.ts';
 import type { ConfigurationDocument, Deletion, KeyStep } from './difference.ts';
 import { hasOpen, isLike, isOpenValue, openText } from './open-values.ts';
 
-/** An entry, and where it is in its list. */
 interface Entry {
   readonly value: unknown;
   readonly index: number;
 }
 
-/** Two entries that belong together, or one that only one side has. */
+/** Two list entries that correspond, or one entry that only one side has. */
 interface Pair {
-  /** Identifies it, e.g. "eth0"; its number if nothing else does. */
+  /** The label identifies the entry, e.g. "eth0". It falls back to the entry's number. */
   readonly label: string;
   readonly folder: Entry | null;
   readonly node: Entry | null;
 }
 
 interface Paired {
-  /** Entries that are not the same on both sides. */
+  /** The entries that differ between the two sides. */
   readonly pairs: readonly Pair[];
-  /** The same entries in another order, in a list whose order matters. */
+  /** Whether a list whose order matters has the same entries in a different order. */
   readonly isReordered: boolean;
 }
 
-/** Talos asks these from the first to the last. */
+/** Talos tries the entries of these lists from first to last. */
 const ordered: readonly unknown[] = ['nameservers', 'searchDomains', 'endpoints', 'servers'];
 
-/** Fields that tell the entries of a list apart, the best first. */
+/** These fields distinguish the entries of a list, in order of preference. */
 const names = [
   'name',
   'interface',
@@ -40,13 +39,13 @@ const names = [
   'ip',
 ] as const;
 
-/** What an entry is called, with the field that says so; null if nothing identifies it. */
+/** Returns the identifying field and its value, e.g. "interface eth0", or null if the entry has none. */
 export function entryName(entry: unknown): string | null {
   const field = isFields(entry) ? names.find((name) => entry[name] !== undefined) : undefined;
   return field === undefined ? null : `${field} ${String((entry as Readonly<Record<string, unknown>>)[field])}`;
 }
 
-/** The field that has another value in each of these entries; null if there is none. */
+/** Returns the first identifying field that has a different value in every entry, or null. */
 function nameOf(entries: readonly unknown[]): string | null {
   const found = names.find((name) => {
     const values = entries.map((entry) => (isFields(entry) ? entry[name] : undefined));
@@ -58,7 +57,7 @@ function nameOf(entries: readonly unknown[]): string | null {
   return found ?? null;
 }
 
-/** What is left of each side when entries that are the same have gone, each with its partner. */
+/** Matches equal entries one to one, and returns what remains on each side. */
 function withoutSame(
   folder: readonly unknown[],
   node: readonly unknown[],
@@ -71,7 +70,7 @@ function withoutSame(
   const [known, open] = [false, true].map((is) =>
     [...folder.entries()].filter(([, value]) => isOpenValue(value) === is),
   );
-  // One that is hidden may be any: those that can be read choose first.
+  // A placeholder can match any entry, so the readable entries are matched first.
   for (const [index, value] of [...(known ?? []), ...(open ?? [])]) {
     const at = there.findIndex((one) => isSame(value, one.value));
     const partner = there[at];
@@ -86,7 +85,7 @@ function withoutSame(
   return { here, there, isInOrder };
 }
 
-/** Finds the entries of two lists that belong together: the same ones first, then those of one name. */
+/** Pairs the entries of two lists, first by equality and then by name. */
 export function pairEntries(
   folder: readonly unknown[],
   node: readonly unknown[],
@@ -99,7 +98,7 @@ export function pairEntries(
   const label = ({ value, index }: Entry): string =>
     name !== null && isFields(value) && value[name] !== undefined ? String(value[name]) : String(index);
   const named = name !== null && nameOf(there.map(({ value }) => value)) === name;
-  // With one entry left on each side, it is that one which has changed.
+  // If one entry remains on each side, that entry has changed.
   const isOnePair = here.length === 1 && there.length === 1;
   const partnerOf = (one: Entry): Entry | undefined =>
     isOnePair ? there[0] : named ? there.find((other) => label(other) === label(one)) : undefined;
@@ -113,10 +112,10 @@ export function pairEntries(
 
 type Documents = readonly ConfigurationDocument[];
 
-/** Where a value is, without the entries of lists: the kind of its document, and its fields. */
+/** The document kind followed by the field names, without list entries. */
 type Place = readonly string[];
 
-/** What a patch replaces as a whole. To all other lists, Talos adds its entries. */
+/** A patch replaces these values entirely. Talos appends a patch's entries to all other lists. */
 const replaced = new Set([
   'v1alpha1 cluster network podSubnets',
   'v1alpha1 cluster network serviceSubnets',
@@ -135,11 +134,11 @@ const replaced = new Set([
   'KubeStaticPodConfig pod',
 ]);
 
-/** Whether a patch replaces this value, instead of being merged with it. */
+/** Returns true if a patch replaces this value instead of being merged with it. */
 export const isReplacedWhole = (kind: string, path: readonly string[]): boolean =>
   path.at(-2) === 'extraArgs' || replaced.has([kind, ...path].join(' '));
 
-/** Lists whose entries are merged, with the fields that identify an entry. */
+/** Talos merges the entries of these lists, matching them by the given fields. */
 const merged: Readonly<Record<string, readonly string[]>> = {
   interfaces: ['interface', 'deviceSelector'],
   vlans: ['vlanId'],
@@ -149,14 +148,14 @@ const merged: Readonly<Record<string, readonly string[]>> = {
 
 const isDeletion = (patch: unknown): patch is Fields => isFields(patch) && patch.$patch === 'delete';
 
-/** The first field of an entry says which one to delete. */
+/** The first field of a delete directive selects the entry to delete. */
 const selectorOf = (entry: Fields): readonly [key: string, value: unknown] =>
   Object.entries(entry).find(([key]) => key !== '$patch') ?? ['', ''];
 
 const isSelected = (entry: unknown, [key, value]: readonly [key: string, value: unknown]): boolean =>
   isFields(entry) && entry[key] !== undefined && isLike(value, entry[key]);
 
-/** The number of the entry that a patch changes; -1 if it adds one. One that was changed on the node has kept its name. */
+/** Returns the index that a patch entry changes, or -1 if it is new. Entries edited on the node match by name. */
 function entryFor(list: readonly unknown[], entry: unknown, keys: readonly string[] | undefined): number {
   const key = keys?.find((one) => isFields(entry) && entry[one] !== undefined);
   if (key !== undefined) return list.findIndex((one) => isSelected(one, [key, (entry as Fields)[key]]));
@@ -182,9 +181,8 @@ function withEntries(base: readonly unknown[], patch: readonly unknown[], place:
 }
 
 /**
- * The value with a patch laid over it, as Talos merges them.
- *
- * @param isFilled - whether only patches fill the lists of this name: then each entry is added, also one that is there
+ * Merges a patch into a value as Talos does. If `isPatchOnly` is true for a list's name, only patches fill that list,
+ * so every entry is appended, even a duplicate.
  */
 function laidOver(
   base: unknown,
@@ -193,7 +191,7 @@ function laidOver(
   isFilled: (name: string) => boolean = () => false,
 ): unknown {
   if (isDeletion(patch)) return undefined;
-  // Nothing is no value of its own.
+  // An empty value does not override the base value.
   if (patch === null || patch === '' || patch === 0) return base ?? patch;
   const [kind = '', ...path] = place;
   if (isReplacedWhole(kind, path)) return hasOpen(patch) ? base : patch;
@@ -209,13 +207,13 @@ function laidOver(
   return { ...from, ...Object.fromEntries(changed) };
 }
 
-/** Other lists than these are empty in what `gen config` makes. */
+/** All other lists are empty in the output of `gen config`. */
 const begun = new Set([
   ...Object.keys(merged),
   ...['certSANs', 'acceptedCAs', 'namespaces', 'usernames', 'runtimeClasses'],
 ]);
 
-/** A patch that deletes the lists which `patch` fills alone. */
+/** Builds a patch that deletes those lists in `patch` that only patches fill. */
 function emptying(patch: Fields, place: Place, isFilled: (name: string) => boolean): Fields {
   const emptied = Object.entries(patch).flatMap(([key, value]): (readonly [string, Fields])[] => {
     const [kind = '', ...path] = [...place, key];
@@ -226,7 +224,7 @@ function emptying(patch: Fields, place: Place, isFilled: (name: string) => boole
   return Object.fromEntries(emptied);
 }
 
-/** The names of lists of which only a part can be read here. */
+/** Returns the names of the lists that can only be partly read. */
 const unsureIn = (value: unknown): readonly string[] =>
   !isFields(value)
     ? []
@@ -234,7 +232,7 @@ const unsureIn = (value: unknown): readonly string[] =>
         Array.isArray(one) ? (hasOpen(one) || one.some(isDeletion) ? [key] : []) : unsureIn(one),
       );
 
-/** The configuration of a node without the lists that only the patches of a folder fill: all their entries are in the patches. */
+/** Removes the lists that only the folder's patches fill, since the patches contain all their entries. */
 const withoutFilled = (node: Documents, patches: Documents, isFilled: (name: string) => boolean): Documents =>
   node.map((document) => {
     const own = patches.filter((one) => isSameDocument(one, document));
@@ -249,10 +247,9 @@ const isSameDocument = (one: ConfigurationDocument, other: ConfigurationDocument
   one.kind === other.kind && one.name === other.name;
 
 /**
- * The configuration of a node with the patches of a folder applied in their order. It differs from the node only where a patch
- * sets another value, or does not have an entry of a list that it fills.
- *
- * @param others - the names of fields that something may set which cannot be read; null: that may be any
+ * Applies the folder's patches to a node's configuration, in order. The result differs from the node only if a patch
+ * sets another value or lacks an entry of a list that it fills.
+ * @param others - the fields that an unreadable source may set, or null if it may set any
  */
 export function withLayers(
   node: Documents,
@@ -274,7 +271,7 @@ export function withLayers(
   return documents;
 }
 
-/** What these patches delete. An entry of a list is named by the value that selects it, e.g. "eth0". */
+/** A deleted list entry is identified by the value that selects it, e.g. "eth0". */
 export function deletionsIn(documents: Documents): readonly Deletion[] {
   function pathsIn(value: unknown, path: readonly string[]): readonly (readonly string[])[] {
     if (isDeletion(value)) return [path];
@@ -286,7 +283,7 @@ export function deletionsIn(documents: Documents): readonly Deletion[] {
   return documents.flatMap(({ kind, name, value }) => pathsIn(value, []).map((path) => ({ kind, name, path })));
 }
 
-/** The documents without the values of these fields: something that cannot be read may set them later. */
+/** Replaces the values of these fields with placeholders, because an unreadable source may set them later. */
 export function withOpenFields(documents: Documents, names: ReadonlySet<string>): Documents {
   const opened = (value: unknown): unknown => {
     if (!isFields(value)) return value;

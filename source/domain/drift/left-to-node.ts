@@ -2,13 +2,12 @@ import { type Fields, isFields } from '../fields.ts';
 import type { ConfigurationDocument } from './difference.ts';
 import { valueAt } from './facts-of.ts';
 
-/** Values that the folder does not set, so that each node keeps its own. */
+/** Flags the values that the folder does not set, so that each node keeps its own. */
 export interface LeftToNode {
-  /** The image that installs Talos. */
   readonly installer: boolean;
-  /** The disk that it is installed on. */
+  /** The disk that Talos is installed on. */
   readonly disk: boolean;
-  /** The secrets of the cluster: those in the documents are not the folder's. */
+  /** If true, the cluster secrets in the documents do not come from the folder. */
   readonly secrets?: boolean;
 }
 
@@ -26,11 +25,10 @@ const places: Readonly<Record<'installer' | 'disk', readonly Path[]>> = {
   ],
 };
 
-/** Whether these documents set it. */
 export const says = (documents: readonly ConfigurationDocument[], what: 'installer' | 'disk'): boolean =>
   places[what].some(([kind, ...path]) => valueAt(documents, kind, ...path) !== undefined);
 
-/** The fields with another value at this path, where what holds it is there. */
+/** Returns a copy with the value set at this path, provided that its parent exists. */
 function put(fields: Fields, [key, ...rest]: readonly string[], value: unknown): Fields {
   if (key === undefined) return fields;
   if (rest.length === 0) return { ...fields, [key]: value };
@@ -38,7 +36,7 @@ function put(fields: Fields, [key, ...rest]: readonly string[], value: unknown):
   return isFields(inner) ? { ...fields, [key]: put(inner, rest, value) } : fields;
 }
 
-/** The documents of the folder with the node's own values where the folder leaves them open. */
+/** Fills the values that the folder leaves unset with the node's own. */
 export function filledIn(
   folder: readonly ConfigurationDocument[],
   node: readonly ConfigurationDocument[],

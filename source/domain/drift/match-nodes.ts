@@ -1,40 +1,37 @@
 import type { ConfigurationFacts } from './facts-of.ts';
 
-/** A machine configuration of the folder. */
 export interface FolderEntry extends ConfigurationFacts {
-  /** Below the folder, or what printed it. */
+  /** A path relative to the folder, or the name of the program that printed the configuration. */
   readonly file: string;
 }
 
 export interface MatchedNode {
   readonly address: string;
-  /** null while it is unknown. */
   readonly hostname: string | null;
   readonly role: 'controlplane' | 'worker' | null;
-  /** All addresses that it has. */
   readonly addresses: readonly string[];
 }
 
 export interface Matches<T extends FolderEntry> {
-  /** By the node's address. */
+  /** The keys are node addresses. */
   readonly entries: Readonly<Record<string, T>>;
-  /** Nodes that several configurations are for, with their files. */
+  /** The files for each node that several configurations match. */
   readonly ambiguous: Readonly<Record<string, readonly string[]>>;
-  /** Files that are for none of the nodes. */
+  /** The files that match none of the nodes. */
   readonly unmatched: readonly string[];
 }
 
-/** The name without its domain, which only some sources know. */
+/** The domain is dropped because only some sources know it. */
 export const firstLabel = (name: string): string => name.toLowerCase().split('.', 1)[0] ?? '';
 
-/** The name of a file without folder and ending: "attic-ryzen" of "nodes/attic-ryzen.yaml". */
+/** Turns "nodes/attic-ryzen.yaml" into "attic-ryzen". */
 const stemOf = (file: string): string =>
   (file.split(/[\\/]/).at(-1) ?? '').replace(/\.(ya?ml|json)$/i, '').toLowerCase();
 
 const isCalled = ({ hostname }: MatchedNode, name: string): boolean =>
   hostname !== null && firstLabel(hostname) === firstLabel(name);
 
-/** Whether the configuration is made for this one machine: it has its name or address, or its file is called like it. */
+/** A configuration is for a node if it has the node's name or address, or if its file is named after it. */
 const isFor = (entry: FolderEntry, node: MatchedNode): boolean =>
   entry.hostname === null ? isForItsPlace(entry, node) : isCalled(node, entry.hostname);
 
@@ -48,10 +45,10 @@ function isForItsPlace({ addresses, file }: FolderEntry, node: MatchedNode): boo
 const namesMachine = (entry: FolderEntry, nodes: readonly MatchedNode[]): boolean =>
   entry.hostname !== null || entry.addresses.length > 0 || nodes.some((node) => isFor(entry, node));
 
-/** Which configuration is for which node: by name and address; one that names no machine is for all of its type. */
+/** Matches by name and address. A configuration that names no machine applies to all nodes of its role. */
 export function matchNodes<T extends FolderEntry>(entries: readonly T[], nodes: readonly MatchedNode[]): Matches<T> {
   const [named, shared] = [true, false].map((wanted) => entries.filter((one) => namesMachine(one, nodes) === wanted));
-  // The host name may be what has changed.
+  // The host name itself may be the setting that has changed.
   const renamed = named?.filter(({ hostname }) => hostname && !nodes.some((node) => isCalled(node, hostname)));
   const found = nodes.map((node) => {
     const candidates = [

@@ -3,12 +3,12 @@ import { parseImage } from '../image-reference.ts';
 import { compareVersions } from '../versions.ts';
 import type { Difference } from './difference.ts';
 
-/** When a changed value takes effect: at once, after a reboot, or only when Talos is installed or upgraded. */
+/** A changed value takes effect immediately, after a reboot, or when Talos is installed or upgraded. */
 type Effect = 'at once' | 'reboot' | 'upgrade';
 
 /**
- * Fields below `machine` that Talos changes without a reboot, with the first minor that does. Up to 1.13 it has such a list; 1.14
- * accepts everything.
+ * Maps each `machine` field that Talos can change without a reboot to the first minor version that does so. Talos has
+ * such an allowlist up to 1.13, whereas 1.14 accepts every change.
  */
 const accepted: Readonly<Record<string, number>> = {
   ca: 7,
@@ -39,26 +39,25 @@ const lastWithList = 13;
 
 const installation = /^(running|UnattendedInstallConfig|v1alpha1 machine\.install)\b/;
 
-/** Accepted without a reboot, and without effect until the next one. */
+/** Talos accepts changes to these fields without a reboot, but they have no effect until the next one. */
 const waiting: readonly RegExp[] = [
-  // Read when a service starts, and no service is started again for it.
+  // These are read when a service starts, and a change restarts no service.
   /^v1alpha1 (debug|cluster\.etcd|machine\.env)\b/,
   /^EnvironmentConfig\b/,
-  // Done in the boot sequence only.
+  // These are only applied during the boot sequence.
   /^v1alpha1 machine\.(type|files|disks)\b/,
   /^SecurityProfileConfig\b/,
-  // A module that is loaded keeps its parameters.
+  // A loaded module keeps its parameters.
   /^(v1alpha1 machine\.kernel\.modules\.|KernelModuleConfig )parameters\b/,
-  // A volume that is ready is not opened, grown or formatted again. The system's own volumes always exist.
+  // A ready volume is not opened, grown or formatted again, and the system volumes always exist.
   /^v1alpha1 machine\.(systemDiskEncryption|features\.diskQuotaSupport)\b/,
   /^VolumeConfig$/,
   /^(Raw|Swap|User)?VolumeConfig (provisioning|filesystem|encryption)\b/,
 ];
 
-/** Until 1.13 containerd is not restarted, and reads this only when it starts. */
+/** Up to Talos 1.13, containerd is not restarted, and it reads registry credentials only when it starts. */
 const waitingWithList = /^(v1alpha1 machine\.registries\.config\..*\bauth|RegistryAuthConfig)\b/;
 
-/** Whether Talos refuses this change without a reboot. */
 function isRefused(place: string, minor: number): boolean {
   const [, top, field = '', inner] = /^v1alpha1 (\w+)(?:\.(\w+))?(?:\.(\w+))?/.exec(place) ?? [];
   if (top === 'persist') return true;
@@ -67,13 +66,13 @@ function isRefused(place: string, minor: number): boolean {
   return since === undefined || minor < since;
 }
 
-/** 14 for "v1.14.0"; null if unknown. */
+/** Returns 14 for "v1.14.0", or null if the version is unknown. */
 export function talosMinor(version: string | null): number | null {
   const minor = /^v?1\.(\d+)/.exec(version ?? '')?.[1];
   return minor === undefined ? null : Number(minor);
 }
 
-/** @param minor - of the node's Talos; null if unknown, then it may be one that refuses changes */
+/** If `minor` is null, the node is assumed to run a Talos version that refuses some changes. */
 function effectAt(place: string, minor: number | null): Effect {
   if (installation.test(place)) return 'upgrade';
   if (waiting.some((pattern) => pattern.test(place))) return 'reboot';
@@ -81,13 +80,13 @@ function effectAt(place: string, minor: number | null): Effect {
   return waitingWithList.test(place) || isRefused(place, minor ?? lastWithList) ? 'reboot' : 'at once';
 }
 
-/** Modules are never unloaded. */
+/** Modules are never unloaded, so removing one needs a reboot. */
 const staysUntilReboot = (place: string): boolean => /^(v1alpha1 machine\.kernel\b|KernelModuleConfig$)/.test(place);
 
-/** A difference whose values may be unknown: then only its own place counts. */
+/** If the values are unknown, only the path of the difference is considered. */
 type Located = Pick<Difference, 'kind' | 'path'> & Partial<Pick<Difference, 'folder' | 'node'>>;
 
-/** The names of all fields in a value: "a.b", "a.c"; one empty name if it has none. */
+/** Returns the paths of all fields in a value, e.g. "a.b" and "a.c", or one empty path if it has no fields. */
 function namesIn(value: unknown): readonly string[] {
   const names = Object.entries(isFields(value) ? value : {}).flatMap(([key, one]) =>
     namesIn(one).map((name) => (name === '' ? key : `${key}.${name}`)),
@@ -95,13 +94,12 @@ function namesIn(value: unknown): readonly string[] {
   return names.length === 0 ? [''] : names;
 }
 
-/** Whether something was added or removed as a whole: a document or an entry of a list. */
 const isWholeThing = ({ kind, path }: Located): boolean =>
   path.length === 0 ? kind !== 'v1alpha1' : typeof path.at(-1) !== 'string';
 
 /**
- * The fields that differ, e.g. "v1alpha1 machine.sysctls.vm.swappiness", without the entries of lists. A section that only one side
- * has is several fields; a whole document or entry is one.
+ * Lists the fields that differ, e.g. "v1alpha1 machine.sysctls.vm.swappiness", without list entries. A section that
+ * only one side has counts as several fields, but a whole document or entry counts as one.
  */
 export function placesOf(difference: Located): readonly string[] {
   const { kind, path, folder, node } = difference;
@@ -114,11 +112,7 @@ export function placesOf(difference: Located): readonly string[] {
 
 const latestFirst: readonly Effect[] = ['reboot', 'at once', 'upgrade'];
 
-/**
- * When a difference takes effect if the node gets the folder's value. If it has several parts, a reboot counts most.
- *
- * @param talosVersion - of the node; null if unknown
- */
+/** Returns when the folder's value would take effect on the node. If any part needs a reboot, that wins. */
 export function effectOf(difference: Located, talosVersion: string | null): Effect {
   const places = placesOf(difference);
   const isRemoved = difference.folder === undefined && difference.node !== undefined;
@@ -129,19 +123,19 @@ export function effectOf(difference: Located, talosVersion: string | null): Effe
 
 const version = /^v?\d+\.\d+\.\d+/;
 
-/** The version that a value names: itself, or the tag of an image. A text without one is returned as it is. */
+/** Returns the value if it is a version, or else its image tag. Any other text is returned unchanged. */
 export function versionIn(value: unknown): string {
   const text = typeof value === 'string' ? value : '';
   return version.test(text) ? text : (parseImage(text)?.tag ?? text);
 }
 
-/** Images of Talos and Kubernetes. Elsewhere, what looks like a version may be an address. */
+/** Matches Talos and Kubernetes images. In other fields, what looks like a version may be an address. */
 const versioned = /^(?:running|(?:v1alpha1|Kube\w+|UnattendedInstallConfig) (?:\w+\.)*image$)/;
 
 const isVersion = ({ kind, path }: Difference): boolean =>
   versioned.test(`${kind} ${path.map((step) => (typeof step === 'string' ? step : '[]')).join('.')}`);
 
-/** The side that has the older version; null if the values are no versions, or the same. */
+/** Returns null if the values are equal or are not versions. */
 export function behindOf(difference: Difference): 'folder' | 'node' | null {
   if (!isVersion(difference)) return null;
   const { folder, node } = difference;
@@ -151,7 +145,7 @@ export function behindOf(difference: Difference): 'folder' | 'node' | null {
   return order === 0 ? null : order < 0 ? 'folder' : 'node';
 }
 
-/** What a part of the configuration is for, in the main document and by kind. */
+/** Describes what each part of the configuration is for, both in the main document and in the other kinds. */
 const subjects: readonly (readonly [place: RegExp, subject: string])[] = [
   [/^(KubeletConfig|v1alpha1 machine\.kubelet) ?\.?image$/, 'the Kubernetes version of this node'],
   [/^(Kube\w+|v1alpha1 cluster\.\w+) ?\.?image$/, 'the Kubernetes version of the control plane'],
@@ -181,7 +175,7 @@ const behind = {
   node: 'the node has the older version',
 } as const;
 
-/** What a difference means, as short phrases. */
+/** Explains a difference in short phrases. */
 export function meaningOf(difference: Difference, talosVersion: string | null): readonly string[] {
   const { kind, path, folder, node } = difference;
   const place = `${kind} ${path.filter((step) => typeof step === 'string').join('.')}`;
@@ -201,7 +195,7 @@ const withoutV = (value: unknown): string => versionIn(value).replace(/^v/, '');
 /** Schematics have no order, so only the user knows which side is outdated. */
 export const isOtherSchematic = ({ kind, path }: Difference): boolean => kind === 'running' && path[0] === 'schematic';
 
-/** The versions of both sides, without a "v", or their schematics, if an upgrade may have left the folder behind; else null. */
+/** Returns both versions (without "v") or schematics if an upgrade may have outdated the folder, else null. */
 export const leftBehind = (difference: Difference): { readonly from: string; readonly to: string } | null =>
   behindOf(difference) === 'folder' || isOtherSchematic(difference)
     ? { from: withoutV(difference.folder), to: withoutV(difference.node) }

@@ -4,17 +4,16 @@ import type { ConfigurationDocument, Difference } from './difference.ts';
 import { factsOf, valueAt } from './facts-of.ts';
 import { isOpenValue, isSameValue, type PublicKeyOf } from './open-values.ts';
 
-/** A machine configuration that a node has. */
 export interface NodeConfiguration {
-  /** When it was written, in ms since 1970; null if unknown. */
+  /** The time of the last write in epoch milliseconds, or null if it is unknown. */
   readonly updatedAt: number | null;
-  /** null if it cannot be read. */
+  /** This is null if the configuration cannot be read. */
   readonly documents: readonly ConfigurationDocument[] | null;
-  /** As Talos keeps it, with comments and secrets: never show, log or write it. */
+  /** The raw text as Talos stores it, with comments and secrets. Never show, log or write it. */
   readonly text?: string;
 }
 
-/** Values that all machines of a cluster share, in the old form and in the new one. */
+/** All machines of a cluster share these values. The paths cover both the legacy and the new format. */
 const marks: readonly (readonly (readonly [kind: string, ...path: string[]])[])[] = [
   [
     ['v1alpha1', 'cluster', 'id'],
@@ -24,8 +23,8 @@ const marks: readonly (readonly (readonly [kind: string, ...path: string[]])[])[
 ];
 
 /**
- * Whether two configurations are of one cluster, by its id and the certificate authority of Talos; null if neither is in both.
- * A differing CA alone may be a rotation, a differing id a cluster made again from old secrets: one that agrees is enough.
+ * Compares the cluster ID and the Talos CA, and returns null if neither is in both configurations. One match is enough,
+ * because the CA may have been rotated, or the cluster recreated from old secrets with a new ID.
  */
 function isSameCluster(
   folder: readonly ConfigurationDocument[],
@@ -43,43 +42,46 @@ function isSameCluster(
   return answers.length === 0 ? null : answers.includes(true);
 }
 
-/** The two configurations of a node; before Talos 1.10 there is only the active one. */
+/** Before Talos 1.10, a node has only the active configuration. */
 export interface NodeConfigurations {
   readonly active: NodeConfiguration | null;
   readonly disk: NodeConfiguration | null;
 }
 
-/** What the node keeps: the configuration on its disk; before Talos 1.10, the active one. undefined if neither can be read. */
+/** Returns the configuration on disk, else the active one (before Talos 1.10), else undefined. */
 export const keptOf = ({ active, disk }: NodeConfigurations): readonly ConfigurationDocument[] | undefined =>
   disk?.documents ?? active?.documents ?? undefined;
 
-/** What runs on a node; null for what is unknown. */
+/** The versions that run on a node. Unknown ones are null. */
 export interface RunningVersions {
   readonly talos: string | null;
   readonly kubernetes: string | null;
-  /** Of the Image Factory. */
+  /** The ID of the Image Factory schematic. */
   readonly schematic: string | null;
 }
 
-/** `staged`: the disk has a newer configuration, for the next boot. `trial`: the active one reverts on its own, or at the next boot. */
+/**
+ * `staged` means that the disk has a newer configuration for the next boot. `trial` means that the active one will
+ * revert on its own or at the next boot.
+ */
 export type Pending = 'staged' | 'trial';
 
-/** How a node compares with its configuration in the folder. */
+/** The result of comparing a node with its configuration in the folder. */
 export interface NodeDrift {
   readonly differences: readonly Difference[];
   readonly pending: Pending | null;
-  /** False if the folder has the configuration of another cluster: its hundreds of differences are left out. */
+  /** This is false if the folder is for another cluster, whose hundreds of differences are then left out. */
   readonly isThisCluster: boolean;
 }
 
-/** Which of the two is newer says why they differ. */
+/** A newer active configuration is on trial, whereas a newer one on disk is staged. */
 export const newerOf = ({
   active,
   disk,
 }: Record<keyof NodeConfigurations, Pick<NodeConfiguration, 'updatedAt'> | null>): Pending =>
   (active?.updatedAt ?? 0) > (disk?.updatedAt ?? 0) ? 'trial' : 'staged';
 
-/** The two differ while a configuration is staged or on trial. */
+/** The active configuration and the one on disk differ while a change is staged or on trial. */
 export function pendingOf(configurations: NodeConfigurations, publicKeyOf: PublicKeyOf): Pending | null {
   const { active, disk } = configurations;
   if (!active?.documents || !disk?.documents) return null;
@@ -98,7 +100,6 @@ const runningDifference = (name: string, folder: string, node: string): Differen
 
 const withoutV = (version: string): string => version.replace(/^v/, '');
 
-/** The versions that a node with this configuration should run. */
 export function wantedBy(folder: readonly ConfigurationDocument[]): RunningVersions {
   const { installImage, kubeletImage } = factsOf(folder);
   const [installer, kubelet] = [installImage, kubeletImage].map((image) => (image === null ? null : parseImage(image)));
@@ -111,7 +112,7 @@ export function wantedBy(folder: readonly ConfigurationDocument[]): RunningVersi
   };
 }
 
-/** An upgrade changes what runs, and not the configuration. */
+/** An upgrade changes the running version, but not the configuration. */
 function runningDifferences(wanted: RunningVersions, running: RunningVersions): readonly Difference[] {
   const versions = [
     ['Talos', wanted.talos, running.talos],
@@ -124,10 +125,8 @@ function runningDifferences(wanted: RunningVersions, running: RunningVersions): 
 }
 
 /**
- * The differences between folder and node. The folder is compared with the disk, because the node keeps that.
- *
- * @param wanted - the versions that the folder sets
- * @returns null if the configuration of the node cannot be read
+ * Compares the folder with the configuration on the node's disk, because that is the one that persists. Returns null if
+ * the node's configuration cannot be read.
  */
 export function nodeDrift(
   folder: readonly ConfigurationDocument[],
@@ -141,7 +140,7 @@ export function nodeDrift(
   const pending = pendingOf(configurations, publicKeyOf);
   if (isSameCluster(folder, kept, publicKeyOf) === false) return { differences: [], pending, isThisCluster: false };
   const written = compareConfigurations(folder, kept, publicKeyOf);
-  // The image of the kubelet is in both: one difference is enough.
+  // The kubelet image would appear in both lists, but should be reported only once.
   const isNamed = written.some(({ path }) => path.at(-1) === 'image' && path.includes('kubelet'));
   const runs = runningDifferences(wanted, running).filter(({ path }) => !(isNamed && path[0] === 'Kubernetes'));
   return { differences: [...written, ...runs], pending, isThisCluster: true };

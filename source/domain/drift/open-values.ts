@@ -1,7 +1,7 @@
 import { type Fields, isFields } from '../fields.ts';
 import type { ConfigurationDocument, KeyStep } from './difference.ts';
 
-/** What identifies a certificate when it is issued again, e.g. a hash of its public key; null if the text is not one. */
+/** Returns an identity that survives reissuing, e.g. a public key hash, or null if `pem` is no certificate. */
 export type PublicKeyOf = (pem: string) => string | null;
 
 const nanoseconds: Readonly<Record<string, number>> = {
@@ -15,7 +15,7 @@ const nanoseconds: Readonly<Record<string, number>> = {
 };
 const durationPart = /(\d+(?:\.\d+)?)(ns|us|µs|ms|s|m|h)/g;
 
-/** As Go reads it, e.g. "168h0m0s"; null if it is not a duration. */
+/** Returns null if the text is not a Go duration such as "168h0m0s". */
 function durationOf(text: string): number | null {
   if (!/^(?:\d+(?:\.\d+)?(?:ns|us|µs|ms|s|m|h))+$/.test(text)) return null;
   return [...text.matchAll(durationPart)].reduce(
@@ -26,7 +26,7 @@ function durationOf(text: string): number | null {
 
 const sizePattern = /^(\d+(?:\.\d+)?) ?(?:([kmgtpe])(i?)b|([kmgtpe])(i)|b)$/i;
 
-/** In bytes, e.g. of "10 GiB", "10GiB" and "10Gi"; null if it is not a size. A lone letter may be anything. */
+/** Parses "10 GiB", "10GiB" or "10Gi", and returns null otherwise. A lone unit letter is too ambiguous. */
 function sizeOf(text: string): number | null {
   const match = sizePattern.exec(text);
   if (!match) return /^\d{1,15}$/.test(text) ? Number(text) : null;
@@ -35,12 +35,12 @@ function sizeOf(text: string): number | null {
   return Number(count) * (binary === '' ? 1000 : 1024) ** power;
 }
 
-/** "0x1f" or "31"; null for what is not a whole number, or too long to be compared as one: keys are made of digits, too. */
+/** Parses "0x1f" or "31". It returns null for other text and for long digit strings, which may be keys. */
 function wholeNumberOf(text: string): number | null {
   return /^(?:0x[\da-f]{1,12}|0o[0-7]{1,16}|\d{1,15})$/i.test(text) ? Number(text) : null;
 }
 
-/** PEM as a text, whether or not it was written in base64. */
+/** Text that is not base64-encoded PEM is returned unchanged. */
 function withoutBase64(text: string): string {
   if (!text.startsWith('LS0tLS1CRUdJTi')) return text;
   try {
@@ -55,8 +55,8 @@ const trimmed = (text: string): string => text.replace(/\r\n?/g, '\n').trim();
 const readings: readonly ((text: string) => number | null)[] = [wholeNumberOf, durationOf, sizeOf];
 
 /**
- * Whether Talos reads the same from both: a number in quotes, another spelling of a duration or a size, a key in base64 or as
- * PEM, a certificate that was issued again for the same key.
+ * Returns true if Talos treats both values alike. This covers quoted numbers, other spellings of a duration or size, a
+ * key in base64 or PEM, and a certificate that was reissued for the same key.
  */
 export function isSameValue(one: unknown, other: unknown, publicKeyOf: PublicKeyOf): boolean {
   const [first, second] = [String(one), String(other)];
@@ -72,16 +72,16 @@ export function isSameValue(one: unknown, other: unknown, publicKeyOf: PublicKey
 /** Marks a value that the folder does not have in clear text, e.g. in a template. The node then keeps its own. */
 export const openText = 'TALOS-TUI-OPEN';
 
-/** What stands in the place of a value: the programs of a folder, its vault, or Talos itself have it. */
+/** Matches stand-ins for a value that only the folder's tools, a vault or Talos itself know. */
 const standIn = new RegExp(
   [
-    // Hidden by talm, topf, or a node from whoever is no administrator.
+    // These values were redacted by talm, by topf, or by a node for a client that is not an administrator.
     /^\*{3,}$|^\*{3} ?redacted.*\*{3}$|^[<[(]?redacted[>\])]?$/,
     /^ENC\[[a-z0-9_]+,|^\$ANSIBLE_VAULT;/,
     /^(?:ref\+\w+:|<path:.+>$)/,
     // Secret managers also replace these in the middle of a text, e.g. "TS_AUTHKEY=op://…".
     /(?<![\w+.-])(?:(?:secret)?ref\+\w+|op|bws?|bitwarden|infisical|azkv|ak|akeyless|doppler|vault|bao|sops|(?:go)?pass|(?:aws|gcp)(?:s?sm|secrets)):\/\/\S/,
-    // A template whose value is missing.
+    // Go templates print these for a missing value.
     /<no value>|<nil>/,
   ]
     .map(({ source }) => source)
@@ -89,7 +89,7 @@ const standIn = new RegExp(
   'i',
 );
 
-/** Talos writes keys in base64, also the word in the place of one, e.g. in a support bundle. */
+/** Talos base64-encodes keys, and also the redaction marker that replaces one, e.g. in a support bundle. */
 function isHiddenKey(value: string): boolean {
   if (value.length > 24 || !/^(?:[A-Za-z0-9+/]{4})+(?:[A-Za-z0-9+/]{2}(?:==|[A-Za-z0-9+/]=))?$/.test(value))
     return false;
@@ -98,13 +98,13 @@ function isHiddenKey(value: string): boolean {
 
 const unfilled = /\$\{\w+[^}]*\}|(?<=^|=)\$[A-Z][A-Z\d_]+$|\{\{.*?\}\}/g;
 
-/** Scripts and templates that a node runs have such words, too: between spaces, or in several lines. */
+/** Text with other whitespace does not count, since scripts and templates for the node also have variables. */
 const isUnfilled = (text: string): boolean => {
   const rest = text.replace(unfilled, '');
   return rest.length < text.length && !/\s/.test(rest);
 };
 
-/** Whether this is not the value itself: it is encrypted, hidden, not filled in, or in a vault. */
+/** Returns true if the real value is encrypted, redacted, not filled in or stored in a vault. */
 export const isOpenValue = (value: unknown): boolean =>
   typeof value === 'string' &&
   (value.includes(openText) || standIn.test(value) || isUnfilled(value) || isHiddenKey(value));
@@ -115,7 +115,7 @@ export const hasOpen = (value: unknown): boolean =>
 const isNothing = (value: unknown): boolean =>
   !value || (typeof value === 'object' && Object.values(value).every(isNothing));
 
-/** Whether both are the same wherever the folder is not open: in any spelling, with and without fields that are empty. */
+/** Compares two values, ignoring the folder's placeholders, spelling variants and empty fields. */
 export function isLike(folder: unknown, node: unknown): boolean {
   if (isOpenValue(folder)) return node !== undefined;
   if (isNothing(folder) && isNothing(node)) return true;
@@ -131,7 +131,7 @@ export function isLike(folder: unknown, node: unknown): boolean {
 
 type Path = readonly KeyStep[];
 
-/** @param report - called with each place that stays open, because the node has no value for it */
+/** `report` is called with each path that stays unresolved because the node has no value for it. */
 function closed(folder: unknown, node: unknown, path: Path, report: (path: Path) => void): unknown {
   if (isFields(folder)) {
     const there = isFields(node) ? node : {};
@@ -140,7 +140,7 @@ function closed(folder: unknown, node: unknown, path: Path, report: (path: Path)
     );
   }
   if (!hasOpen(folder)) return folder;
-  // Of a list that has changed, nobody knows which entry the value belongs to.
+  // If a list has changed, it is unknown which of the node's entries a placeholder stands for.
   if (isLike(folder, node)) return node;
   report(path);
   return folder;
@@ -148,11 +148,11 @@ function closed(folder: unknown, node: unknown, path: Path, report: (path: Path)
 
 interface Closed {
   readonly documents: readonly ConfigurationDocument[];
-  /** The first value that neither folder nor node have; null if there is none. */
+  /** The first value that neither the folder nor the node has, or null if there is none. */
   readonly open: (Pick<ConfigurationDocument, 'kind' | 'name'> & { readonly path: Path }) | null;
 }
 
-/** The configuration of the folder with the node's own values where the folder is open. */
+/** Replaces the placeholders in the folder's configuration with the node's own values. */
 export function closeValues(folder: readonly ConfigurationDocument[], node: readonly ConfigurationDocument[]): Closed {
   if (!folder.some(({ value }) => hasOpen(value))) return { documents: folder, open: null };
   let open: Closed['open'] = null;

@@ -3,7 +3,7 @@ import { hideSecrets } from '../logs/secrets.ts';
 import { extensionName, type SchematicEdit } from '../schematic-change.ts';
 
 const argumentsPart = /^ {4}extraKernelArgs:\n((?: {8}.*\n)*)/m;
-/** What the Image Factory writes after the kernel arguments. */
+/** Matches the sections that the Image Factory writes after the kernel arguments. */
 const laterPart = /^ {4}(?:meta|systemExtensions|bootloader|secureboot|diskImage):/m;
 
 const argumentLines = (schematic: string): readonly string[] =>
@@ -11,11 +11,11 @@ const argumentLines = (schematic: string): readonly string[] =>
 
 const argumentOn = (line: string): string => line.trim().replace(/^- (['"]?)(.*)\1$/, '$2');
 
-/** The kernel arguments in a schematic, without their secrets. */
+/** Secrets in the arguments are hidden. */
 export const argumentsIn = (schematic: string): readonly string[] =>
   argumentLines(schematic).map((line) => hideSecrets(argumentOn(line)));
 
-/** Whether the factory writes this kernel argument without quotes, so that we can compute the id of its schematic. */
+/** The schematic's ID can only be computed here if the factory writes the argument without quotes. */
 export const isPlainArgument = (text: string): boolean =>
   /^-?[A-Za-z][\w./=,:+@?&-]*(?<!:)$/.test(text) && !/^(true|false|yes|no|on|off|null|[yn])$/i.test(text);
 
@@ -26,7 +26,7 @@ function withArguments(schematic: string, lines: readonly string[]): string {
   return `${rest.slice(0, at)}${part}${rest.slice(at)}`.replace(/^customization:\n(?! )/m, 'customization: {}\n');
 }
 
-/** The schematic after one edit. Everything else stays byte for byte, because the id is a hash of the text. */
+/** The rest of the text stays the same byte for byte, because the ID is a hash of it. */
 function edited(schematic: string, { kind, name, isAdded }: SchematicEdit): string {
   if (kind === 'extension') {
     const all = extensionsIn(schematic);
@@ -40,14 +40,14 @@ function edited(schematic: string, { kind, name, isAdded }: SchematicEdit): stri
   return withArguments(schematic, isAdded ? [...all, `        - ${name}\n`] : others);
 }
 
-/** The schematic after these edits, and those that have changed it, without their secrets. */
+/** Returns the edited schematic and the edits that changed it, with the secrets in those edits hidden. */
 export function editSchematic(
   schematic: string,
   wanted: readonly SchematicEdit[],
 ): { readonly text: string; readonly edits: readonly SchematicEdit[] } {
   let text = schematic;
   const edits: SchematicEdit[] = [];
-  // Sorting gives the same id in whatever order the names were typed. The order of kernel arguments matters.
+  // Extensions are sorted so that their typed order does not affect the ID. Kernel argument order matters.
   const { extension = [], argument = [] } = Object.groupBy(wanted, ({ kind }) => kind);
   for (const edit of [...extension.toSorted((a, b) => (a.name < b.name ? -1 : 1)), ...argument]) {
     const next = edited(text, edit);
@@ -57,7 +57,7 @@ export function editSchematic(
   return { text, edits };
 }
 
-/** The lines of a schematic for the screen, without an embedded machine configuration and other secrets. */
+/** Hides any embedded machine configuration and other secrets, so that the lines can be displayed. */
 export const shownSchematic = (schematic: string): readonly string[] =>
   schematic
     .replace(/^( {4}embeddedMachineConfiguration:).*\n(?:(?: {5}.*)?\n)*/m, '$1 (hidden)\n')

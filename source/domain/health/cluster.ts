@@ -4,14 +4,14 @@ import type { EtcdSummary } from '../etcd.ts';
 import { tooFewRead } from '../etcd.ts';
 import { type Assessment, type HealthReason, type HealthVerdict, healthReason, worst } from '../health.ts';
 
-/** `text` follows the name "etcd"; `sentence` stands alone. */
+/** `text` is worded to follow the name "etcd", whereas `sentence` stands alone. */
 interface EtcdReason extends HealthReason {
   readonly sentence: string;
 }
 
 const ofEtcd = (reason: HealthReason): EtcdReason => ({ ...reason, sentence: `etcd ${reason.text}` });
 
-/** etcd's part in the cluster's health. A learner, an alarm or a lost member means degraded; no quorum is worse. */
+/** A learner, an alarm or a lost member makes the cluster degraded. A lost quorum makes it unhealthy. */
 export function etcdAssessment(etcd: EtcdSummary): Assessment<EtcdReason> {
   if (etcd.isPending) return { health: 'unknown', reasons: [] };
   if (!etcd.quorum || !etcd.members) {

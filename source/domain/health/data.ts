@@ -9,11 +9,10 @@ type Storage = Loaded<readonly StorageReading[]>;
 const damagesIn = (storage: Storage): readonly Damage[] =>
   (lastValue(storage) ?? []).flatMap((system) => ('state' in system ? system.state.damages : []));
 
-/** The data that could not be used at the last reading. */
 export const unavailableDamages = (storage: Storage): readonly Damage[] =>
   damagesIn(storage).filter(({ gravity }) => gravity === 'unavailable');
 
-/** One sentence for each system whose state is unknown, or one for all if the last reading failed. */
+/** Returns a sentence for each system whose state is unknown, or a single one if the last reading failed. */
 export function unknownStorage(storage: Storage): readonly string[] {
   const error = errorOf(storage);
   if (error) return [unreadableObstacle('storage', 'the storage', error.message).message];
@@ -24,9 +23,8 @@ export function unknownStorage(storage: Storage): readonly string[] {
 }
 
 /**
- * Only unavailable data fails. Missing copies are normal after every reboot.
- *
- * @param isMuted - the user has muted unavailable data, so it only warns
+ * Only unavailable data fails the check, because missing replicas are normal after every reboot. If the user has muted
+ * that finding (`isMuted`), it is only a warning.
  */
 export function storageHealthChecks(storage: Storage, isMuted: boolean): readonly HealthCheck[] {
   const titles = (lastValue(storage) ?? []).map(({ title }) => title);

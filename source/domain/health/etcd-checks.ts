@@ -25,7 +25,7 @@ function lookAtMember(address: string | null, nodes: readonly NodeRecord[]): Loo
   return isSilent(node) ? { kind: 'node', address } : { kind: 'log', address, service: 'etcd' };
 }
 
-/** What the doctor finds about the members. */
+/** Converts the doctor's findings about etcd members into health findings. */
 function troublesOf(
   etcd: EtcdSummary,
   nodes: readonly NodeRecord[],
@@ -56,7 +56,7 @@ function quorumWords({ quorum, healthyVoters }: EtcdSummary): string {
   return quorum ? `${healthyVoters} healthy, ${quorum.needed} needed: can lose ${quorum.tolerates}` : '';
 }
 
-/** Why nothing is known of the members: an error is worse than members that nobody asked. */
+/** Explains why the members' state is unknown. A read error fails, but members that were never read only warn. */
 function unknownFindings(etcd: EtcdSummary): readonly HealthFinding[] {
   const why = etcdUnknown(etcd);
   if (why === null) return [];
@@ -64,7 +64,6 @@ function unknownFindings(etcd: EtcdSummary): readonly HealthFinding[] {
   return [healthFinding(state, why.message, etcdPage, why.hint)];
 }
 
-/** What is known about etcd through Talos. */
 export function etcdChecks(etcd: EtcdSummary, nodes: readonly NodeRecord[]): readonly HealthCheck[] {
   const { members, leaderId } = etcd;
   const isReading = members === null && clusterEtcdCheck(etcd).state === 'reading';

@@ -3,19 +3,19 @@ import { lastValue } from '../loaded.ts';
 import type { ApiServerProblem, NodeRecord } from '../node.ts';
 import { type Container, isRunning, type StaticPod } from '../tabs/containers.ts';
 
-/** What was read about the API server of a control plane; null for what could not be read. */
+/** The readings for a control plane's API server. A field is null if it could not be read. */
 export interface ApiServerReadings {
-  /** From containerd, so always current, but without times or exit codes. */
+  /** These come from containerd, so they are always current but have no times or exit codes. */
   readonly containers: readonly Container[] | null;
-  /** From the kubelet, which needs an API server to authorize Talos: without one, this is empty or old. */
+  /** These come from the kubelet, and are empty or stale if no API server is up to authorise Talos. */
   readonly pods: readonly StaticPod[] | null;
-  /** The checks of `/readyz` that fail; null if it is ready, or gave no response. */
+  /** The failing checks of `/readyz`, or null if the server is ready or did not respond. */
   readonly failing: readonly string[] | null;
 }
 
-/** A kubelet has started its static pods and reported them by then, and an API server that cannot start has exited. */
+/** Within this time a kubelet starts and reports its static pods, and an API server that cannot start exits. */
 const steadyMs = 2 * minute;
-/** A container that ran for longer was no part of a crash loop, e.g. the one from before a power cut. */
+/** A container that ran for longer, e.g. until a power cut, was not part of a crash loop. */
 const longRunMs = 10 * minute;
 
 const isServer = ({ id }: { readonly id: string }): boolean => id.startsWith('kube-system/kube-apiserver-');
@@ -25,19 +25,19 @@ function isKubeletSteady({ facts }: NodeRecord, now: number): boolean {
   return kubelet?.state === 'Running' && kubelet.changedAt !== null && now - kubelet.changedAt > steadyMs;
 }
 
-/** Whether it failed soon after a start, and has not clearly outlived that attempt. @param now - by the machine's clock */
+/** Returns true if the last run failed early and this one has not clearly lasted longer. `now` is machine time. */
 function isCrashing({ running, lastExit }: StaticPod, live: Container | undefined, now: number): boolean {
   const { code = 0, ranMs = 0 } = lastExit ?? {};
   if (code === 0 || ranMs > longRunMs) return false;
-  // Newer versions of Talos end the ID with the start of the container's own.
+  // Newer Talos versions end the ID with a prefix of the container's own ID.
   const hash = live?.id.split(':')[2] ?? '';
   if (!running?.container.includes(hash)) return true;
   return now - running.since < Math.max(steadyMs, 2 * ranMs);
 }
 
 /**
- * What is wrong with the API server of a control plane; null if nothing suggests a problem. Talos 1.13 gives it no probes,
- * so its pod is "ready" whenever a process exists.
+ * Returns null if nothing suggests a problem. The pod's readiness is of no use, because Talos 1.13 gives it no probes,
+ * so it is "ready" whenever a process exists.
  */
 export function apiServerProblem(
   node: NodeRecord,

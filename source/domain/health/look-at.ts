@@ -4,7 +4,7 @@ import { lastValue } from '../loaded.ts';
 import { hostnameOf, type NodeRecord, nodeName } from '../node.ts';
 import type { HealthStep, LookAt } from './types.ts';
 
-/** The node that talosctl means: by internal address, host name or Kubernetes name. */
+/** talosctl may refer to a node by its internal address, host name or Kubernetes name. */
 function nodeCalled(word: string, nodes: readonly NodeRecord[]): NodeRecord | undefined {
   const host = hostOf(word);
   return nodes.find((node) => {
@@ -14,7 +14,7 @@ function nodeCalled(word: string, nodes: readonly NodeRecord[]): NodeRecord | un
   });
 }
 
-/** Where talosctl names nodes: at the start, as `node "ADDRESS"`, or in a printed Go list. */
+/** talosctl names nodes at the start of a message, as `node "ADDRESS"`, or in a printed Go list. */
 const places: readonly RegExp[] = [/^(?:active diagnostics: )?([^\s"]+): /, /\bnode ["']([^"']+)["']/, /\[([^\]]+)\]/g];
 
 function nodeIn(part: string, nodes: readonly NodeRecord[]): NodeRecord | undefined {
@@ -25,13 +25,13 @@ function nodeIn(part: string, nodes: readonly NodeRecord[]): NodeRecord | undefi
   return words.flatMap((word) => nodeCalled(word, nodes) ?? nodeOfStaticPod(word, nodes) ?? [])[0];
 }
 
-/** "kube-apiserver-lab-1" runs on lab-1. */
+/** For example, "kube-apiserver-lab-1" runs on lab-1. */
 function nodeOfStaticPod(pod: string, nodes: readonly NodeRecord[]): NodeRecord | undefined {
   const component = /^kube-(?:apiserver|controller-manager|scheduler)-/.exec(pod)?.[0];
   return component === undefined ? undefined : nodeCalled(pod.slice(component.length), nodes);
 }
 
-/** The service and state in a talosctl message (pkg/cluster/check/service.go of Talos). */
+/** The message formats come from pkg/cluster/check/service.go in Talos. */
 function serviceIn(part: string): { readonly service: string; readonly state: string } | null {
   const wrong = /service "([^"]+)" not in/.exec(part);
   if (wrong) {
@@ -45,14 +45,14 @@ function serviceIn(part: string): { readonly service: string; readonly state: st
   return silent ? { service: silent[1] ?? '', state: 'Waiting' } : null;
 }
 
-/** Steps that wait for the kubelet of a node. */
+/** Matches the steps that wait for a node's kubelet. */
 const ofKubelet = /kubelet|report ready|static pods|control plane components/;
 
-/** What to check for a sentence about a step; null if it points to neither a node nor etcd. */
+/** Returns what to inspect for a sentence about a step, or null if it points to neither a node nor etcd. */
 export function lookAtWords(step: string, part: string, nodes: readonly NodeRecord[]): LookAt | null {
   const node = nodeIn(part, nodes);
   const service = serviceIn(part);
-  // Talos has no log of a pod by its name; the kubelet's log has why it does not run.
+  // Talos has no log under a pod's name, but the kubelet's log shows why the pod does not run.
   if (node && service?.service.startsWith('kube-')) {
     return { kind: 'log', address: node.address, service: 'kubelet' };
   }
@@ -62,7 +62,7 @@ export function lookAtWords(step: string, part: string, nodes: readonly NodeReco
     return { kind, address: node.address, service: id };
   }
   const isPod = /^(kube-proxy|coredns) /.test(step);
-  // A connection error means the node is away. It says nothing about the kubelet.
+  // A connection error means that the node is unreachable, which implies nothing about the kubelet.
   const isAway = /rpc error|connection|no route to host|i\/o timeout|deadline exceeded/i.test(part);
   if (node && ofKubelet.test(step) && !isPod && !isAway) {
     return { kind: 'log', address: node.address, service: 'kubelet' };
@@ -71,7 +71,6 @@ export function lookAtWords(step: string, part: string, nodes: readonly NodeReco
   return step.startsWith('etcd ') ? { kind: 'etcd' } : null;
 }
 
-/** talosctl's messages about a step, one sentence each. */
 export function sentencesOf({ message }: HealthStep): readonly string[] {
   return (message ?? '').split('; ').filter((part) => part !== '');
 }

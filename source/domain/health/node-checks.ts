@@ -12,10 +12,9 @@ import { isSilent, type NodeRecord, nodeName } from '../node.ts';
 import { counted } from '../words.ts';
 import { concludeCheck, type HealthCheck, type HealthFinding, healthFinding, type LookAt } from './types.ts';
 
-/** Of one node, as the doctor looks at it. */
 type Look = (node: NodeRecord) => readonly DoctorCheck[];
 
-/** "reading m1mac", "reading 3 nodes"; null if there are none. */
+/** Returns e.g. "reading m1mac" or "reading 3 nodes", or null if there are no nodes. */
 function readingWords(nodes: readonly NodeRecord[]): string | null {
   const [first] = nodes;
   if (!first) return null;
@@ -28,7 +27,7 @@ function lookAtOf({ opens, key }: DoctorFinding, address: string): LookAt {
   return service === undefined ? { kind: 'node', address } : { kind: 'service', address, service };
 }
 
-/** What was found, and what could not be read: that has not passed. */
+/** A read error also becomes a finding, because a check that could not be read has not passed. */
 function findingsOf(node: NodeRecord, { findings, error }: DoctorCheck): readonly HealthFinding[] {
   const [name, { address }] = [nodeName(node), node];
   const found = findings.map((one) =>
@@ -41,7 +40,7 @@ function findingsOf(node: NodeRecord, { findings, error }: DoctorCheck): readonl
   return [...found, healthFinding('failed', `${name}: cannot be read: ${error.message}`, { kind: 'node', address })];
 }
 
-/** One of the doctor's checks on all nodes. */
+/** Runs one of the doctor's checks on all nodes. */
 function checkNodes(
   nodes: readonly NodeRecord[],
   { look, ...titles }: Pick<HealthCheck, 'id' | 'title'> & { readonly passed: string; readonly look: Look },
@@ -58,10 +57,7 @@ function checkNodes(
   return concludeCheck({ ...titles, findings: [...findings, ...none], reading });
 }
 
-/**
- * Does every node respond?
- * @param trouble - a failure that affects every read
- */
+/** `failure` is set if something prevents every read. */
 export function answersCheck(nodes: readonly NodeRecord[], trouble: Failure | null): HealthCheck {
   const titles = { id: 'answers', title: 'nodes respond', passed: `${nodes.length} of ${nodes.length}` };
   if (trouble) {
@@ -73,7 +69,7 @@ export function answersCheck(nodes: readonly NodeRecord[], trouble: Failure | nu
   return concludeCheck({ ...titles, findings, reading: null });
 }
 
-/** It waits for services, which the doctor only tells once. */
+/** Covers a node that only waits for services, which the doctor reports just once, under the services. */
 function notReady(node: NodeRecord): readonly DoctorFinding[] {
   const status = lastValue(node.facts.machineStatus);
   if (status === null || status.ready || isSilent(node)) return [];
@@ -91,7 +87,7 @@ function notReady(node: NodeRecord): readonly DoctorFinding[] {
   ];
 }
 
-/** Has every machine booted, does it report ready, and is its clock right? */
+/** Checks that every machine has booted, reports ready and has a correct clock. */
 export const stageCheck = (nodes: readonly NodeRecord[], now: number): HealthCheck =>
   checkNodes(nodes, {
     id: 'stage',
@@ -101,13 +97,12 @@ export const stageCheck = (nodes: readonly NodeRecord[], now: number): HealthChe
       const stage = examineStage(liveView(node, now));
       const findings = [...stage.findings, ...clockFindings(node)];
       const own = findings.length === 0 ? notReady(node) : findings;
-      // Talos usually says so itself.
+      // This is only a fallback, because Talos usually reports an unready Kubernetes node itself.
       const unready = examineKubernetes(liveView(node, now)).findings.filter(isProblem);
       return [{ ...stage, findings: own.length === 0 ? unready : own }];
     },
   });
 
-/** Is every expected service up? */
 export const servicesCheck = (nodes: readonly NodeRecord[], now: number): HealthCheck =>
   checkNodes(nodes, {
     id: 'services',
@@ -117,7 +112,7 @@ export const servicesCheck = (nodes: readonly NodeRecord[], now: number): Health
       const check = examineServices(liveView(node, now));
       const problems = check.findings.filter(isProblem);
       const down = (lastValue(node.facts.services) ?? []).filter(isDown);
-      // With the whole reason, because there are no details.
+      // The text has the full reason, because a health finding has no separate details.
       const findings = problems.map((one, at) => ({
         ...one,
         text: down[at] ? serviceReason(down[at]) : one.text,
@@ -126,7 +121,7 @@ export const servicesCheck = (nodes: readonly NodeRecord[], now: number): Health
     },
   });
 
-/** Only if an API server has a problem: that none is known does not prove that they serve. */
+/** This check only appears if an API server has a problem, since finding none does not prove that they serve. */
 export function apiServersCheck(nodes: readonly NodeRecord[]): readonly HealthCheck[] {
   const look: Look = (node) => apiServerCheck({ node });
   const troubled = nodes.filter((node) => !isSilent(node) && look(node).length > 0);

@@ -10,9 +10,9 @@ import { etcdChecks } from './etcd-checks.ts';
 import { answersCheck, apiServersCheck, servicesCheck, stageCheck } from './node-checks.ts';
 import { concludeCheck, type HealthCheck, type HealthFinding, healthFinding } from './types.ts';
 
-/** Data from Talos only, without Kubernetes. */
+/** This data comes from Talos only, without Kubernetes. */
 export interface TalosView {
-  /** In ms since the epoch. */
+  /** The time is in epoch milliseconds. */
   readonly now: number;
   readonly nodes: readonly NodeRecord[];
   readonly etcd: EtcdSummary;
@@ -37,7 +37,7 @@ function certificateCheck(view: TalosView): HealthCheck {
 
 const mostNamed = 3;
 
-/** "v1.12.11 (intel), v1.13.1 (ryzen, m1mac)"; shows a count if there are many nodes. */
+/** Returns e.g. "v1.12.11 (intel), v1.13.1 (ryzen, m1mac)". Long lists of nodes become a count. */
 function versionWords(byVersion: ReadonlyMap<string, readonly string[]>): string {
   return [...byVersion]
     .toSorted(([a], [b]) => compareVersions(a, b))
@@ -80,7 +80,7 @@ function versionsCheck({ nodes }: TalosView): HealthCheck {
   });
 }
 
-/** Cluster health from Talos alone, without waiting for Kubernetes. */
+/** Checks the cluster's health from Talos alone, without waiting for Kubernetes. */
 export function talosChecks(view: TalosView): readonly HealthCheck[] {
   const { nodes, etcd, trouble } = view;
   return [

@@ -14,7 +14,7 @@ import {
   schedulableStep,
 } from './types.ts';
 
-/** How to inspect the pods that talosctl waits for. Talos does not know them. */
+/** The remedy uses kubectl, because Talos does not know the pods that talosctl waits for. */
 function remedyFor(step: string): string | null {
   const [, name] = /^(kube-proxy|coredns) to report ready$/.exec(step) ?? [];
   if (name === undefined) return null;
@@ -34,7 +34,7 @@ function findingsOf(
   );
 }
 
-/** A cordon is not a fault, but talosctl would wait until it ends. Report the cordon instead. */
+/** A cordon is not a fault, but talosctl would wait until it ends, so the cordon is reported instead. */
 function cordonedCheck(step: HealthStep, cordoned: readonly NodeRecord[]): HealthCheck {
   const findings = cordoned.map((node) =>
     healthFinding(
@@ -64,7 +64,7 @@ function checkOf(step: HealthStep, isOver: boolean, nodes: readonly NodeRecord[]
   return { id: name, title: name, state, summary: summaryOf(state, findings), findings };
 }
 
-/** What ended the check, if no step failed. */
+/** Reports why `talosctl health` ended if no step failed. */
 function endingCheck(problem: string): HealthCheck {
   const findings = [healthFinding('failed', problem)];
   return {
@@ -77,8 +77,8 @@ function endingCheck(problem: string): HealthCheck {
 }
 
 /**
- * The steps of `talosctl health`, judged. A step it waited for until the end has failed. Whether nodes are schedulable
- * comes from the nodes themselves (docs/dev/talos.md, "Health").
+ * Turns the steps of `talosctl health` into checks. A step that was still waiting at the end has failed. Whether nodes
+ * are schedulable is read from the nodes themselves (docs/dev/talos.md, "Health").
  */
 export function talosctlSteps(
   report: HealthReport,

@@ -1,38 +1,38 @@
 import { andMore } from '../words.ts';
 
-/** Where to look if a check has not passed. Addresses are as passed to `-n`. */
+/** The page to open if a check has not passed. Addresses are as passed to `-n`. */
 export type LookAt =
   | { readonly kind: 'log'; readonly address: string; readonly service: string }
   | { readonly kind: 'service'; readonly address: string; readonly service: string }
   | { readonly kind: 'node'; readonly address: string }
   | { readonly kind: 'etcd' };
 
-/** `not allowed`: the talosconfig's role may not read it. Anything that could not be read never passes. */
+/** `not allowed` means that the talosconfig's role may not read the data. Unread data never passes. */
 export type HealthState = 'passed' | 'warning' | 'not allowed' | 'reading' | 'failed';
 
 export interface HealthFinding {
   readonly state: 'failed' | 'warning' | 'not allowed';
-  /** One line, with the node's name if it is about a node. */
+  /** The reason is one line, and includes the node's name if it is about a node. */
   readonly reason: string;
-  /** null if no page shows more. */
+  /** This is null if no page shows more. */
   readonly lookAt: LookAt | null;
-  /** How to fix it; null if investigating comes first. */
+  /** This is null if the problem must be investigated first. */
   readonly remedy: string | null;
 }
 
 export interface HealthCheck {
-  /** Unique within a list of checks. */
+  /** The ID is unique within a list of checks. */
   readonly id: string;
   readonly title: string;
   readonly state: HealthState;
-  /** One line: the result, what is being read, or the first finding. */
+  /** One line with the result, the pending read or the first finding. */
   readonly summary: string;
   readonly findings: readonly HealthFinding[];
 }
 
 const byGravity: readonly HealthState[] = ['passed', 'warning', 'not allowed', 'reading', 'failed'];
 
-/** The most severe state; `passed` if the list is empty. */
+/** Returns `passed` for an empty list. */
 export function gravest(states: readonly HealthState[]): HealthState {
   return states.reduce<HealthState>(
     (worst, state) => (byGravity.indexOf(state) > byGravity.indexOf(worst) ? state : worst),
@@ -52,14 +52,14 @@ export function healthFinding(
 interface Outcome {
   readonly id: string;
   readonly title: string;
-  /** The summary if nothing was found. */
+  /** The summary to show if there are no findings. */
   readonly passed: string;
   readonly findings: readonly HealthFinding[];
-  /** What is being read; null if nothing is. */
+  /** Describes the pending read, or is null if there is none. */
   readonly reading: string | null;
 }
 
-/** Report a failure at once, even if other data is still being read. */
+/** A failure is reported at once, even if other data is still being read. */
 export function concludeCheck({ id, title, passed, findings, reading }: Outcome): HealthCheck {
   const states = [...findings.map(({ state }) => state), ...(reading === null ? [] : ['reading' as const])];
   const state = gravest(states);
@@ -75,17 +75,17 @@ export const schedulableStep = 'all k8s nodes to report schedulable';
 
 /** One line of `talosctl health`. */
 export interface HealthStep {
-  /** E.g. "etcd to be healthy". */
+  /** An example is "etcd to be healthy". */
   readonly name: string;
   readonly state: 'waiting' | 'passed' | 'failed';
-  /** talosctl's last message if it is waiting or failed; null if there is none. */
+  /** talosctl's last message for a waiting or failed step, or null if there is none. */
   readonly message: string | null;
 }
 
 export interface HealthReport {
   readonly steps: readonly HealthStep[];
-  /** False while it is running. */
+  /** This is false while talosctl is running. */
   readonly isOver: boolean;
-  /** Why it ended, if no step failed, e.g. "no response within 75 s"; otherwise null. */
+  /** The reason why talosctl ended without a failed step, e.g. "no response within 75 s", or else null. */
   readonly problem: string | null;
 }

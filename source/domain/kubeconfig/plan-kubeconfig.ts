@@ -9,10 +9,10 @@ import type {
   Wishes,
 } from './types.ts';
 
-/** Tools that show a kubeconfig do not handle longer names. */
+/** Tools that display a kubeconfig cannot handle longer names. */
 const longestName = 253;
 
-/** Why this is not a valid context name; null if it is valid. */
+/** Returns an error message, or null if the name is valid. */
 export function nameProblem(name: string): string | null {
   if (name === '') return 'a context needs a name';
   if (name.length > longestName) return `the name is longer than ${longestName} characters`;
@@ -21,7 +21,7 @@ export function nameProblem(name: string): string | null {
 
 const empty: FileSummary = { clusters: [], users: [], contexts: [], current: null };
 
-/** "homelab", otherwise "homelab-1" and so on, the way talosctl counts when it does not overwrite. */
+/** Tries "homelab", then "homelab-1" and so on, as talosctl does when it does not overwrite. */
 function freeNameOf(name: string, taken: readonly { readonly name: string }[]): string {
   const isTaken = (one: string): boolean => taken.some((entry) => entry.name === one);
   if (!isTaken(name)) return name;
@@ -41,8 +41,8 @@ interface Existing {
 }
 
 /**
- * @param elsewhere - entries of the other files: one with the same name would hide theirs
- * @param renews - true if the existing entry is for the same cluster
+ * `elsewhere` lists the entries of the other files, which a new entry with the same name would hide. `renews` is true
+ * if the existing entry is for the same cluster.
  */
 function planEntry(
   wanted: string,
@@ -64,7 +64,7 @@ function sameServerContexts({ clusters, contexts }: FileSummary, { server }: Off
   return contexts.filter(({ cluster }) => same.includes(cluster)).map(({ name }) => name);
 }
 
-/** Why the other files of KUBECONFIG prevent this; null if they do not. */
+/** Returns the reason why another file in KUBECONFIG prevents the change, or null. */
 function blockedElsewhere(
   { context }: Drafted,
   takenIn: string | null,
@@ -79,7 +79,7 @@ function blockedElsewhere(
   return `kubectl takes the current context from ${earlier.path}; change it with kubectl config use-context ${context.name}`;
 }
 
-/** @param isRenewal - the existing context leads to the same server */
+/** `isRenewal` is true if the existing context points to the same server. */
 function blockedBy(
   draft: Drafted,
   isRenewal: boolean,
@@ -96,7 +96,6 @@ function blockedBy(
   return `the context ${context.name} already exists: ${what}, or use another name, e.g. ${freeName}`;
 }
 
-/** Whether the file has all its entries already. */
 export const isAllThere = ({ entries }: Pick<KubeconfigPlan, 'entries'>): boolean =>
   Object.values(entries).every(({ change }) => change === 'unchanged');
 
@@ -151,7 +150,7 @@ function draftOf(offered: Offered, file: FileSummary, wishes: Wishes, listed: re
   return { cluster, user, context: isTaken ? planned : { name, change: 'added' } };
 }
 
-/** The current context as kubectl sees it, before and after. */
+/** Returns the current context as kubectl sees it, before and after the change. */
 function currentOf(
   name: string,
   there: FileSummary,
@@ -161,17 +160,16 @@ function currentOf(
   const earlier = listed.filter(({ isEarlier }) => isEarlier);
   const all = [...earlier, there, ...listed.filter(({ isEarlier }) => !isEarlier)];
   const currentBefore = all.map(({ current }) => current).find((current) => current !== null) ?? null;
-  // Contexts without a current one: the user wants to name it each time.
+  // If there are contexts but no current one, the user prefers to name the context each time.
   const isFirst = currentBefore === null && all.every(({ contexts }) => contexts.length === 0);
   const writesCurrent = makesCurrent || isFirst;
   return { currentBefore, currentAfter: writesCurrent ? name : currentBefore, writesCurrent };
 }
 
 /**
- * What writing a cluster's kubeconfig would change. Existing entries keep their names and content unless the user
- * allows replacing them: a different cluster or user then gets a new name, and a context is not written at all.
- *
- * @param file - the current content; null if the file does not exist
+ * Plans the changes that writing a cluster's kubeconfig would make. Unless the user allows replacing existing entries,
+ * a conflicting cluster or user gets a new name, and a conflicting context is not written.
+ * @param file - the current content, or null if the file does not exist
  * @param listed - the other files that kubectl reads with it
  */
 export function planKubeconfig(

@@ -2,18 +2,18 @@
 export interface Offered {
   readonly cluster: string;
   readonly user: string;
-  /** Named by Talos: `admin@CLUSTER`. */
+  /** Talos names the context `admin@CLUSTER`. */
   readonly context: string;
   readonly server: string;
-  /** When its client certificate expires, in ms since the epoch; null if it has none. */
+  /** The client certificate's expiry in epoch milliseconds, or null if there is no certificate. */
   readonly certificateNotAfter: number | null;
 }
 
-/** A cluster entry of a file, without secrets. */
+/** A cluster entry of a kubeconfig file, without secrets. */
 export interface FileCluster {
   readonly name: string;
   readonly server: string | null;
-  /** Identical to what the cluster offers. */
+  /** Whether the entry is identical to the one in the cluster's admin kubeconfig. */
   readonly isSame: boolean;
 }
 
@@ -28,7 +28,6 @@ export interface FileContext {
   readonly user: string;
 }
 
-/** What an existing kubeconfig contains. */
 export interface FileSummary {
   readonly clusters: readonly FileCluster[];
   readonly users: readonly FileUser[];
@@ -36,27 +35,26 @@ export interface FileSummary {
   readonly current: string | null;
 }
 
-/** Another file of KUBECONFIG. kubectl merges them: the first file with an entry or a current context wins. */
+/** Another file in KUBECONFIG. kubectl merges them, and the first with an entry or a current context wins. */
 export interface ListedKubeconfig extends FileSummary {
   readonly path: string;
-  /** kubectl reads it before the file we write. */
+  /** Whether kubectl reads this file before the one that is written. */
   readonly isEarlier: boolean;
 }
 
-/** What the user asked for. */
 export interface Wishes {
-  /** `own`: a separate file with only this cluster. */
+  /** `own` writes a separate file with only this cluster. */
   readonly way: 'merge' | 'own';
-  /** null for the name Talos gives. */
+  /** If this is null, the name from Talos is used. */
   readonly contextName: string | null;
   readonly makesCurrent: boolean;
-  /** Existing entries with the same names may be replaced. */
+  /** If true, existing entries with the same names may be replaced. */
   readonly overwrites: boolean;
 }
 
 export type EntryKind = 'cluster' | 'user' | 'context';
 
-/** `renewed`: same cluster, new credentials. `unchanged`: identical entry. */
+/** `renewed` means new credentials for the same cluster. */
 export type KubeconfigChange = 'added' | 'renewed' | 'replaced' | 'unchanged';
 
 export interface EntryPlan {
@@ -67,39 +65,34 @@ export interface EntryPlan {
 
 export interface KubeconfigPlan {
   readonly entries: Readonly<Record<EntryKind, EntryPlan>>;
-  /** The context kubectl uses by default, from all files of KUBECONFIG; null if none. */
+  /** The context that kubectl uses by default, across all files in KUBECONFIG, or null if there is none. */
   readonly currentBefore: string | null;
   readonly currentAfter: string | null;
-  /** True if this context becomes the file's current context. */
+  /** Whether the new context becomes the file's current context. */
   readonly writesCurrent: boolean;
-  /** How many contexts of the file stay unchanged. */
+  /** The number of the file's contexts that stay unchanged. */
   readonly kept: number;
   /** Other contexts that change too, because they use the same cluster or user. */
   readonly affected: readonly string[];
-  /** Contexts of the file that lead to the same server. */
+  /** The other contexts that point to the same server. */
   readonly sameServer: readonly string[];
-  /** True if existing entries are lost. Needs a confirmation and keeps a backup of the file. */
+  /** If true, existing entries are lost, so the write needs a confirmation and keeps a backup. */
   readonly replaces: boolean;
-  /** Why it cannot be written; null if it can. */
+  /** The reason why the file cannot be written, or null if it can. */
   readonly blocked: string | null;
-  /** A free context name; null if the requested one is free. */
+  /** An unused context name, or null if the requested one is unused. */
   readonly freeName: string | null;
-  /** Another file of KUBECONFIG with a context of this name; null if none. */
+  /** Another file in KUBECONFIG that has a context with this name, or null if there is none. */
   readonly takenIn: string | null;
 }
 
-/** The cluster's kubeconfig. Its secrets stay inside until a file is written. */
+/** The secrets stay inside this object until a file is written. */
 export interface KubeconfigOffer {
   readonly offered: Offered;
-  /**
-   * What a file already contains.
-   * @throws AppError `configuration` if it cannot be parsed
-   */
+  /** @throws AppError `configuration` if the file's content cannot be parsed */
   summarise(file: string): FileSummary;
   /**
-   * The whole file after applying the plan.
-   *
-   * @param before - the current content; null for a new file
+   * Returns the whole file after applying the plan. `before` is its current content, or null for a new file.
    * @throws AppError `configuration` if writing would cause damage
    */
   merged(before: string | null, plan: KubeconfigPlan): string;

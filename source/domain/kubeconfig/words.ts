@@ -13,7 +13,7 @@ const verbs: Readonly<Record<KubeconfigChange, string>> = {
 
 const kinds: readonly EntryKind[] = ['cluster', 'user', 'context'];
 
-/** What would be written, one sentence each. Names are as in the files. */
+/** Returns one sentence per change, using the names as they are in the files. */
 export function changeWords({ entries, currentBefore, currentAfter }: KubeconfigPlan): readonly string[] {
   const changed = kinds.map((kind) => `the ${kind} ${entries[kind].name} ${verbs[entries[kind].change]}`);
   if (currentAfter === null) return [...changed, 'there is no current context'];
@@ -22,18 +22,16 @@ export function changeWords({ entries, currentBefore, currentAfter }: Kubeconfig
   return [...changed, `the current context becomes ${currentAfter}${before}`];
 }
 
-/** At most this many names are listed; the rest are counted. */
 const mostNames = 4;
 
 const names = (all: readonly string[]): string => joinFirst(all, mostNames);
 
 interface SideEffect {
   readonly text: string;
-  /** It changes or replaces something that the user has. */
+  /** Whether the effect changes or replaces something that the user already has. */
   readonly isRisky: boolean;
 }
 
-/** What else users should know before writing. */
 export function sideEffects({ kept, affected, sameServer, replaces }: KubeconfigPlan): readonly SideEffect[] {
   const unchanged = `${kept} other context${kept === 1 ? '' : 's'} in the file stay${kept === 1 ? 's' : ''} unchanged`;
   const all: readonly (readonly [applies: boolean, text: string, isRisky: boolean])[] = [
@@ -45,10 +43,7 @@ export function sideEffects({ kept, affected, sameServer, replaces }: Kubeconfig
   return all.flatMap(([applies, text, isRisky]) => (applies ? [{ text, isRisky }] : []));
 }
 
-/**
- * When the kubeconfig expires.
- * @param now - in ms since the epoch
- */
+/** `now` is in epoch milliseconds. */
 export function certificateWords({ certificateNotAfter }: Offered, now: number): string {
   if (certificateNotAfter === null) return 'none, because it uses a token';
   const date = new Date(certificateNotAfter).toISOString().slice(0, 10);
@@ -57,7 +52,6 @@ export function certificateWords({ certificateNotAfter }: Offered, now: number):
   return `client certificate, until ${date} (${days} day${days === 1 ? '' : 's'}); Talos creates a new one each time`;
 }
 
-/** What was written, one sentence each. */
 export function writtenWords(
   { path, backup, plan }: { readonly path: string; readonly backup: string | null; readonly plan: KubeconfigPlan },
   { server }: Offered,
@@ -76,11 +70,7 @@ export function writtenWords(
 
 const loopback = /^(127\.|::1$|localhost$)/;
 
-/**
- * What users should know about the kubeconfig's server; null if nothing.
- *
- * @param server - the API server address in the kubeconfig
- */
+/** Returns a warning about the kubeconfig's API server URL, or null if there is nothing to warn about. */
 export function serverWarning(server: string, nodes: readonly NodeRecord[]): string | null {
   if (!URL.canParse(server)) return 'the server URL is invalid; kubectl cannot connect';
   const host = new URL(server).hostname.replace(/^\[|\]$/g, '');

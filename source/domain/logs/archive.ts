@@ -2,25 +2,24 @@ import type { LineLevel } from './chunk.ts';
 import { createRing, type LogMark, type LogRing, type OwnedRing } from './ring.ts';
 import { type LogSource, sourceKey } from './source.ts';
 
-/** All kept logs, with one shared memory limit. */
+/** Holds all retained logs under one shared memory limit. */
 export interface LogArchive {
-  /** Changes with every change to the archive. */
+  /** The version increases with every change to the archive. */
   readonly version: number;
-  /** Lines ever appended to all rings, without marks. */
+  /** The number of lines ever appended to all rings, excluding marks. */
   readonly arrived: number;
-  /** In the order they were opened. */
+  /** The rings are in the order in which they were opened. */
   readonly rings: readonly LogRing[];
   ring(source: LogSource): LogRing | null;
-  /** The existing ring, or a new one. */
+  /** Returns the existing ring or creates one. */
   open(source: LogSource): LogRing;
   /** Drops the ring and all its lines. */
   close(source: LogSource): void;
   /**
-   * Adds `bytes[from, to)`: one line of clean UTF-8 (no control characters, no line feed). A closed ring ignores it.
-   *
-   * @param at - order time in ms since the epoch, before the "never decreases" rule; null: use the previous line's time
-   * (or `arrivedAt` if there is none). A time more than a day after `arrivedAt` counts as null.
-   * @param level - 0 for a line without a time: use the previous line's level (a stack trace belongs to its error)
+   * Adds `bytes[from, to)`, one line of UTF-8 without control characters or line feed. A closed ring ignores it.
+   * @param at - the sort time in epoch ms, which is raised so that it never decreases. If it is null or over a day
+   * after `arrivedAt`, the previous line's time is used, or else `arrivedAt`.
+   * @param level - if 0 and the line has no time, the previous level is used, as a stack trace belongs to its error
    */
   append(
     ring: LogRing,
@@ -31,20 +30,17 @@ export interface LogArchive {
     level: LineLevel,
     arrivedAt: number,
   ): void;
-  /** Uses the order time of the previous line. */
+  /** The mark gets the sort time of the previous line. */
   mark(ring: LogRing, mark: LogMark): void;
-  /** Replaces a mark that is still kept, e.g. if a gap turns out to be a reboot. */
+  /** Replaces a mark that is still retained, e.g. if a gap turns out to be a reboot. */
   remark(ring: LogRing, line: number, mark: LogMark): void;
 }
 
 const mostChunkBytes = 256 * 1024;
-/**
- * Chunks are dropped whole, so each must be a small part of the total. With its entries a chunk takes up to twice its
- * bytes.
- */
+/** Chunks are dropped whole, so each must be small. With its line index, a chunk takes up to twice its bytes. */
 const leastChunks = 64;
 
-/** @param memoryBytes - memory limit for all lines together, in bytes */
+/** `memoryBytes` is the limit for all lines together. */
 export function createArchive(memoryBytes: number): LogArchive {
   const chunkBytes = Math.min(mostChunkBytes, Math.ceil(memoryBytes / leastChunks));
   const owned = new Map<LogRing, OwnedRing>();

@@ -1,36 +1,34 @@
 import type { Level } from './level.ts';
 
-/** A run of lines of one log, stored in shared arrays: no object per line. */
+/** Consecutive lines of one log, stored in shared arrays to avoid an object per line. */
 export interface LogChunk {
-  /** Number of its first line. */
+  /** The number of the chunk's first line. */
   first: number;
-  /** Number of lines, including marks. */
+  /** The number of lines, including marks. */
   count: number;
-  /** UTF-8, with a line feed after each line. A mark is an empty line. */
+  /** The text is UTF-8, with a line feed after each line. A mark is an empty line. */
   bytes: Uint8Array;
-  /** Bytes in use. */
+  /** The number of bytes in use. */
   used: number;
-  /** Where each line starts in `bytes`. */
+  /** The offset of each line in `bytes`. */
   starts: Uint32Array;
-  /** Order times, ms since the epoch, never decreasing. */
+  /** The sort time of each line in epoch milliseconds. The times never decrease. */
   times: Float64Array;
-  /** Levels; `markLevel` marks a mark, `requestLevel` a request that machined has served. */
+  /** Each line's level, `markLevelCode` for a mark, or `requestLevelCode` for a request that machined served. */
   levels: Uint8Array;
 }
 
-/** The value in `levels` for a mark. */
 export const markLevel = 255;
 export const requestLevel = 254;
 
-/** What a line has in `levels`. */
 export type LineLevel = Level | typeof requestLevel;
 
 const firstBytes = 4096;
 const firstLines = 32;
 const bytesPerLine = 4 + 8 + 1;
-/** Approximate memory of the objects around the arrays. */
+/** This approximates the memory of the objects around the arrays. */
 const ownBytes = 512;
-/** If lines are shorter than this on average, their number fills the chunk, because their entries take memory too. */
+/** With shorter lines, the line count limits the chunk, because each line's index entry takes memory too. */
 const leastLineBytes = 16;
 const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
 
@@ -46,12 +44,11 @@ export function createChunk(first: number): LogChunk {
   };
 }
 
-/** Memory used, in bytes. */
 export function chunkSize({ bytes, starts }: LogChunk): number {
   return ownBytes + bytes.length + starts.length * bytesPerLine;
 }
 
-/** Whether a line of `length` bytes fits. An empty chunk accepts any length. */
+/** An empty chunk accepts a line of any length. */
 export function hasRoom({ used, count }: LogChunk, length: number, chunkBytes: number): boolean {
   return count === 0 || (used + length + 1 <= chunkBytes && count < chunkBytes / leastLineBytes);
 }
@@ -78,13 +75,12 @@ export function pushEntry(chunk: LogChunk, time: number, level: LineLevel | type
   chunk.count++;
 }
 
-/** Frees unused memory, because no more lines will come. */
+/** Frees unused memory once no more lines will be added. */
 export function seal(chunk: LogChunk): void {
   if (chunk.used < chunk.bytes.length) chunk.bytes = chunk.bytes.slice(0, chunk.used);
   if (chunk.count < chunk.starts.length) resizeLines(chunk, chunk.count);
 }
 
-/** Drops the first lines and frees their memory. */
 export function dropFirst(chunk: LogChunk, count: number): void {
   const start = count < chunk.count ? (chunk.starts[count] as number) : chunk.used;
   chunk.bytes = chunk.bytes.slice(start, chunk.used);
@@ -96,7 +92,7 @@ export function dropFirst(chunk: LogChunk, count: number): void {
   chunk.count -= count;
 }
 
-/** The text of lines [from, to), relative to the chunk, joined with line feeds. */
+/** Returns the lines [from, to), relative to the chunk, joined with line feeds. */
 export function linesText({ bytes, starts, used, count }: LogChunk, from: number, to: number): string {
   const end = to < count ? (starts[to] as number) : used;
   return decoder.decode(bytes.subarray(starts[from], end - 1));

@@ -1,26 +1,22 @@
 import type { Level } from './level.ts';
 import { readRegex } from './regex.ts';
 
-/** A search: plain text, or a /regular expression/ between slashes. */
+/** A search for plain text, or for a /regular expression/ between slashes. */
 export interface Pattern {
-  /** Global and multiline: one run searches many lines. Set `lastIndex` before each use. */
+  /** The regex is global and multiline, so one run searches many lines. Set `lastIndex` before each use. */
   readonly regex: RegExp;
-  /** Whether the regex expects lower-case text (see `prepared`). */
+  /** Whether the regex expects lower-case text (see `prepareSearchText`). */
   readonly lowers: boolean;
-  /** Length of the text; 0 for a regular expression. */
+  /** The length of the search text, or 0 for a regular expression. */
   readonly length: number;
 }
 
 interface Problem {
-  /** A sentence without capital letter and full stop. */
+  /** The sentence has no initial capital and no full stop. */
   readonly problem: string;
 }
 
-/**
- * Parses what a user typed. Ignores case if it has no capital letters ("smart case").
- *
- * @returns null for '': no search
- */
+/** Parses typed input, or returns null if it is empty. Without capitals, case is ignored ("smart case"). */
 export function readPattern(text: string): Pattern | Problem | null {
   if (!text.startsWith('/')) return textPattern(text);
   if (!/^\/(?:[^\\]|\\.)*\/$/su.test(text)) {
@@ -30,14 +26,14 @@ export function readPattern(text: string): Pattern | Problem | null {
   return regexPattern(text.slice(1, -1));
 }
 
-/** A regular expression, given without slashes. */
+/** `source` is given without slashes. */
 export function regexPattern(source: string): Pattern | Problem {
   const read = readRegex(source);
   if ('problem' in read) return read;
   return { regex: read.regex, lowers: !read.isCaseSensitive, length: 0 };
 }
 
-/** Searches for the literal text, even if it has slashes; null for ''. */
+/** Searches for the literal text, even if it has slashes. Returns null for an empty text. */
 export function textPattern(text: string): Pattern | null {
   if (text === '') return null;
   const escaped = text.replace(/[\\^$.*+?()[\]{}|/]/gu, '\\$&');
@@ -46,7 +42,7 @@ export function textPattern(text: string): Pattern | null {
   return { regex: new RegExp(escaped, flags), lowers: false, length: text.length };
 }
 
-/** The text in the form the pattern's regex expects; offsets stay the same. */
+/** Converts the text to the form that the pattern's regex expects, without changing any offsets. */
 export function prepared({ lowers }: Pattern, text: string): string {
   if (!lowers) return text;
   // Lower-casing turns İ into two characters and K (Kelvin) into an ASCII letter, so leave both unchanged.
@@ -60,7 +56,7 @@ export function matches(pattern: Pattern, line: string): boolean {
   return pattern.regex.test(prepared(pattern, line));
 }
 
-/** Matches in a line as UTF-16 offsets; never empty, never half a character. */
+/** Returns UTF-16 offsets. A range is never empty and never splits a character. */
 export function findIn(pattern: Pattern, line: string): readonly { readonly from: number; readonly to: number }[] {
   const ranges: { from: number; to: number }[] = [];
   for (const match of prepared(pattern, line).matchAll(pattern.regex)) {
@@ -75,36 +71,34 @@ export function findIn(pattern: Pattern, line: string): readonly { readonly from
   return ranges;
 }
 
-/** Whether an offset is inside a surrogate pair. */
 function isInside(text: string, offset: number): boolean {
   return offset > 0 && offset < text.length && (text.codePointAt(offset - 1) ?? 0) > 0xffff;
 }
 
 export interface LogFilter {
-  /** A line must match all of them. */
+  /** A line must match all of these patterns. */
   readonly include: readonly Pattern[];
-  /** A line must match none of them. */
+  /** A line must match none of these patterns. */
   readonly exclude: readonly Pattern[];
-  /** Minimum severity; 0: all lines. A line without a level is below any. */
+  /** The minimum severity, where 0 shows all lines. A line without a level is below every other level. */
   readonly level: Level;
   /** Hides the served requests in the log of machined (see `isServedRequest`). */
   readonly hidesRequests?: boolean;
 }
 
-/** The test that `select` runs on lines. */
 export interface LineTest extends LogFilter {
-  /** The most selective pattern, to scan with first; null if no pattern is required. */
+  /** The most selective pattern, which is scanned for first. It is null if no pattern is required. */
   readonly scan: Pattern | null;
 }
 
-/** Lines that pass the filter and match the search, if there is one. */
+/** The result accepts the lines that pass the filter and match the search, if there is one. */
 export function testOf(filter: LogFilter, search: Pattern | null): LineTest {
   const all = search === null ? filter.include : [...filter.include, search];
   const [scan, ...include] = [...all].sort((a, b) => b.length - a.length);
   return { ...filter, include, scan: scan ?? null };
 }
 
-/** A part of a filter: an optional -, then "quoted", /regular expression/ or a word. */
+/** A token is an optional "-" followed by "quoted text", a /regular expression/ or a word. */
 const part = /(-(?=[^\s]))?(?:"([^"]*)("?)|(\/(?:[^\\]|\\.)*?\/(?=\s|$)|\/.*)|(\S+))/gsu;
 
 /**

@@ -1,33 +1,29 @@
 import { epochTime, isoTimeAt } from './format-time.ts';
 import { type Level, levelOf, noLevel } from './level.ts';
 
-/** The message of a line, and the rest. */
 export interface Words {
   readonly message: string;
-  /** '' if there is none. */
+  /** The fields that follow the message, or '' if there are none. */
   readonly rest: string;
 }
 
 /** The format of a line, detected from its first few hundred characters. */
 export interface Head {
-  /** ms since the epoch, with fraction; null if the line has none. */
+  /** The time in fractional epoch milliseconds, or null if the line has none. */
   readonly time: number | null;
   readonly level: Level;
-  /** Where the message starts, after the format's prefix. */
+  /** The offset at which the message starts, after the format's prefix. */
   readonly from: number;
   /** Parses the message of the whole line. */
   readonly words: (text: string, head: Head) => Words;
 }
 
-/**
- * Helpers to step through a text. JSON, Go (`%q`) and logfmt all write quoted strings between `"`, with backslash
- * escapes.
- */
+/** JSON, Go (`%q`) and logfmt all write strings between double quotes, with backslash escapes. */
 
 const quote = 0x22;
 const backslash = 0x5c;
 
-/** Offset after the string whose opening quote is at `at`; -1 if it is not closed. */
+/** Returns the offset after the string whose opening quote is at `at`, or -1 if it is not closed. */
 export function quotedEnd(text: string, at: number): number {
   let close = text.indexOf('"', at + 1);
   while (close >= 0 && isEscaped(text, close)) close = text.indexOf('"', close + 1);
@@ -46,12 +42,12 @@ export function isQuoted(text: string, at: number): boolean {
 
 const escapeSequence = /\\(?:u[0-9a-f]{4}|["\\/'ntrfv])/gi;
 
-/** Must never reach the terminal. The line was sanitised before its escapes were decoded, so check again. */
+/** These must never reach the terminal. Decoding escapes can bring them back into a sanitised line. */
 const unsafe = /[\p{Cc}\p{Cf}\p{Default_Ignorable_Code_Point}\u2028\u2029]/gu;
 
 /**
- * The text between the quotes with decoded escapes: line ends and tabs become spaces; unsafe characters (controls,
- * bidi, invisible) stay escaped. Unknown escapes stay unchanged.
+ * Decodes the text between quotes. Line ends and tabs become spaces, unsafe characters (control, bidi and invisible
+ * ones) stay escaped, and unknown escapes stay unchanged.
  */
 export function unescaped(inner: string): string {
   if (!inner.includes('\\')) return inner;
@@ -69,23 +65,20 @@ function asEscape(character: string): string {
   return `\\u{${code.toString(16)}}`;
 }
 
-/** Offset of the first non-space character from here on. */
 export function behindSpaces(text: string, from: number): number {
   let at = from;
   while (text.charCodeAt(at) === 0x20) at += 1;
   return at;
 }
 
-/** Shared by JSON and logfmt lines: key-value pairs, some with known keys. */
-
-/** The value is text[from, to), quotes included. */
+/** A key-value pair of a JSON or logfmt line. The value is text[from, to), including its quotes. */
 interface Field {
   readonly key: string;
   readonly from: number;
   readonly to: number;
 }
 
-/** Called for each field in order; return true to stop. */
+/** This is called for each field in order, and returns true to stop. */
 export type VisitField = (key: string, from: number, to: number) => boolean;
 
 export type TimeAndLevel = { readonly time: number | null; readonly level: Level };
@@ -100,7 +93,6 @@ export function isMessageKey(key: string): boolean {
   return messageKeys.has(key);
 }
 
-/** Time and level, if the fields visited by `scan` have them. */
 export function timeAndLevel(text: string, scan: (visit: VisitField) => void): TimeAndLevel {
   const found: { time: number | null; level: Level } = { time: null, level: noLevel };
   scan((key, from, to) => {
@@ -118,7 +110,7 @@ function timeOf(text: string, from: number, to: number): number | null {
   return quotes === 1 ? null : epochTime(text.slice(from, to));
 }
 
-/** Syslog severities 0 to 7, as Talos' syslogd passes them on (RFC 5424, 6.2.1). */
+/** Maps the syslog severities 0 to 7, which Talos' syslogd passes on (RFC 5424, 6.2.1). */
 const syslogLevels: readonly Level[] = [5, 5, 5, 4, 3, 2, 2, 1];
 
 function fieldLevel(text: string, key: string, from: number, to: number): Level {
@@ -128,7 +120,7 @@ function fieldLevel(text: string, key: string, from: number, to: number): Level 
   return levelOf(text.slice(from, to));
 }
 
-/** The text of a line with these fields; null if none of them is its message. */
+/** Returns null if none of the fields is the message. */
 export function fieldWords(text: string, fields: readonly Field[], head: TimeAndLevel): Words | null {
   const message =
     fields.find(({ key }) => key !== 'content' && isMessageKey(key)) ?? fields.find(({ key }) => isMessageKey(key));
@@ -137,10 +129,7 @@ export function fieldWords(text: string, fields: readonly Field[], head: TimeAnd
   return { message: valueText(text, message), rest: fieldsText(text, others, head) };
 }
 
-/**
- * `key=value` for each field except the ones used for time and level. The caller comes last, because users rarely need
- * it.
- */
+/** Formats all fields but time and level as `key=value`. The caller comes last, as users rarely need it. */
 export function fieldsText(text: string, fields: readonly Field[], head: TimeAndLevel): string {
   const { time, level } = head;
   const timeField = fields.find(
@@ -158,13 +147,12 @@ function valueText(text: string, { from, to }: Field): string {
   return isQuoted(text, from) ? unescaped(text.slice(from + 1, to - 1)) : text.slice(from, to);
 }
 
-/** Values keep quotes and escapes that carry meaning. */
+/** A value keeps its quotes and escapes if they carry meaning. */
 function fieldText(text: string, { key, from, to }: Field): string {
   const inner = isQuoted(text, from) ? text.slice(from + 1, to - 1) : '';
   return `${key}=${/^[^\s"\\=]+$/.test(inner) ? inner : text.slice(from, to)}`;
 }
 
-/** Collects all fields that `scan` visits. */
 export function collectFields(scan: (visit: VisitField) => void): readonly Field[] {
   const fields: Field[] = [];
   scan((key, from, to) => {

@@ -13,9 +13,9 @@ import {
 } from './format-fields.ts';
 import { type Level, noLevel } from './level.ts';
 
-/** JSON from zap (etcd), from the kubelet if configured, and from Talos' syslogd. */
+/** Parses JSON lines from zap (etcd), from the kubelet if so configured, and from Talos' syslogd. */
 
-/** Offset after the object that begins at `from`; -1 if it is broken or cut off, or the visitor stopped. */
+/** Returns the offset after the object at `from`, or -1 if it is broken or cut off, or the visitor stopped. */
 function scanObject(text: string, from: number, visit: VisitField): number {
   let at = behindSpaces(text, from + 1);
   if (text[at] === '}') return at + 1;
@@ -39,7 +39,7 @@ function valueEnd(text: string, from: number): number {
   return text[from] === '{' || text[from] === '[' ? nestedEnd(text, from) : wordEnd(text, from);
 }
 
-/** Numbers, true, false, null. At the end of the text the value may be cut off. */
+/** Handles numbers, true, false and null. One that ends the text is rejected, because it may be cut off. */
 function wordEnd(text: string, from: number): number {
   let at = from;
   while (at < text.length && !', }]"{[:'.includes(text.charAt(at))) at += 1;
@@ -64,7 +64,7 @@ function nestedEnd(text: string, from: number): number {
   return -1;
 }
 
-/** A line that begins with a brace. */
+/** The line must start with a brace. */
 export function jsonHead(text: string): Head {
   const found = timeAndLevel(text, (visit) => scanObject(text, 0, visit));
   const level = found.level === noLevel ? verbosityLevel(text) : found.level;
@@ -72,8 +72,8 @@ export function jsonHead(text: string): Head {
 }
 
 /**
- * klog's JSON (e.g. a Talos kubelet in siderolabs/talos issues 7377 and 8049) has no level: `v` directly follows the
- * message of an info line and is missing in an error
+ * klog's JSON has no level (see siderolabs/talos issues 7377 and 8049). Instead, `v` directly follows the message of an
+ * info line and is missing in an error
  * (https://kubernetes.io/docs/concepts/cluster-administration/system-logs/#json-log-format).
  */
 function verbosityLevel(text: string): Level {
@@ -104,7 +104,6 @@ function readObject(text: string, from: number) {
   return { end, fields };
 }
 
-/** How many positions to try as the start of the trailing object. */
 const triedPlaces = 3;
 
 const nothingRead: TimeAndLevel = { time: null, level: noLevel };

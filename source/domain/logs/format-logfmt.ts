@@ -13,9 +13,9 @@ import {
 } from './format-fields.ts';
 import { noLevel } from './level.ts';
 
-/** `time="…" level=info msg="…" key=value`, from containerd and its CRI plugin (logrus). */
+/** Parses lines like `time="…" level=info msg="…" key=value`, from containerd and its CRI plugin (logrus). */
 
-/** Where the pairs end: after the last one, or at the first text that is not a pair. */
+/** Returns the offset after the last pair, or that of the first text that is not a pair. */
 function scanPairs(text: string, visit: VisitField): number {
   let at = 0;
   while (at < text.length) {
@@ -30,14 +30,14 @@ function scanPairs(text: string, visit: VisitField): number {
   return text.length;
 }
 
-/** Position of the `=` after the key at `from`; -1 if there is no key. */
+/** Returns the offset of the `=` after the key at `from`, or -1 if there is no key. */
 function keyEnd(text: string, from: number): number {
   let at = from;
   while (isKeyCharacter(text.charCodeAt(at))) at += 1;
   return at > from && text[at] === '=' ? at : -1;
 }
 
-/** Letters, digits and `-./@_`. */
+/** Accepts letters, digits and `-./@_`. */
 function isKeyCharacter(code: number): boolean {
   const lower = code | 0x20;
   return (lower >= 0x61 && lower <= 0x7a) || (code >= 0x2d && code <= 0x39) || code === 0x40 || code === 0x5f;
@@ -52,7 +52,7 @@ function valueEnd(text: string, from: number): number {
   return space < 0 ? text.length : space;
 }
 
-/** null if the line does not start with pairs, or none of the keys is known. */
+/** Returns null if the line does not start with pairs, or if none of the keys is known. */
 export function logfmtHead(text: string): Head | null {
   if (keyEnd(text, 0) < 0) return null;
   let hasMessage = false;

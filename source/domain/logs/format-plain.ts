@@ -4,8 +4,8 @@ import { goTimeAt, isoTimeAt, type TimeAt } from './format-time.ts';
 import { type Level, levelOf, noLevel } from './level.ts';
 
 /**
- * Lines that start with a time, a level, both or neither, followed by text: Go's log package (machined, apid, trustd),
- * zap's console encoder (controller-runtime, dns-resolve-cache), CoreDNS, events, anything else.
+ * Parses text with an optional leading time and level. This covers Go's log package (machined, apid, trustd), zap's
+ * console encoder (controller-runtime, dns-resolve-cache), CoreDNS, events and anything else.
  */
 
 export function plainHead(head: string): Head {
@@ -23,7 +23,7 @@ export function plainHead(head: string): Head {
 const talos = '[talos] ';
 
 /**
- * With or without brackets. In a container machined writes `[talos] 2024/12/09 14:47:33 …` (siderolabs/talos issue
+ * The time may be in brackets. In a container, machined writes `[talos] 2024/12/09 14:47:33 …` (siderolabs/talos issue
  * 9902).
  */
 function leadingTime(text: string): TimeAt | null {
@@ -35,17 +35,16 @@ function leadingTime(text: string): TimeAt | null {
   return text[found.end] === ']' ? behind(text, found, 1) : null;
 }
 
-/** Where the text after a time starts. */
+/** Moves `end` past any bracket, colon and spaces that follow the time. */
 function behind(text: string, found: TimeAt | null, bracket: number): TimeAt | null {
   if (found === null) return null;
   const end = found.end + bracket;
   return { time: found.time, end: behindSpaces(text, text[end] === ':' ? end + 1 : end) };
 }
 
-/** Longer words are not levels. */
 const longestWord = 12;
 
-/** `[info]`, `error:` in any case, or a bare `INFO` in capitals: a lower-case word may just start a sentence. */
+/** Accepts `[info]` and `error:` in any case, but a bare `INFO` only in capitals, as "info" may start a sentence. */
 function leadingLevel(text: string, at: number): { readonly level: Level; readonly end: number } | null {
   const isBracketed = text.charCodeAt(at) === 0x5b;
   const from = isBracketed ? at + 1 : at;
@@ -75,14 +74,14 @@ function isLetter(code: number): boolean {
 function plainWords(text: string, { from }: Head): Words {
   const words = text.slice(from);
   const at = words.endsWith(')') ? words.lastIndexOf(' (:authority=') : -1;
-  // The headers of a request end its line: `OK [/machine.MachineService/Version] 3ms unary Success (:authority=…;runtime=Talos)`.
+  // A request's line ends with its headers: `OK […] 3ms unary Success (:authority=…;runtime=Talos)`.
   return at < 0 ? splitFields(words) : { message: words.slice(0, at), rest: words.slice(at + 2, -1) };
 }
 
-/** The same in all versions (pkg/grpc/middleware/log/log.go of Talos). */
+/** The format is the same in all Talos versions (pkg/grpc/middleware/log/log.go). */
 const served = /\bOK \[\/[\w.]+\/\w+\] \S+ \w+ Success\b/;
 
-/** A request to the API of Talos that was served without an error. */
+/** Returns true if the line logs a Talos API request that was served without an error. */
 export function isServedRequest(text: string): boolean {
   return text.includes('[/') && served.test(text);
 }

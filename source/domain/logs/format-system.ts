@@ -3,9 +3,9 @@ import { splitFields } from './format-json.ts';
 import { epochTime, isoTimeAt, klogTimeAt, type TimeAt } from './format-time.ts';
 import { type Level, levelOf, noLevel } from './level.ts';
 
-/* Lines as the system itself writes them: audit, container runtime, klog and the kernel. */
+/* Parses the log formats of auditd, the container runtime, klog and the kernel. */
 
-/** `type=AVC msg=audit(1731405600.123:456): avc: denied …`: from Talos' auditd (internal/app/auditd, since 1.9). */
+/** Since 1.9, Talos' auditd (internal/app/auditd) writes `type=AVC msg=audit(1731405600.123:456): avc: …`. */
 
 const auditMark = /^(type=[^\s=]{1,60}) msg=audit\((\d{1,12}\.\d{1,9}):\d{1,16}\): */;
 
@@ -20,8 +20,8 @@ function auditWords(text: string, { from }: Head): Words {
 }
 
 /**
- * Removes the container runtime's prefix `2021-03-09T17:55:09.868829164Z stderr F `, because `talosctl logs -k` prints
- * the raw files. F: a full line, P: a partial one. null for other lines.
+ * Parses the runtime's prefix `2021-03-09T17:55:09.868829164Z stderr F ` (F for a full line, P for a partial one),
+ * which appears because `talosctl logs -k` prints the raw files. Returns null for other lines.
  */
 export function criPrefix(text: string): TimeAt | null {
   const found = isoTimeAt(text, 0);
@@ -34,7 +34,7 @@ export function criPrefix(text: string): TimeAt | null {
   return { time: found.time, end: Math.min(end + 1, text.length) };
 }
 
-/** `I1123 04:58:23.977616    2089 file.go:163] msg`: the kubelet and most Kubernetes components. */
+/** The kubelet and most Kubernetes components write `I1123 04:58:23.977616    2089 file.go:163] msg`. */
 
 const klogHeader = /^[IWEF]\d{4} \d\d:\d\d:\d\d\.\d{1,9} {1,10}\d{1,10} ([^\s\]]{1,200})\] ?/;
 
@@ -59,8 +59,8 @@ function klogWords(text: string, { from }: Head): Words {
 }
 
 /**
- * `kern:    info: [2021-11-10T10:09:37.662764956Z]: msg`: `talosctl dmesg`, and `talosctl logs kernel` since 1.12 (the
- * Talos guide "Logging"; siderolabs/talos pull request 12291). Lines from machined have the facility user.
+ * `talosctl dmesg`, and since 1.12 `talosctl logs kernel`, print `kern:    info: [2021-11-10T10:09:37.662764956Z]: msg`
+ * (Talos guide "Logging", siderolabs/talos pull request 12291). Lines from machined have the facility "user".
  */
 
 const header = /^([a-z]{3,8}[0-7]?): {1,8}([a-z]{3,7}): \[/;

@@ -1,23 +1,23 @@
 import { hour, minute, second } from '../duration.ts';
 
 /**
- * Times in log lines. Parsed by character code, because this runs for every arriving line. Without a zone it is UTC,
- * because Talos containers run in UTC.
+ * Times are parsed by character code, because this runs for every arriving line. A time without a zone is UTC, because
+ * Talos containers run in UTC.
  */
 
-/** A time found in a text, in ms since the epoch with fraction. */
+/** A time that was found in a text, in fractional epoch milliseconds. */
 export interface TimeAt {
   readonly time: number;
-  /** Offset after it. */
+  /** The offset just after the time. */
   readonly end: number;
 }
 
-/** Other years are numbers that only look like a time. */
+/** A year outside this range is assumed to be a number that only looks like a time. */
 const firstYear = 1970;
 const lastYear = 2200;
 const latest = Date.UTC(lastYear + 1, 0, 1);
 
-/** The digit at an offset; NaN if there is none, so that every comparison fails. */
+/** Returns NaN if there is no digit at the offset, so that every comparison fails. */
 function digit(text: string, at: number): number {
   const value = text.charCodeAt(at) - 48;
   return value >= 0 && value <= 9 ? value : Number.NaN;
@@ -33,7 +33,7 @@ function daysIn(year: number, month: number): number {
   return isLeap ? 29 : 28;
 }
 
-/** ms since the epoch; null if the date (months count from 1) or time of day does not exist, or a part is NaN. */
+/** Returns epoch milliseconds, or null if the time does not exist or a part is NaN. Months count from 1. */
 export function utcTime(
   year: number,
   month: number,
@@ -44,12 +44,12 @@ export function utcTime(
 ): number | null {
   const isDay = year >= firstYear && year <= lastYear && month >= 1 && month <= 12;
   if (!isDay || !(day >= 1 && day <= daysIn(year, month))) return null;
-  // 60: a leap second.
+  // A leap second has the number 60.
   if (!(hours <= 23 && minutes <= 59 && seconds <= 60)) return null;
   return Date.UTC(year, month - 1, day, hours, minutes, seconds);
 }
 
-/** `time` plus an optional fraction of a second at `at`: `.670166897` or `,123`. */
+/** Adds an optional fraction of a second at `at`, such as `.670166897` or `,123`, to `time`. */
 function withFraction(text: string, at: number, time: number): TimeAt {
   const mark = text.charCodeAt(at);
   if (mark !== 0x2e && mark !== 0x2c) return { time, end: at };
@@ -65,7 +65,7 @@ function withFraction(text: string, at: number, time: number): TimeAt {
   return end === at + 1 ? { time, end: at } : { time: time + value * scale, end };
 }
 
-/** `2026-11-23?04:58:06.123` with the given separator code in the date; no zone. */
+/** Parses `2026-11-23?04:58:06.123` without a zone. `dash` is the character code of the date separator. */
 function dayAndTime(text: string, at: number, dash: number): TimeAt | null {
   if (text.charCodeAt(at + 4) !== dash || text.charCodeAt(at + 7) !== dash) return null;
   if (text.charCodeAt(at + 13) !== 0x3a || text.charCodeAt(at + 16) !== 0x3a) return null;
@@ -77,13 +77,13 @@ function dayAndTime(text: string, at: number, dash: number): TimeAt | null {
   return time === null ? null : withFraction(text, at + 19, time);
 }
 
-/** Whether a word continues here. A time must end where its word ends. */
+/** This is used to reject a time that ends in the middle of a word. */
 function isInWord(text: string, at: number): boolean {
   const code = text.charCodeAt(at) | 0x20;
   return digit(text, at) >= 0 || (code >= 0x61 && code <= 0x7a);
 }
 
-/** The zone at `at`: `Z`, ` UTC`, `+02:00`, `-0700`, or none. `time` is local to that zone. */
+/** Converts `time` to UTC using the zone that follows it: `Z`, ` UTC`, `+02:00`, `-0700` or none. */
 function withZone(text: string, { time, end: at }: TimeAt): TimeAt | null {
   const mark = text.charCodeAt(at);
   if (mark === 0x5a || mark === 0x7a) return { time, end: at + 1 };
@@ -97,7 +97,7 @@ function withZone(text: string, { time, end: at }: TimeAt): TimeAt | null {
   return { time: mark === 0x2b ? time - offset : time + offset, end: at + 5 + colon };
 }
 
-/** RFC 3339 and variants: a space for the `T`, a comma for the point, no colon in the zone, no zone. */
+/** Parses RFC 3339, also with a space for `T`, a decimal comma, no colon in the zone, or no zone. */
 export function isoTimeAt(text: string, at: number): TimeAt | null {
   const between = text.charCodeAt(at + 10);
   if (between !== 0x54 && between !== 0x20 && between !== 0x74) return null;
@@ -107,7 +107,7 @@ export function isoTimeAt(text: string, at: number): TimeAt | null {
   return zoned.time >= 0 && zoned.time < latest ? zoned : null;
 }
 
-/** `2026/11/23 04:57:51.362653`, as written by Go's log package; the fraction may be missing. */
+/** Parses `2026/11/23 04:57:51.362653`, as written by Go's log package. The fraction is optional. */
 export function goTimeAt(text: string, at: number): TimeAt | null {
   if (text.charCodeAt(at + 10) !== 0x20) return null;
   const found = dayAndTime(text, at, 0x2f);
@@ -116,7 +116,7 @@ export function goTimeAt(text: string, at: number): TimeAt | null {
 
 const numberPattern = /^\d{1,16}(?:\.\d{1,12})?(?:e\+?\d{1,2})?$/i;
 
-/** Seconds or milliseconds since the epoch, distinguished by size. */
+/** Parses epoch seconds or milliseconds, which are told apart by their size. */
 export function epochTime(number: string): number | null {
   if (!numberPattern.test(number)) return null;
   const value = Number(number);
@@ -124,7 +124,7 @@ export function epochTime(number: string): number | null {
   return value < latest ? value : null;
 }
 
-/** The time of a klog line, `1123 04:58:23.977616`, in the year that is closest to `near` (ms). */
+/** Parses `1123 04:58:23.977616`, using the year that puts it closest to `near` (epoch milliseconds). */
 export function klogTimeAt(text: string, at: number, near: number): number | null {
   const nearYear = new Date(near).getUTCFullYear();
   let nearest: number | null = null;
@@ -133,7 +133,7 @@ export function klogTimeAt(text: string, at: number, near: number): number | nul
     const [hours, minutes] = [twoDigits(text, at + 5), twoDigits(text, at + 8)];
     const time = utcTime(year, month, day, hours, minutes, twoDigits(text, at + 11));
     if (time === null) continue;
-    // Most lines are recent, so no other year can be closer.
+    // Most lines are this recent, and then no other year can be closer.
     if (Math.abs(time - near) < 4000 * hour) return withFraction(text, at + 13, time).time;
     if (nearest === null || Math.abs(time - near) < Math.abs(nearest - near)) nearest = time;
   }

@@ -4,22 +4,22 @@ import type { Lane } from './order.ts';
 import { chunkIndex, firstIndex, type LogRing } from './ring.ts';
 import { scanLines } from './scan.ts';
 
-/** The lines of a chunk that match a selection, as far as it was scanned. */
+/** The matching lines in the part of a chunk that has been scanned. */
 interface ChunkHits {
   readonly chunk: LogChunk;
-  /** Lines in `members` are relative to this one. */
+  /** The line numbers in `members` are relative to this line. */
   readonly base: number;
   /** Lines [from, to) were scanned. */
   from: number;
   to: number;
-  /** Ascending: twice the line number relative to `base`, plus 1 for a mark. */
+  /** The values ascend. Each is twice the line number relative to `base`, plus 1 for a mark. */
   members: Uint32Array;
   size: number;
-  /** Members that are not marks. */
+  /** The number of members that are not marks. */
   count: number;
 }
 
-/** Bytes to scan in one step: well under a millisecond for most tests. */
+/** Scanning this many bytes takes well under a millisecond for most filters. */
 const stepBytes = 8 * 1024;
 
 function createChunkHits(chunk: LogChunk): ChunkHits {
@@ -31,7 +31,6 @@ function isComplete({ chunk, from, to }: ChunkHits): boolean {
   return from <= chunk.first && to >= chunk.first + chunk.count;
 }
 
-/** Forgets lines that the chunk has dropped. */
 function trim(hits: ChunkHits): void {
   const { first } = hits.chunk;
   if (first <= hits.from) return;
@@ -43,11 +42,7 @@ function trim(hits: ChunkHits): void {
   hits.to = Math.max(hits.to, first);
 }
 
-/**
- * Scans some more lines: new ones first, then those before the scanned range.
- *
- * @param since - a line number; returns how many matches are at or after it
- */
+/** Scans new lines first, then older ones, and returns the number of matches at or after line `since`. */
 function lookOn(hits: ChunkHits, test: LineTest, withMarks: boolean, since: number): number {
   const { chunk, from, to } = hits;
   const isBehind = to < chunk.first + chunk.count;
@@ -73,13 +68,13 @@ function lookOn(hits: ChunkHits, test: LineTest, withMarks: boolean, since: numb
   return fresh;
 }
 
-/** Index of the first member at or after a line. */
+/** Returns the index of the first member at or after a line. */
 function memberFrom({ members, size, base }: ChunkHits, line: number): number {
   const wanted = (line - base) * 2;
   return firstIndex(0, size, (index) => (members[index] as number) >= wanted);
 }
 
-/** The line of the member at this index; null if out of range. */
+/** Returns null if the index is out of range. */
 function memberLine({ members, size, base }: ChunkHits, index: number): number | null {
   return index >= 0 && index < size ? ((members[index] as number) >>> 1) + base : null;
 }
@@ -121,26 +116,26 @@ function stepStart({ starts, count, used }: LogChunk, end: number): number {
   return firstIndex(0, end - 1, (line) => (starts[line] as number) >= limit);
 }
 
-/** The lines of a ring that match a selection, as far as it was scanned. */
+/** The matching lines in the part of a ring that has been scanned. */
 export interface RingHits extends Lane {
-  /** Number of matches, without marks. */
+  /** The number of matches, excluding marks. */
   readonly count: number;
-  /** Number of lines scanned and still kept, including marks. */
+  /** The number of lines that were scanned and are still retained, including marks. */
   readonly looked: number;
   /** Adds new lines and forgets dropped ones. Call it after the ring changed, before anything else. */
   sync(): void;
-  /** Where scanning would continue: order time of the newest unscanned line; null if there is none. */
+  /** Returns the sort time of the newest unscanned line, or null if there is none. */
   nextTime(): number | null;
-  /** Scans some more lines, newest first. Returns how many matches arrived after the start. */
+  /** Scans some more lines, newest first, and returns how many of the matches are new arrivals. */
   lookOn(): number;
 }
 
-/** @param since - earlier lines do not count as new */
+/** Lines before line `since` do not count as new. */
 export function createRingHits(ring: LogRing, test: LineTest, withMarks: boolean, since: number): RingHits {
   const { chunks } = ring;
-  /** One per chunk. */
+  /** There is one entry per chunk. */
   let all: ChunkHits[] = [];
-  /** Everything after this index is scanned. */
+  /** All chunks after this index are fully scanned. */
   let newest = -1;
   let count = 0;
   let looked = 0;
@@ -162,7 +157,6 @@ export function createRingHits(ring: LogRing, test: LineTest, withMarks: boolean
     newest = all.length - 1;
   }
 
-  /** Adds the matches of a chunk to the count, or subtracts them. */
   function settle(hits: ChunkHits, sign: 1 | -1): void {
     count += sign * hits.count;
     looked += sign * (hits.to - hits.from);

@@ -1,9 +1,9 @@
-/** Severity of a line; 0 if the format has none. Larger is worse. */
+/** A higher level is more severe. 0 means that the line has no level. */
 export type Level = 0 | 1 | 2 | 3 | 4 | 5;
 
 export const noLevel: Level = 0;
 
-/** One letter per level, as in klog; D for debug, which klog does not have. */
+/** The letters are those of klog, plus D for debug, which klog does not have. */
 export const levelLetters = [' ', 'D', 'I', 'W', 'E', 'F'] as const;
 
 export const levelNames = ['none', 'debug', 'info', 'warning', 'error', 'fatal'] as const;
@@ -31,7 +31,7 @@ const words: Readonly<Record<string, Level>> = {
   emergency: 5,
 };
 
-/** The level for a word used by log libraries and the kernel, in any case; 0 for any other word. */
+/** Accepts the level names of log libraries and the kernel in any case, and returns 0 for other words. */
 export function levelOf(word: string): Level {
   const lower = word.toLowerCase();
   return Object.hasOwn(words, lower) ? (words[lower] ?? noLevel) : noLevel;

@@ -9,22 +9,22 @@ import { hasRequests, type LogSource } from './source.ts';
 
 /** A parsed log line. The input must be sanitised and without talosctl's `NODE: ` prefix. */
 export interface LogLine {
-  /** ms since the epoch, with fraction; null if the line has none. */
+  /** The time in fractional epoch milliseconds, or null if the line has none. */
   readonly time: number | null;
-  /** Severity; 0 if the line does not state it. Never guessed from the text. */
+  /** The level is 0 if the line does not state one. It is never guessed from the text. */
   readonly level: Level;
   readonly message: string;
-  /** Other content (caller, fields), shown dimmed after the message; '' if there is none. */
+  /** The caller and other fields, which are shown dimmed after the message, or '' if there are none. */
   readonly rest: string;
 }
 
 /**
- * Search only this many characters for a time and level that stand at the start: lines can be very long, and 20,000 can
- * arrive per second. Fields can have them at the end, behind a long error.
+ * A leading time and level are only sought in this many characters, as lines can be very long and 20,000 can arrive per
+ * second. JSON and logfmt are exempt, because their fields may follow a long error.
  */
 const headLength = 600;
 
-/** Parses a line of any format. `near`: a time (ms) close to when it was written, for formats without a year. */
+/** Parses a line of any format. `near` is the approximate time in epoch ms, for formats without a year. */
 export function readLine(text: string, near: number): LogLine {
   const cri = criPrefix(text);
   const line = cri === null ? text : text.slice(cri.end);
@@ -33,7 +33,7 @@ export function readLine(text: string, near: number): LogLine {
   return { time: cri === null ? head.time : cri.time, level: head.level, message, rest };
 }
 
-/** The same time and level as `readLine`, but cheap enough for every arriving line. */
+/** Returns the same time and level as `parseLogLine`, but is cheap enough for every arriving line. */
 export function readHead(text: string, near: number): { readonly time: number | null; readonly level: Level } {
   const cri = criPrefix(text);
   if (cri === null) {
@@ -44,7 +44,7 @@ export function readHead(text: string, near: number): { readonly time: number | 
   return { time: cri.time, level: headOf(text.slice(cri.end), near).level };
 }
 
-/** What the archive keeps of an arriving line beside its text. */
+/** Returns the metadata that the archive stores with the text of an arriving line. */
 export function readEntry(
   source: LogSource,
   text: string,
@@ -58,7 +58,7 @@ function headOf(text: string, near: number): Head {
   const head = text.length > headLength ? text.slice(0, headLength) : text;
   const first = head.charCodeAt(0);
   if (first === 0x7b) return jsonHead(text);
-  // A digit or a bracket: only this format starts with one.
+  // Only the plain format starts with a digit or a bracket.
   if (first < 0x40 || first === 0x5b) return plainHead(head);
   return klogHead(head, near) ?? kernelHead(head) ?? auditHead(head) ?? logfmtHead(text) ?? plainHead(head);
 }

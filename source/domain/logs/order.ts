@@ -4,43 +4,43 @@ import { firstLineFrom, type LogRing } from './ring.ts';
 /** The lines of one ring that belong to a sequence. */
 export interface Lane {
   readonly ring: LogRing;
-  /** The first of them at or after a line; null if none. */
+  /** Returns the first line of the set at or after `line`, or null if there is none. */
   atOrAfter(line: number): number | null;
-  /** The last of them at or before a line; null if none. */
+  /** Returns the last line of the set at or before `line`, or null if there is none. */
   atOrBefore(line: number): number | null;
 }
 
 type LaneOnwards = Pick<Lane, 'ring' | 'atOrAfter'>;
 
-/** The next places after this one (null: from the start), nearest first. */
+/** The nearest position comes first. A null `position` starts at the beginning. */
 export function placesAfter(lanes: readonly Lane[], place: LinePlace | null, count: number): readonly LinePlace[] {
   const cuts = place === null ? lanes.map(({ ring }) => ring.first) : cutsAt(lanes, place);
   return walkOn(lanes, place === null ? cuts : stepOver(lanes, cuts, place), count);
 }
 
-/** The places before this one (null: from the end), latest first. */
+/** The latest position comes first. A null `position` starts at the end. */
 export function placesBefore(lanes: readonly Lane[], place: LinePlace | null, count: number): readonly LinePlace[] {
   const cuts = place === null ? lanes.map(({ ring }) => ring.next) : cutsAt(lanes, place);
   return walk(lanes, cuts, count, backwards);
 }
 
-/** The places whose order time is `time` (ms since the epoch) or later, earliest first. */
+/** Returns the positions at or after `time` (epoch milliseconds), earliest first. */
 export function placesFrom(lanes: readonly Lane[], time: number, count: number): readonly LinePlace[] {
   const cuts = lanes.map(({ ring }) => firstLineFrom(ring, time, false));
   return walkOn(lanes, cuts, count);
 }
 
-/** The next places, earliest first, where each lane begins at its cut. */
+/** Returns the next positions, earliest first, starting each line set at its cursor. */
 export function walkOn(lanes: readonly LaneOnwards[], cuts: readonly number[], count: number): readonly LinePlace[] {
   return walk(lanes, cuts, count, forwards);
 }
 
 interface Direction<L> {
-  /** The nearest line of a lane in this direction from a cut. A cut is in front of its line. */
+  /** Returns the set's nearest line from a cursor in this direction. A cursor sits just before its line. */
   readonly next: (lane: L, cut: number) => number | null;
-  /** The cut after a line. */
+  /** Returns the cursor just past a line in this direction. */
   readonly behind: (line: number) => number;
-  /** Whether a lane further on comes first. Ties are resolved by lane order. */
+  /** Whether a line from a later set goes first. Ties are resolved by the order of the sets. */
   readonly isFirst: (time: number, than: number) => boolean;
 }
 
@@ -56,7 +56,7 @@ const backwards: Direction<Lane> = {
   isFirst: (time, than) => time >= than,
 };
 
-/** Repeatedly takes the nearest line of all lanes. */
+/** Repeatedly takes the nearest line of all the sets. */
 function walk<L extends LaneOnwards>(
   lanes: readonly L[],
   cuts: readonly number[],
@@ -83,7 +83,7 @@ function walk<L extends LaneOnwards>(
   return places;
 }
 
-/** For each lane, the first line at or after the place. */
+/** Returns the first line at or after the position for each set. */
 function cutsAt(lanes: readonly Lane[], { ring: own, line }: LinePlace): readonly number[] {
   const time = own.time(line);
   const rank = lanes.findIndex(({ ring }) => ring === own);
@@ -92,7 +92,7 @@ function cutsAt(lanes: readonly Lane[], { ring: own, line }: LinePlace): readonl
   );
 }
 
-/** What follows the place: skips the place's own line if it is still kept. */
+/** Moves the cursor past the position's own line, if that line is still retained. */
 function stepOver(lanes: readonly Lane[], cuts: readonly number[], place: LinePlace): readonly number[] {
   return cuts.map((cut, index) => (lanes[index]?.ring === place.ring && cut === place.line ? cut + 1 : cut));
 }
@@ -104,26 +104,25 @@ export interface LinePlace {
 }
 
 /**
- * Lines of all rings including marks, merged by order time; ties: ring order, then line number. A place whose line was
- * dropped is right before the first line its ring still has.
+ * The lines and marks of all rings, merged by sort time, then ring order, then line number. The position of a dropped
+ * line is just before the first line that its ring still has.
  */
 export interface LogOrder {
   /**
-   * The next places after this one, nearest first; null: from the start. The place need not be in the sequence or still
-   * be kept.
+   * Returns the next positions, nearest first, or those from the start for null. The given position need not be in the
+   * sequence or still be retained.
    */
   after(place: LinePlace | null, count: number): readonly LinePlace[];
-  /** The places before this one, latest first; null: from the end. */
+  /** Returns the previous positions, latest first, or those from the end for null. */
   before(place: LinePlace | null, count: number): readonly LinePlace[];
-  /** The places whose order time is `time` (ms since the epoch) or later, earliest first. */
+  /** Returns the positions at or after `time` (epoch milliseconds), earliest first. */
   from(time: number, count: number): readonly LinePlace[];
-  /** Known number of kept lines in it, without marks. */
+  /** The known number of retained lines in the sequence, excluding marks. */
   readonly count: number;
-  /** How many lines arrived since it was created, for "12 new". Never decreases. */
+  /** The number of lines that arrived since the sequence was created, for "12 new". It never decreases. */
   readonly arrived: number;
 }
 
-/** All kept lines. */
 export function allLines(archive: LogArchive): LogOrder {
   const before = archive.arrived;
   const lanes = (): readonly Lane[] => archive.rings.map(wholeLane);

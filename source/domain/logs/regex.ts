@@ -1,7 +1,7 @@
-/** One escape, inside or outside of a class. */
+/** Matches one escape, inside or outside a character class. */
 const escapes = /\\(?:x[0-9a-f]{2}|u[0-9a-f]{4}|u\{[0-9a-f]{1,6}\}|[pP]\{[^}]*\}|c[a-z]|k<|.)/gisu;
 
-/** Escapes from grep, Perl or Go. JavaScript would search for the plain letters and find nothing. */
+/** These escapes come from grep, Perl or Go. JavaScript would search for the plain letters and find nothing. */
 const foreign: readonly (readonly [RegExp, (text: string) => string])[] = [
   [/^\\p/iu, (text) => `Unicode classes such as ${text} are not supported; list the letters, e.g. [a-zà-ÿ]`],
   [/^\\[<>]$/u, (text) => `${text} is not supported; use \\b for the start or end of a word`],
@@ -10,12 +10,12 @@ const foreign: readonly (readonly [RegExp, (text: string) => string])[] = [
   [/^\\[a-z]$/iu, (text) => `invalid regular expression: ${text} has no meaning`],
 ];
 
-/** One-letter escapes that mean the same in JavaScript. */
+/** These one-letter escapes mean the same in JavaScript. */
 const known = /^\\[bBdDsSwWfnrtv]$/u;
 
 const posixClass = /^\[.*\[:\^?[a-z]+:\]$/u;
 
-/** Why a part of a regular expression does not mean what the user expects; null if it does. */
+/** Returns a message if a token would not mean what the user expects, or else null. */
 function misunderstood(piece: string): string | null {
   if (posixClass.test(piece)) {
     const name = piece.slice(piece.indexOf('[:'));
@@ -45,19 +45,19 @@ function withLetters(piece: string): string {
 
 /** A user's regular expression, prepared for multi-line text. */
 export interface LineRegex {
-  /** Global and multiline. For case-insensitive searches it expects lower-case text. */
+  /** The regex is global and multiline. For case-insensitive searches, it expects lower-case text. */
   readonly regex: RegExp;
   readonly isCaseSensitive: boolean;
 }
 
-/** One piece of a regular expression: start of a group, escape, class, count or character. */
+/** A token is the start of a group, an escape, a class, a count or a character. */
 const piece =
   /\(\?(?:<?[=!]|<[^>]*>|[a-z-]*[:)])|\\(?:x[0-9a-f]{2}|u[0-9a-f]{4}|u\{[0-9a-f]{1,6}\}|p\{[^}]*\}|c[a-z]|k<|.)|\[(?:\\.|[^\]\\])*\]|\{\d+(?:,\d*)?\}\??|\{,\d+\}|./gisuy;
 
 const refused = 'look-around and back-references are not supported, because they can take forever';
 const modifiers = 'modifiers such as (?i) are not supported; lower-case letters match capitals too';
 const tooLarge = 'the regular expression is too large; use counts up to 16';
-/** Maximum length with repeats written out: the linear engine may try all of it at each step. */
+/** The length counts repeats written out, because the linear engine may try all of it at each step. */
 const mostLength = 2000;
 /** V8's linear engine does not accept larger counts. */
 const mostCount = 16;
@@ -94,7 +94,7 @@ function compile(source: string): RegExp | { readonly problem: string } {
     }
     return regex;
   } catch (error) {
-    // "Invalid regular expression: /(/gm: Unterminated group": the screen already shows the expression.
+    // Only the reason is taken from V8's message, because the screen already shows the expression.
     const [, reason] = /: ([^:]*)$/.exec(String(error)) ?? [];
     return { problem: `invalid regular expression: ${(reason ?? 'not understood').toLowerCase()}` };
   }
@@ -109,7 +109,7 @@ function hasCapital(text: string): boolean {
   return /\p{Lu}/u.test(text.replace(/\\(?:x[0-9a-f]{2}|u[0-9a-f]{4}|c[a-z]|.)/gisu, ''));
 }
 
-/** Matches the same within one line, never crosses line ends, and repeats only single pieces with small counts. */
+/** The result matches the same within a line, never crosses line ends, and repeats single tokens only with small counts. */
 function rewritten(pieces: readonly string[]): string | null {
   const parts: string[] = [];
   for (const text of pieces) {
@@ -141,8 +141,8 @@ function repeat(atom: string, least: number, most: number, lazy: string): string
 }
 
 /**
- * \s, \W and \D without the line feed, as parts of a class. Each ends with a range, so that a following - stays a
- * literal -.
+ * The class contents of \s, \W and \D without the line feed. Each ends with a range, so that a following "-" stays
+ * literal.
  */
 const withoutLineFeed: Readonly<Record<string, string>> = {
   '\\s': '\\t\\v\\f\\r \\xa0\\u1680\\u2028\\u2029\\u202f\\u205f\\u3000\\ufeff\\u2000-\\u200a',
@@ -150,10 +150,7 @@ const withoutLineFeed: Readonly<Record<string, string>> = {
   '\\D': '\\0-\\x09\\x0b-\\x2f\\x3a-\\uffff',
 };
 
-/**
- * A match must not run past the end of a line: that would be correct, but slow. Captures are not used, so make groups
- * non-capturing.
- */
+/** Keeps a match from running past the line end, which is slow. Groups become non-capturing, as captures are unused. */
 function withinLine(text: string): string {
   if (text === '(' || text.startsWith('(?<')) return '(?:';
   const members = withoutLineFeed[text];
@@ -162,11 +159,11 @@ function withinLine(text: string): string {
   if (text.startsWith('[') && !/-\\[sWD]/u.test(text)) {
     return text.replace(/\\./gsu, (part) => withoutLineFeed[part] ?? part);
   }
-  // A surrogate pair: a count after it must apply to both halves.
+  // A surrogate pair is grouped so that a count after it applies to both halves.
   return (text.codePointAt(0) ?? 0) > 0xffff ? `(?:${text})` : text;
 }
 
-/** Whether V8's linear engine can run it. True if that engine is not enabled, because then it cannot be checked. */
+/** Also returns true if V8's linear engine is not enabled, because then this cannot be checked. */
 function isLinear(source: string): boolean {
   return !compiles('a', 'l') || compiles(source, 'gml');
 }

@@ -17,56 +17,54 @@ import type { LogSource } from './source.ts';
 
 /** An entry between two log lines that the service did not write. Times are in ms since the epoch. */
 export type LogMark =
-  /** The stream was interrupted and resumed; nothing is missing. */
+  /** The stream was interrupted and resumed without losing any lines. */
   | { readonly kind: 'resumed'; readonly from: number; readonly to: number }
   /** The stream was interrupted, and lines are missing or may be missing. */
   | { readonly kind: 'gap'; readonly from: number; readonly to: number }
-  /** The node rebooted: earlier lines that were not read are lost, because they were in its memory. */
+  /** The node rebooted. Earlier lines that were not read are lost, because they were in its memory. */
   | { readonly kind: 'reboot'; readonly from: number; readonly to: number }
   /** The container was replaced; the lines that follow are those of its successor. */
   | { readonly kind: 'replaced'; readonly from: number; readonly to: number }
-  /** talosctl stalled at a line of 64 KiB or more: that line and those after it until `to` are missing. */
+  /** talosctl stalled at a line of 64 KiB or more. That line and those after it until `to` are missing. */
   | { readonly kind: 'stalled'; readonly from: number; readonly to: number };
 
-/** The kept lines of one log, newest last. */
+/** The retained lines of one log, with the newest last. */
 export interface LogRing {
   readonly source: LogSource;
-  /** Lines are numbered from 0 for the lifetime of the ring; [first, next) are kept. */
+  /** Lines are numbered from 0 for the lifetime of the ring. Those in [first, next) are retained. */
   readonly first: number;
   readonly next: number;
-  /** Lines kept, without marks. */
+  /** The number of retained lines, excluding marks. */
   readonly count: number;
-  /** Memory used, in bytes. */
   readonly bytes: number;
-  /** Lines dropped to stay within the memory limit, without marks. */
+  /** The number of lines dropped to stay within the memory limit, excluding marks. */
   readonly dropped: number;
-  /** Its chunks, oldest first, for scanning many lines. Read only. */
+  /** The chunks, oldest first, are exposed for scanning many lines. They must not be modified. */
   readonly chunks: readonly LogChunk[];
-  /** Sanitised text; '' for a mark or a line that is not kept. */
+  /** Returns the sanitised text, or '' for a mark or a line that is not retained. */
   text(line: number): string;
   /**
-   * Order time, ms since the epoch: never less than the previous line's. A dropped line has the time of the first kept
-   * line, or of the last line ever if none is kept.
+   * Returns the sort time in epoch milliseconds, which never decreases from line to line. A dropped line has the time
+   * of the first retained line, or of the last line ever if none is retained.
    */
   time(line: number): number;
   level(line: number): Level;
   mark(line: number): LogMark | null;
 }
 
-/** The archive's view of a ring. */
+/** Only the archive uses these methods. */
 export interface OwnedRing extends LogRing {
   append(bytes: Uint8Array, from: number, to: number, at: number | null, level: LineLevel, arrivedAt: number): void;
   appendMark(mark: LogMark): void;
-  /** Ignored if the line is not kept or is not a mark. */
+  /** Does nothing if the line is not retained or is not a mark. */
   remark(line: number, mark: LogMark): void;
   /** Drops the oldest chunk, or its older half if it is the only one. */
   dropOldest(): void;
   clear(): void;
 }
 
-/** Extra memory for a mark. */
 const markBytes = 256;
-/** A clock this far ahead is wrong, so do not order by its times. */
+/** A clock this far ahead is wrong, so its times are not used for sorting. */
 const mostAheadMs = 24 * 3_600_000;
 const noBytes = new Uint8Array(0);
 
@@ -76,15 +74,15 @@ interface Contents {
   next: number;
   count: number;
   dropped: number;
-  /** Of the chunks only. */
+  /** This counts the chunks only, not the marks. */
   bytes: number;
   lastTime: number | null;
   lastLevel: LineLevel;
-  /** Whether any line had a time yet. */
+  /** Whether any line has had a time yet. */
   timed: boolean;
 }
 
-/** @param chunkBytes - maximum size of a chunk */
+/** `chunkBytes` is the maximum size of a chunk. */
 export function createRing(source: LogSource, chunkBytes: number): OwnedRing {
   const contents: Contents = {
     chunks: [],
@@ -185,7 +183,7 @@ function orderTime(contents: Contents, at: number | null, arrivedAt: number): nu
     return at;
   }
   if (contents.timed) return lastTime;
-  // Lines before the first timestamp got their arrival time. Ignore it, otherwise the whole history would move to now.
+  // Earlier lines got their arrival time. It is corrected here, or the whole history would move to now.
   contents.timed = true;
   for (const { times, count } of contents.chunks) {
     for (let index = 0; index < count; index++) times[index] = Math.min(at, times[index] as number);
@@ -217,10 +215,7 @@ function resized(contents: Contents, chunk: LogChunk, change: (chunk: LogChunk) 
   contents.bytes += chunkSize(chunk) - before;
 }
 
-/**
- * The first index in [from, to) for which `isThere` holds, or `to` if there is none. It must also hold for all later
- * indexes.
- */
+/** Returns the first index in [from, to) that matches, or else `to`. All later indexes must match too. */
 export function firstIndex(from: number, to: number, isThere: (index: number) => boolean): number {
   let low = from;
   let high = to;
@@ -232,12 +227,12 @@ export function firstIndex(from: number, to: number, isThere: (index: number) =>
   return low;
 }
 
-/** Index of the chunk with the line; the last one that starts before it. */
+/** Returns the index of the chunk that contains the line. */
 export function chunkIndex(chunks: readonly LogChunk[], line: number): number {
   return firstIndex(0, chunks.length, (index) => (chunks[index] as LogChunk).first > line) - 1;
 }
 
-/** The first kept line with order time `time` or later (`strictly`: only later); `next` if there is none. */
+/** Returns the first retained line at or after `time` (only after, if `strictly`), or else `ring.next`. */
 export function firstLineFrom(ring: LogRing, time: number, strictly: boolean): number {
   const { chunks } = ring;
   const isThere = (other: number): boolean => (strictly ? other > time : other >= time);

@@ -2,10 +2,7 @@ import { type LogChunk, linesText, markLevel, requestLevel } from './chunk.ts';
 import { type LineTest, matches, type Pattern, prepared } from './filter.ts';
 import { noLevel } from './level.ts';
 
-/**
- * Reports the lines of [from, to) that pass the test, ascending. Line numbers are relative to the chunk; marks never
- * pass.
- */
+/** Reports the matching lines in [from, to) in order, numbered relative to the chunk. Marks never match. */
 export function scanLines(
   test: LineTest,
   chunk: LogChunk,
@@ -45,7 +42,7 @@ function isSevere(test: LineTest, level: number): boolean {
   return level !== markLevel && level >= test.level;
 }
 
-/** Where each line ends in a multi-line text; the last one ends with the text. */
+/** The end offsets of the lines in a multi-line text. The last line ends with the text. */
 interface LineEnds {
   readonly count: number;
   at(index: number): number;
@@ -54,7 +51,7 @@ interface LineEnds {
 function lineEnds({ starts }: LogChunk, from: number, to: number, text: string): LineEnds {
   const start = starts[from] as number;
   const count = to - from;
-  // ASCII only: byte offsets equal text offsets.
+  // If the text is all ASCII, byte offsets equal text offsets.
   const bytes = (starts[to - 1] as number) - start;
   const lastLine = text.lastIndexOf('\n') + 1;
   if (bytes === lastLine) {
@@ -82,7 +79,7 @@ function scanText({ regex }: Pattern, text: string, ends: LineEnds, found: (inde
     if (match === null) return;
     line = lineOf(ends, match.index, line);
     const end = ends.at(line);
-    // A match that runs into the next line only shows that none starts before it.
+    // A match that runs into the next line proves only that none starts earlier, so the line is tested alone.
     if (match.index + match[0].length <= end || hasMatch(regex, lineAt(text, ends, line))) found(line);
     line++;
     at = end + 1;
@@ -94,7 +91,7 @@ function hasMatch(regex: RegExp, line: string): boolean {
   return regex.test(line);
 }
 
-/** The first line from `line` on that ends at or after the offset. */
+/** Returns the first line from `line` on that ends at or after the offset. */
 function lineOf(ends: LineEnds, offset: number, line: number): number {
   let low = line;
   let step = 1;

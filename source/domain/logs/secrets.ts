@@ -1,24 +1,24 @@
 /*
- * Finds secrets in messages, by their shape or by the name before them. Quotes and escapes around a secret stay, so a line of
- * JSON or logfmt can still be parsed. The time is linear: a repeat is limited, or nothing after it can fail.
+ * Secrets are found by their format or by the name before them. Quotes and escapes around them stay, so that JSON and
+ * logfmt still parse. Matching takes linear time, as every repeat is bounded or nothing after it can fail.
  */
 
 const hidden = '[hidden]';
 
 /** A word also starts after an escaped line break, as in a quoted log. */
 const wordStart = String.raw`(?:(?<![\w\\-])|(?<=\\[nrt]))`;
-/** One character of a value without quotes. It ends at an escaped quote, line break or ampersand. */
+/** Matches one character of an unquoted value, which ends at an escaped quote, line break or ampersand. */
 const bare = String.raw`(?:[^\s"'\\]|\\(?![\\"'nrt]|u0026))`;
 
 const tokenPrefixes = String.raw`eyJ|LS0tLS1CRUdJTi|gh[oprsu]_|github_pat_|gl(?:pat|rt|dt)-|glsa_|tskey-|xox[abprs]-|AGE-SECRET-KEY-|AIza|ya29\.|hv[sb]\.|dckr_pat_|do[opr]_v1_|[rs]k_(?:live|test)_|(?:sk-|hf_|npm_|SG\.)(?=[\w-]{0,20}[A-Za-z\d]{20})`;
 
-/** Secrets that their shape gives away. The first group of each stays. */
+/** These match secrets by their format. The first group of each pattern is kept. */
 const shapes: readonly RegExp[] = [
   /()-----BEGIN (?!CERTIFICATE|PUBLIC)(?:[^"\\]|\\{1,8}[nr])*?(?:-----END [A-Z\d ]{1,40}-----|(?="|\\(?!\\{0,7}[nr])|$))/g,
-  // The user of a URL. Its password may contain a slash or be cut off, but a port and a digest are not passwords.
+  // Matches URL credentials. A password may contain a slash or be cut off, but a port or digest is not one.
   /(:\/\/)[^\s"/:[@]{0,100}:(?!\d{1,5}(?!\w))[^\s"]{1,200}(?=@(?!sha\d{3}:)|…)/g,
   /(:\/\/)[^\s"/]{1,2000}(?=@(?!sha\d{3}:))/g,
-  // The same without a scheme, as in the address of a database.
+  // Matches credentials without a URL scheme, as in a database address.
   /(:)(?<=(?:^|[\s"'=(])[\w.-]{1,60}:)[^\s"/:@]{1,200}(?=@(?:tcp\(|[a-z][\w-]{0,60}[.:/](?<!sha\d{3}:)|\d{1,3}\.\d))/g,
   /( -(?:u|-user) [a-z][\w.@-]{0,60}:)[^\s"'\\]+/g,
   /((?:[?&]|&amp;|\\u0026)[\w.-]{0,40}?(?:token|secret|passw|key|auth|credential|sig|hmac)[\w-]{0,40}=)[^\s"'&\\]+/gi,
@@ -27,13 +27,13 @@ const shapes: readonly RegExp[] = [
   /(\b(?:[Bb]earer|BEARER|[Bb]asic) )(?![A-Z]?[a-z-]{1,20}(?![\w+/~-])(?!\.\w))[\w+/=.~-]{8,}/g,
   /(\b[Cc]ookie: )[\w-]{1,60}=[^\s"\\]*(?:(?<=;) [^\s"\\]+)*/g,
   new RegExp(String.raw`()${wordStart}(?:(?:${tokenPrefixes})[\w.=+-]{10,}|A[KS]IA[A-Z\d]{16}\b)`, 'g'),
-  // A bootstrap token of Kubernetes or Talos.
+  // Matches a Kubernetes or Talos bootstrap token.
   new RegExp(String.raw`()${wordStart}(?<!\.)[a-z\d]{6}\.(?=[a-z]{0,15}\d)[a-z\d]{16}(?![\w-]|\.\w)`, 'g'),
 ];
 
 const base64 = new RegExp(String.raw`${wordStart}(?<![+/])[A-Za-z\d+/]{22,}={0,2}`, 'g');
 
-/** Hashes have no capitals, and paths and names consist of longer words than chance makes. */
+/** Hashes have no capitals, and paths and names have longer lower-case runs than random text does. */
 function isKeyInBase64(text: string): boolean {
   if ((text.length < 40 && !text.endsWith('==')) || !/[A-Z]/.test(text)) return false;
   const words = text.match(/[a-z]+/g) ?? [];
@@ -49,7 +49,7 @@ const keyName =
 const secretName = `token|secret|credentials?|(?<![a-z])auth|authorization|${keyName}`;
 const quote = String.raw`\\{0,7}["']`;
 
-/** A name and what separates it from its value. A vague name often stands before other things than secrets. */
+/** Matches a name and the separator before its value. A vague name such as "key" often precedes non-secrets. */
 const named = new RegExp(
   `(?<name>(?<password>${passwordName})|${secretName}|(?<vague>key|signature|session))` +
     String.raw`(?:[_-]?(?:\d|data|value|string|base|hash|id)|_(?!file|path|dir|name|ref|url|type|ttl|expir)[a-z\d]{1,12}(?==))?` +
@@ -58,20 +58,19 @@ const named = new RegExp(
   'gi',
 );
 
-/** Enough of a value to judge it, in characters. */
 const judged = 120;
 const bareValue = new RegExp(String.raw`(?:(?![&;,][\w.-]{1,40}[=:]|</)${bare})*`, 'y');
 const noValue = /^(?:$|\[hidden|[{<]|(?:bearer|basic|token) \[hidden|(?:true|false|null|nil|none|bearer|basic|\*+)$)/i;
 const pathOrObject = /^(?:\/[a-z]+\/[a-z\d_./-]+|[a-z-]+\/[a-z][a-z\d]*[.-][a-z\d.-]+)$/;
-/** The first words of errors, as in "invalid token: expired". */
+/** These words start an error message, as in "invalid token: expired". */
 const errorWord =
   /^(?:expired|required|missing|failed|denied|refused|rejected|unauthorized|unexpected|not?|too|an?|the|invalid|incorrect|wrong|bad|empty|unknown|unable|can(?:not|'t)?|could|must|error|timeout|forbidden|context|dial|rpc|open|read|get|post|permission|server|eof|x509|asn1|http2|[45]\d\d|i\/o|input\/output|(?:net|crypto)\/\w+)$/i;
 
-/** Whether letters and digits are mixed in a word of at least this length. */
+/** Returns true if a word of at least this length mixes letters and digits. */
 const isRandom = (text: string, length: number): boolean =>
   text.split(/[^a-z\d]/i).some((word) => word.length >= length && /\d/.test(word) && /[a-z]/i.test(word));
 
-/** Where a value without quotes ends. Punctuation after it belongs to the sentence. */
+/** Trailing punctuation belongs to the sentence, not to the value. */
 function bareEnd(text: string, from: number): number {
   bareValue.lastIndex = from;
   bareValue.test(text);
@@ -80,7 +79,7 @@ function bareEnd(text: string, from: number): number {
   return end;
 }
 
-/** Where a value in quotes ends. Each level of quoting doubles the backslashes before a quote and adds one. */
+/** Each level of quoting doubles the backslashes before a quote and adds one. */
 function quotedEnd(text: string, from: number, opening: string): number {
   const own = opening.length - 1;
   let backslashes = 0;
@@ -96,7 +95,7 @@ function quotedEnd(text: string, from: number, opening: string): number {
 const valueEnd = (text: string, from: number, opening: string | undefined): number =>
   opening === undefined ? bareEnd(text, from) : quotedEnd(text, from, opening);
 
-/** A match of `named`, with the text around it. */
+/** A match of `secretNamePattern`, with the text around it. */
 interface NamedValue {
   readonly name: string;
   readonly isPassword: boolean;
@@ -104,11 +103,11 @@ interface NamedValue {
   readonly isQuoted: boolean;
   readonly value: string;
   readonly before: string;
-  /** The value and what follows it. */
+  /** The value and the text that follows it. */
   readonly after: string;
 }
 
-/** After a vague name, only the value of a variable or a random one is a secret. The kernel names public keys in hex. */
+/** Only a variable's value or a random value counts here. Hex is exempt, as the kernel names public keys in it. */
 function isSecretAfterVagueName({ name, before, separator, value }: NamedValue): boolean {
   if (separator === ' ') return isRandom(value, 14) && /[^\da-f:]/.test(value);
   if (separator === '=' && /^key$/i.test(name) && before.endsWith('_')) return true;
@@ -116,7 +115,7 @@ function isSecretAfterVagueName({ name, before, separator, value }: NamedValue):
   return isRandom(value, isLikeName ? 14 : 8) || /^[A-Z]{10,}$/.test(value);
 }
 
-/** A colon also stands between the parts of an error, but rarely after the name of a field such as `client_secret`. */
+/** A colon also separates the parts of an error, but rarely after a field name such as `client_secret`. */
 function isSecretAfterColon({ name, isPassword, isQuoted, value, before, after }: NamedValue): boolean {
   if (isQuoted) return true;
   if (errorWord.test(value)) return false;
@@ -125,14 +124,13 @@ function isSecretAfterColon({ name, isPassword, isQuoted, value, before, after }
   return isPassword || isField || !isSentence;
 }
 
-/** The next word is the value of a flag, or part of a sentence. There, "secret" stands before the name of an object. */
+/** The next word is either a flag's value or part of a sentence, in which "secret" precedes an object's name. */
 function isSecretNextWord({ name, isPassword, separator, isQuoted, value, before }: NamedValue): boolean {
   if (/(?:^|[\s"'])--?(?:\w[\w-]*)?$/.test(before)) return !value.startsWith('-');
   if (separator.includes(',') || name.toLowerCase() === 'secret') return false;
   return isPassword ? isQuoted || isRandom(value, 6) : isRandom(value, 10);
 }
 
-/** Whether what follows this match of `named` is a secret. */
 function namesSecret(text: string, match: RegExpExecArray): boolean {
   const { name = '', password, vague, separator = '', opening } = match.groups ?? {};
   const from = match.index + match[0].length;
@@ -165,13 +163,13 @@ function hideNamedValues(text: string): string {
   return result + text.slice(done);
 }
 
-/** Every secret that is found has one of these in or before it. Most lines have none, and cost only this search. */
+/** Every detectable secret contains or follows one of these. Most lines have none, and cost only this search. */
 const sign = new RegExp(
   String.raw`[@?&…]|pass|pwd|psk|token|secret|credential|auth|key|signature|session|bearer|basic|cookie|-u(?:ser)? |hooks|-begin|\.[a-z\d]{16}|[a-z\d+/]{20}|\\u0026|${tokenPrefixes}`,
   'i',
 );
 
-/** The same line without passwords, tokens and keys. It is for messages, because an ID can look like a key. Idempotent. */
+/** Hides passwords, tokens and keys, and is idempotent. Use it only on messages, as an ID can look like a key. */
 export function hideSecrets(line: string): string {
   if (!sign.test(line)) return line;
   const withoutShapes = shapes.reduce((rest, shape) => rest.replace(shape, `$1${hidden}`), line);

@@ -5,17 +5,17 @@ import { type LogOrder, placesAfter, placesBefore, placesFrom } from './order.ts
 import type { LogRing } from './ring.ts';
 
 /**
- * The lines that pass a test. It remembers the lines scanned so far: walks skip unscanned ones, and the counts grow.
- * The next `advance` scans new lines.
+ * The lines that pass a filter. Scanning is incremental: iteration skips unscanned lines, the counts grow as it
+ * proceeds, and the next `advance` picks up new lines.
  */
 export interface Selection extends LogOrder {
-  /** Scans more lines, newest first, for about `budgetMs` by this clock (ms). True if some are left. */
+  /** Scans more lines, newest first, for about `budgetMs` by the clock `now`. Returns true if some are left. */
   advance(budgetMs: number, now: () => number): boolean;
-  /** Scanned share of the kept lines, 0 to 1. */
+  /** The scanned share of the retained lines, from 0 to 1. */
   readonly progress: number;
 }
 
-/** @param options - withMarks: include marks in the sequence, but never count them */
+/** With `withMarks`, the sequence includes marks, but never counts them. */
 export function select(
   archive: LogArchive,
   test: LineTest,
@@ -73,7 +73,7 @@ export function select(
   };
 }
 
-/** The lane with the newest unscanned line; null if everything was scanned. */
+/** Returns the ring with the newest unscanned line, or null if everything has been scanned. */
 function newestOf(lanes: readonly RingHits[]): RingHits | null {
   let newest: RingHits | null = null;
   let newestTime = Number.NEGATIVE_INFINITY;

@@ -4,17 +4,17 @@ export type LogKind = 'service' | 'container' | 'kernel' | 'events' | 'earlier-b
 /** A time in a log, in ms since the epoch. */
 export interface LogMoment {
   readonly at: number;
-  /** A boot began then, and the lines before it are meant. */
+  /** If true, a boot started at this time, and the lines before it are the ones to show. */
   readonly isBeforeBoot: boolean;
 }
 
 export interface LogSource {
   readonly kind: LogKind;
-  /** The node, as passed to `-n`. */
+  /** The node's address, as passed to `-n`. */
   readonly address: string;
-  /** The service or the container's ID as listed by talosctl; `kernel` and `events` for those logs. */
+  /** The service name or the container ID as talosctl lists it, or `kernel` or `events` for those logs. */
   readonly name: string;
-  /** The log is opened for this moment, so all of its past is read. */
+  /** If set, the log is opened at this moment, so its whole history is read. */
   readonly moment?: LogMoment;
 }
 
@@ -22,18 +22,18 @@ export function serviceLog(address: string, name: string): LogSource {
   return { kind: 'service', address, name };
 }
 
-/** Kernel messages (`talosctl dmesg`). */
+/** These messages come from `talosctl dmesg`. */
 export function kernelLog(address: string): LogSource {
   return { kind: 'kernel', address, name: 'kernel' };
 }
 
-/** The kernel messages of an earlier boot (/var/log/kernel.log); without a moment, of the previous one. */
+/** Reads an earlier boot's kernel messages from /var/log/kernel.log, by default those of the previous boot. */
 export function earlierBootLog(address: string, moment?: LogMoment): LogSource {
   const kind = 'earlier-boot';
   return moment ? { kind, address, name: kind, moment } : { kind, address, name: 'previous-boot' };
 }
 
-/** Runtime events (`talosctl events`). */
+/** These events come from `talosctl events`. */
 export function eventLog(address: string): LogSource {
   return { kind: 'events', address, name: 'events' };
 }
@@ -46,18 +46,18 @@ export function sourceKey({ kind, address, name, moment }: LogSource): string {
   return `${kind} ${address} ${name}${moment ? ` ${moment.at}` : ''}`;
 }
 
-/** Talos logs without a service of that name (`talosctl logs controller-runtime`, Talos documentation). */
+/** These Talos logs have no service of the same name (see `talosctl logs controller-runtime` in the Talos docs). */
 export const logsWithoutService: readonly string[] = ['controller-runtime'];
 
-/** Talos runs these as static pods: they have the log of a container, and none of a service. */
+/** Talos runs these as static pods, so they have a container log but no service log. */
 export const staticPods: readonly string[] = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler'];
 
-/** Nearly all of this log are requests to its API, most of them ours. */
+/** machined's log consists almost entirely of API requests, most of them from this program. */
 export function hasRequests({ kind, name }: LogSource): boolean {
   return kind === 'service' && name === 'machined';
 }
 
-/** Printable, cannot be taken for a flag by talosctl, and cannot break the line it appears in. */
+/** A safe name is printable, cannot be mistaken for a talosctl flag, and cannot break the line it is in. */
 export function isUsableName(name: string): boolean {
   return /^[\x21-\x2c\x2e-\x7e][\x21-\x7e]*$/.test(name);
 }

@@ -12,10 +12,8 @@ const generatedEndingPattern = /(?:-[bcdfghjklmnpqrstvwxz2456789]{6,10})?-[bcdfg
 const workloadOf = (pod: string): string => pod.replace(generatedEndingPattern, '');
 
 /**
- * The container that has taken the place of one that has stopped: the same container of the same pod, or else of a new pod of
- * the same workload. Returns null if it has no successor yet.
- *
- * @param known - the containers that were listed together with the followed one, so they are replicas or earlier runs
+ * Finds the replacement of a stopped container in the same pod, or else in a new pod of the same workload, or returns
+ * null. The `known` containers were listed with the followed one, so they are replicas or earlier runs.
  */
 export function findSuccessor(
   followed: string,

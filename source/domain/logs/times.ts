@@ -1,16 +1,11 @@
 import { day, formatWholeUnit, hour, minute, second } from '../duration.ts';
 import { utcTime } from './format-time.ts';
 
-/** How to show the times of lines: local time, UTC or elapsed time. */
 export type TimeMode = 'local' | 'utc' | 'relative';
 
-/** Width of a time in every mode, in columns. */
 const width = 12;
 
-/**
- * A time (ms since the epoch) in 12 columns: `04:58:06.551`, on another day than `now` ` 11-22 04:58`, or relative `
- * 3 min`. Blank if null.
- */
+/** Returns `04:58:06.551` for today, `11-22 04:58` for another day, or `3 min`, padded to 12 columns. */
 export function clockText(time: number | null, mode: TimeMode, now: number): string {
   if (time === null) return ' '.repeat(width);
   return (mode === 'relative' ? agoText(now - time) : momentText(time, mode, now)).padStart(width);
@@ -19,7 +14,7 @@ export function clockText(time: number | null, mode: TimeMode, now: number): str
 const weekdays = ['Su', 'Mo', 'Tu', 'We', 'Th', 'Fr', 'Sa'];
 const sixDays = 6 * 24 * 60 * 60_000;
 
-/** The same in at most 8 columns: `04:58:06`, in the last days `Mo 04:58`, before that `11-22`. */
+/** Returns at most 8 columns: `04:58:06` for today, `Mo 04:58` for recent days, and `11-22` before that. */
 export function shortClockText(time: number | null, mode: TimeMode, now: number): string {
   if (time === null) return '';
   if (mode === 'relative') return agoText(now - time);
@@ -35,7 +30,7 @@ function momentText(time: number, mode: 'local' | 'utc', now: number): string {
   return shown.slice(0, 10) === dateTimeText(now, mode).slice(0, 10) ? shown.slice(11, 23) : shown.slice(5, 16);
 }
 
-/** `2026-11-23 04:58:06.551` */
+/** Returns e.g. `2026-11-23 04:58:06.551`. */
 export function dateTimeText(time: number, mode: 'local' | 'utc'): string {
   if (mode === 'utc') return new Date(time).toISOString().replace('T', ' ');
   const date = new Date(time);
@@ -64,8 +59,8 @@ const moment = /^(\d{4})-(\d\d)-(\d\d)(?:[T ](\d{1,2}):(\d\d)(?::(\d\d)(\.\d{1,9
 const problem = 'not a time: 04:20, 2026-11-23 04:20 (with Z for UTC), or 10m, 2h30m, 1d for that long ago';
 
 /**
- * Parses a time (ms since the epoch): `04:20[:31]` is the latest one that is not after `now`; also `2026-11-23`,
- * `2026-11-23 04:20[:31]`, RFC 3339, or `10m`, `-2h30m`, `1d` ago. Without a zone it is local time.
+ * Parses `04:20[:31]` (the latest such time up to `now`), `2026-11-23`, `2026-11-23 04:20[:31]`, RFC 3339, or an age
+ * such as `10m`, `-2h30m` or `1d` into epoch milliseconds. A time without a zone is local.
  */
 export function readTime(text: string, now: number): number | { readonly problem: string } {
   const trimmed = text.trim();
@@ -79,10 +74,10 @@ function readSpan(text: string, now: number): number | null {
   return now - (days ?? 0) * day - (hours ?? 0) * hour - (minutes ?? 0) * minute - (seconds ?? 0) * second;
 }
 
-/** Year, month (from 1), day, hours, minutes, seconds. */
+/** The parts are year, month (from 1), day, hours, minutes and seconds. */
 type Shown = readonly [number, number, number, number, number, number];
 
-/** null if there is no such time. `zone`: '' for local time. */
+/** Returns null if there is no such time. An empty `zone` means local time. */
 function timeOf(shown: Shown, fraction: string | undefined, zone: string): number | null {
   const utc = utcTime(...shown);
   if (utc === null) return null;
@@ -91,7 +86,7 @@ function timeOf(shown: Shown, fraction: string | undefined, zone: string): numbe
   return time + second * Number(fraction ?? 0);
 }
 
-/** Offset of a zone from UTC in ms; NaN if invalid. */
+/** Returns NaN if the offset is out of range. */
 function offsetOf(zone: string): number {
   const parts = /^([+-])(\d\d):?(\d\d)$/.exec(zone);
   if (parts === null) return 0;

@@ -3,19 +3,19 @@ import type { FileEntry } from '../tabs/files.ts';
 import { type DeviceCounters, deviceRates } from '../tabs/network.ts';
 import type { DiskMeter, TemperatureMeter, TrafficMeter } from './meters.ts';
 
-/** The use of /var; null if it is not mounted. Of several mounts in one place, the last one is visible. */
+/** Returns the usage of /var, or null if it is not mounted. Of several mounts there, the last is visible. */
 export function diskMeterOf(mounts: readonly Mount[]): DiskMeter | null {
   const mount = mounts.findLast(({ place }) => place === '/var');
   if (mount === undefined || mount.usedPercent === null) return null;
   return { usedPercent: mount.usedPercent, totalBytes: mount.totalBytes, fullness: fullnessOf(mount) };
 }
 
-/** The kernel's names for network cards and bonds. Pod and VLAN devices only count the same traffic again. */
+/** Matches network cards and bonds. Pod and VLAN devices would only count the same traffic again. */
 const uplinkNames = /^(?:bond|en|eth|wl|ib)[^.]*$/;
 
 const bytesOf = ({ received, sent }: DeviceCounters): number => received.bytes + sent.bytes;
 
-/** The link that has carried the most since boot. A bond counts what its ports carry, and wins a tie. */
+/** Compares the traffic since boot. A bond counts the traffic of its ports, and wins a tie with them. */
 function busiestLink(devices: readonly DeviceCounters[]): string | undefined {
   const uplinks = devices.filter(({ device }) => uplinkNames.test(device));
   const candidates = uplinks.length > 0 ? uplinks : devices.filter(({ device }) => device !== 'lo');
@@ -23,13 +23,13 @@ function busiestLink(devices: readonly DeviceCounters[]): string | undefined {
   return candidates.toSorted((a, b) => weight(b) - weight(a))[0]?.device;
 }
 
-/** /proc/net/dev, and when it was read, in ms. */
+/** A reading of /proc/net/dev, with its time in milliseconds. */
 export interface TrafficSample {
   readonly value: readonly DeviceCounters[];
   readonly at: number;
 }
 
-/** null if the counters went back, as after a reboot. */
+/** Returns null if the counters have decreased, as they do after a reboot. */
 export function trafficMeterOf(before: TrafficSample, now: TrafficSample): TrafficMeter | null {
   const link = busiestLink(now.value);
   if (link === undefined) return null;
@@ -38,17 +38,17 @@ export function trafficMeterOf(before: TrafficSample, now: TrafficSample): Traff
   return { link, receivedBitsPerSecond: 8 * received, sentBitsPerSecond: 8 * sent };
 }
 
-/** The names of hwmon chips whose `temp1` is the CPU: Intel, AMD, and the thermal zones of ARM boards. */
+/** On these hwmon chips (Intel, AMD and the thermal zones of ARM boards), `temp1` is the CPU. */
 export const isCpuChip = (name: string): boolean =>
   /^(?:coretemp|k10temp|zenpower|(?:cpu\d*|soc|package)[_-]thermal)$/.test(name);
 
-/** The devices behind such chips, most likely first. AMD's sensor is function 3 of PCI device 18. */
+/** The most likely device comes first. AMD's sensor is function 3 of PCI device 18. */
 const cpuDevices = [/\/coretemp\./, /:00:18\.3\//, /\/thermal_zone\d+\//];
 
-/** Each name costs a start of talosctl. */
+/** Reading each chip's name takes a separate talosctl process. */
 const mostChips = 4;
 
-/** The entries of /sys/class/hwmon that may measure the CPU, most likely first. The numbers can change with each boot. */
+/** Ranks the entries of /sys/class/hwmon that may measure the CPU. Their numbers can change with each boot. */
 export function likelyCpuChips(entries: readonly FileEntry[]): readonly string[] {
   const rank = ({ target }: FileEntry): number => {
     const at = cpuDevices.findIndex((device) => device.test(target ?? ''));
@@ -61,16 +61,16 @@ export function likelyCpuChips(entries: readonly FileEntry[]): readonly string[]
     .map(({ name }) => name);
 }
 
-/** A file of a sensor, which has thousandths of a degree; null if it cannot be a temperature. */
+/** A sensor file holds thousandths of a degree. Returns null if the value is not a plausible temperature. */
 export function celsiusOf(text: string): number | null {
   const celsius = /^\d+$/.test(text) ? Number(text) / 1000 : 0;
   return celsius > 0 && celsius < 150 ? celsius : null;
 }
 
-/** So many degrees below the critical limit count as hot. */
+/** A temperature within this margin of the critical limit counts as hot. */
 const hotMargin = 5;
 
-/** @param critical - the sensor's own limit; null if it has none */
+/** `critical` is the sensor's own limit, or null if it has none. */
 export function temperatureMeterOf(celsius: number, critical: number | null): TemperatureMeter {
   const margin = (critical ?? Number.POSITIVE_INFINITY) - celsius;
   return {

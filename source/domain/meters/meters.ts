@@ -6,7 +6,7 @@ import type { PodUse } from '../tabs/pods.ts';
 import { type RecentLoad, recentColumns } from './recent.ts';
 import { emptySeries, keptMinutes, type Series, seriesColumns, unmeasuredMark } from './series.ts';
 
-/** The use of /var. */
+/** The disk usage of /var. */
 export interface DiskMeter {
   readonly usedPercent: number;
   readonly totalBytes: number | null;
@@ -15,7 +15,7 @@ export interface DiskMeter {
 
 export interface TemperatureMeter {
   readonly celsius: number;
-  /** Judged by the sensor's own limit; null if it is well below that, or has none. */
+  /** This is null if the temperature is well below the sensor's own limit, or if the sensor has no limit. */
   readonly heat: 'hot' | 'critical' | null;
 }
 
@@ -26,12 +26,12 @@ export interface TrafficMeter {
   readonly sentBitsPerSecond: number;
 }
 
-/** The current values of a node; null: unknown. */
+/** The current values of a node. Unknown ones are null. */
 export interface Gauges {
   readonly disk: DiskMeter | null;
   readonly temperature: TemperatureMeter | null;
   readonly traffic: TrafficMeter | null;
-  /** The busiest first. */
+  /** The busiest pod comes first. */
   readonly pods: readonly PodUse[] | null;
   readonly recent: RecentLoad | null;
 }
@@ -41,11 +41,11 @@ export interface NodeMeters extends Gauges {
   readonly memory: Series;
 }
 
-/** What the graphs and gauges of the first screen show. */
+/** The data for the graphs and gauges on the first screen. */
 export interface Meters {
   /** The minute in which every series ends. */
   readonly minute: number;
-  /** Has a value for each minute in which the cluster was watched. */
+  /** This series has a value for each minute in which the cluster was watched. */
   readonly watched: Series;
   readonly byAddress: Readonly<Record<string, NodeMeters>>;
 }
@@ -58,16 +58,16 @@ export const metersOf = ({ byAddress }: Meters, address: string): NodeMeters =>
   (Object.hasOwn(byAddress, address) ? byAddress[address] : undefined) ?? noNodeMeters;
 
 export interface Graph {
-  /** In percent, newest last; null is a gap. */
+  /** The values are percentages, with the newest last. A null is a gap. */
   readonly values: readonly (number | null)[];
-  /** The time that its full width stands for. */
+  /** The time that the graph's full width covers. */
   readonly minutes: number;
 }
 
-/** Few scales, so that a graph seldom changes its scale. */
+/** There are only a few steps, so that a graph seldom changes its scale. */
 const scales = [20, 10, 5, 2];
 
-/** The longest scale at which about half of the graph is filled. */
+/** Picks the coarsest scale at which about half of the graph is filled. */
 function minutesPerColumn({ watched }: Meters, columns: number, mostMinutes: number): number {
   const longest = Math.max(1, Math.floor(Math.min(mostMinutes, keptMinutes) / columns));
   const isFilled = (scale: number): boolean => {
@@ -77,7 +77,7 @@ function minutesPerColumn({ watched }: Meters, columns: number, mostMinutes: num
   return [longest, ...scales.filter((scale) => scale < longest)].find(isFilled) ?? 1;
 }
 
-/** A graph of this width. All nodes get the same scale. */
+/** All nodes get the same scale. */
 export function graphOf(
   meters: Meters,
   address: string,
@@ -91,7 +91,7 @@ export function graphOf(
   return { values, minutes: scale * columns };
 }
 
-/** A graph of minutes once they fill half of it, and of the last seconds until then. */
+/** Uses the per-minute values once they fill half of the graph, and the per-second values until then. */
 export function largeGraphOf(
   meters: Meters,
   address: string,
@@ -104,7 +104,7 @@ export function largeGraphOf(
   return isFilled || recent === null ? { values, seconds: 60 * minutes } : recentColumns(recent, name, columns);
 }
 
-/** The CPU figure to show. `isRough`: it is the average since boot, because there is only one sample so far. */
+/** If there is only one sample so far, the value is the average since boot and `isRough` is true. */
 export function cpuFigure({ shown, facts }: NodeRecord): { percent: number; isRough: boolean } | null {
   if (shown.cpuPercent !== null) return { percent: shown.cpuPercent, isRough: false };
   const sample = lastValue(facts.cpu);
@@ -112,14 +112,14 @@ export function cpuFigure({ shown, facts }: NodeRecord): { percent: number; isRo
   return percent === null ? null : { percent, isRough: true };
 }
 
-/** What is on the screen, and therefore worth reading. */
+/** Describes which meters are on the screen, and therefore worth reading. */
 export interface WantedMeters {
-  /** The nodes whose /var and temperature are in the table. */
+  /** The nodes whose /var usage and temperature are shown in the table. */
   readonly rows: readonly string[];
-  /** The node of the card. */
+  /** The node that the card shows. */
   readonly card: string | null;
-  /** The nodes whose large graphs are shown; by default that of the card. */
+  /** The nodes whose large graphs are shown. The default is the card's node. */
   readonly graphs?: readonly string[];
-  /** The card has room for the busiest pods. */
+  /** Whether the card has space for the busiest pods. */
   readonly hasPods?: boolean;
 }

@@ -4,15 +4,15 @@ import { emptySeries, fillNewest, keptMinutes, type Series, seriesColumns, shift
 export interface RecentLoad {
   /** The second in which both series end, since the epoch. */
   readonly second: number;
-  /** How many of the newest seconds lie after the first measurement. */
+  /** The number of seconds in the series that come after the first measurement. */
   readonly seconds: number;
   readonly cpu: Series;
   readonly memory: Series;
 }
 
-/** A measurement of the time since the previous one. The values are percentages. */
+/** The load since the previous sample, in percent. */
 export interface LoadSample {
-  /** In ms since the epoch. */
+  /** The time is in epoch milliseconds. */
   readonly at: number;
   readonly cpu: number;
   readonly memory: number;
@@ -37,10 +37,9 @@ export function withLoadSample(before: RecentLoad | null, { at, cpu, memory }: L
   };
 }
 
-/** Seconds per column. */
 const scales = [8, 4, 2];
 
-/** The columns of a graph at the longest scale that the samples fill, and the time that its width stands for. */
+/** Returns the graph's columns at the coarsest scale that the samples fill, and the time that they cover. */
 export function recentColumns(
   recent: RecentLoad,
   name: 'cpu' | 'memory',

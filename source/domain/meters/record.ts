@@ -4,20 +4,20 @@ import { memoryPercent } from '../steady.ts';
 import { type Gauges, type Meters, metersOf, type NodeMeters, noGauges } from './meters.ts';
 import { awayMark, fillFrom, fillNewest, minuteOf, type Series, shiftSeries, unmeasuredMark } from './series.ts';
 
-/** The cluster at one step of the clock. */
+/** The state of the cluster at one tick of the clock. */
 export interface MeterStep {
   readonly nodes: Nodes;
-  /** In ms since the epoch. */
+  /** The time is in epoch milliseconds. */
   readonly clock: number;
-  /** A reading older than this is not recorded, e.g. after a suspend. In ms. */
+  /** A reading older than this, e.g. after a suspend, is not recorded. */
   readonly freshMs: number;
-  /** False if no endpoint responds. Then it is unknown whether a node is down. */
+  /** This is false if no endpoint responds, in which case it is unknown whether a node is down. */
   readonly canSee: boolean;
 }
 
 const isEmpty = (series: Series): boolean => series.every((value) => value === unmeasuredMark);
 
-/** The same meters, ending in another minute. Nodes without any history left are dropped. */
+/** Shifts all series to end in another minute, and drops the nodes that have no history left. */
 function movedTo(meters: Meters, minute: number): Meters {
   const by = minute - meters.minute;
   if (by === 0) return meters;
@@ -28,14 +28,14 @@ function movedTo(meters: Meters, minute: number): Meters {
   return { minute, watched: shiftSeries(meters.watched, by), byAddress: Object.fromEntries(moved) };
 }
 
-/** Percentages, or marks. */
+/** Each value is a percentage or one of the marks. */
 function valuesOf(node: NodeRecord, { clock, freshMs, canSee }: MeterStep): { cpu: number; memory: number } {
   if (canSee && isSilent(node)) return { cpu: awayMark, memory: awayMark };
   const { cpu, memory } = node.facts;
   const isAnswering = canSee && node.contact.state === 'answering';
   const isFresh = (at: number): boolean => isAnswering && clock - at <= freshMs;
   const hasCpu = cpu.status === 'ok' && isFresh(cpu.at);
-  // Unchanged memory keeps the time of its first reading, but is read as often as CPU.
+  // An unchanged memory value keeps the time of its first reading, but is read as often as the CPU.
   const hasMemory = memory.status === 'ok' && (hasCpu || isFresh(memory.at));
   return {
     cpu: (hasCpu ? node.cpuPercent : null) ?? unmeasuredMark,
@@ -48,10 +48,10 @@ function withNodes(meters: Meters, changed: readonly (readonly [string, NodeMete
   return { ...meters, byAddress: { ...meters.byAddress, ...Object.fromEntries(changed) } };
 }
 
-/** Records each node's first value of the clock's minute. Returns the same object if there is nothing new. */
+/** Records each node's first value of the current minute. Returns the same object if there is nothing new. */
 export function recordMeters(before: Meters, step: MeterStep): Meters {
   const meters = movedTo(before, minuteOf(step.clock));
-  // A step of the clock takes a little more than a minute, so now and then it passes two.
+  // A tick takes a little more than a minute, so it sometimes advances by two.
   const minutes = meters.minute - before.minute === 2 ? 2 : 1;
   const changed = Object.values(step.nodes.byId).flatMap((node) => {
     const [old, values] = [metersOf(meters, node.address), valuesOf(node, step)];
@@ -63,7 +63,7 @@ export function recordMeters(before: Meters, step: MeterStep): Meters {
   return { ...withNodes(meters, changed), watched: fillNewest(meters.watched, 0, minutes) };
 }
 
-/** Adds the series of an earlier session. What was measured in this one takes precedence. */
+/** Adds the series of an earlier session. Values from the current session take precedence. */
 export function withPastMeters(meters: Meters, past: Meters): Meters {
   const { watched, byAddress } = movedTo(past, meters.minute);
   const changed = Object.entries(byAddress).map(([address, { cpu, memory }]) => {
@@ -73,7 +73,7 @@ export function withPastMeters(meters: Meters, past: Meters): Meters {
   return { ...withNodes(meters, changed), watched: fillFrom(meters.watched, watched) };
 }
 
-/** A machine with a new address keeps its graphs. @param moved - the new addresses, by the old ones */
+/** Lets a machine keep its graphs when its address changes. `moved` maps old addresses to new ones. */
 export function withMovedMeters(meters: Meters, moved: Readonly<Record<string, string>>): Meters {
   const past = Object.entries(meters.byAddress).flatMap(([address, one]) => {
     const to = moved[address];

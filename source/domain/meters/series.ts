@@ -1,22 +1,22 @@
 /**
- * One percentage for each of the last `keptMinutes` minutes, newest last. It is never changed in place. Bytes keep the
- * history of 500 nodes below half a megabyte.
+ * One percentage per minute, with the newest last. A series is never changed in place. Using bytes keeps the history of
+ * 500 nodes below half a megabyte.
  */
 export type Series = Uint8Array;
 
 export const keptMinutes = 480;
 
-/** The node was not responding in this minute. */
+/** Marks a minute in which the node was not responding. */
 export const awayMark = 254;
-/** Nothing was measured in this minute. */
+/** Marks a minute in which nothing was measured. */
 export const unmeasuredMark = 255;
 
 export const emptySeries: Series = new Uint8Array(keptMinutes).fill(unmeasuredMark);
 
-/** Minutes since the epoch. @param at - in ms since the epoch */
+/** `at` is in epoch milliseconds. */
 export const minuteOf = (at: number): number => Math.floor(at / 60_000);
 
-/** The same series, ending so many minutes later (negative: earlier). New minutes are unmeasured. */
+/** Moves the end of the series forwards, or backwards if `minutes` is negative. New minutes are unmeasured. */
 export function shiftSeries(series: Series, minutes: number): Series {
   if (minutes === 0) return series;
   if (Math.abs(minutes) >= keptMinutes) return emptySeries;
@@ -26,7 +26,7 @@ export function shiftSeries(series: Series, minutes: number): Series {
   return next;
 }
 
-/** Fills the unmeasured ones among the newest minutes with a percentage or a mark. */
+/** Writes a percentage or a mark into those of the newest minutes that are unmeasured. */
 export function fillNewest(series: Series, value: number, minutes: number): Series {
   const from = keptMinutes - minutes;
   if (value === unmeasuredMark || !series.includes(unmeasuredMark, from)) return series;
@@ -37,7 +37,7 @@ export function fillNewest(series: Series, value: number, minutes: number): Seri
 export const fillFrom = (series: Series, other: Series): Series =>
   series.map((value, at) => (value === unmeasuredMark ? (other[at] ?? value) : value));
 
-/** The mean of the measured minutes. An outage is always a gap, so that a short one stays visible in a long graph. */
+/** Averages the measured minutes. Any outage makes a gap, so that a short one stays visible in a long graph. */
 function columnOf(minutes: Series): number | null {
   if (minutes.includes(awayMark)) return null;
   const measured = minutes.filter((value) => value !== unmeasuredMark);
@@ -45,10 +45,8 @@ function columnOf(minutes: Series): number | null {
 }
 
 /**
- * The newest columns of a graph; null is a gap. Columns begin at multiples of their width, so only the newest one changes
- * until the graph moves on.
- *
- * @param newest - the minute in which the series ends
+ * Returns the newest columns of a graph, with null for a gap. Columns start at multiples of their width, so only the
+ * last one changes until the graph scrolls. `newest` is the minute in which the series ends.
  */
 export function seriesColumns(
   series: Series,

@@ -11,27 +11,26 @@ import { counted, joinFirst, listed } from '../words.ts';
 import type { Going } from './going-down.ts';
 import type { Afterwards, ApplyTask, PowerTask } from './types.ts';
 
-/** How a staged configuration takes effect: the reboot is a step of its own, with a drain. */
+/** A staged configuration takes effect through a separate reboot step, with a drain. */
 export const rebootOfStaged = { kind: 'reboot', mode: 'default', drain: true } as const satisfies PowerTask;
 
-/** More nodes without a change are counted. */
+/** If more nodes share a finding, only their number is shown. */
 const mostNames = 5;
-/** Of what stays on a node; JSON has all. */
+/** This limits the list of fields that stay on a node. The JSON output has all of them. */
 const mostPlaces = 12;
 
 const reading: ChangeStanding = { kind: 'reading' };
 
-/** What is known about the new configuration of a node. */
+/** Returns the status of a node's new configuration. */
 export const changeOn = ({ survey }: PlanInput, address: string): ChangeStanding =>
   survey.changes?.[address] ?? reading;
 
-/** What only the node has and keeps, by place. */
+/** Returns the paths of the fields that only the node has, and that it keeps. */
 export function staysOn(standing: ChangeStanding): readonly string[] {
   if (standing.kind === 'ready') return standing.change.stays ?? [];
   return (standing.kind === 'left out' && standing.stays) || [];
 }
 
-/** What goes from the node. */
 export const removalsIn = ({ differences }: NodeChange): readonly Difference[] =>
   differences.filter(({ folder }) => folder === undefined);
 
@@ -40,11 +39,11 @@ export function methodOn(input: PlanInput, address: string): Method | null {
   return standing.kind === 'ready' ? standing.change.method : null;
 }
 
-/** Only a staged configuration needs a reboot. */
+/** Returns true if the task applies a configuration without a reboot. Only a staged one needs a reboot. */
 export const staysUp = (input: PlanInput, { kind }: PowerTask, address: string): boolean =>
   kind === 'apply' && methodOn(input, address) !== 'staged';
 
-/** True if the task stops the node's API server. A Kubernetes upgrade has its own rule, for each of its steps. */
+/** A Kubernetes upgrade is excluded, because it has its own rule for each of its steps. */
 export function stopsApiServer(input: PlanInput, task: PowerTask, { record }: Going): boolean {
   const role = roleOfNode(record);
   if (role === 'worker' || (task.kind === 'apply' && task.upgrade)) return false;
@@ -53,7 +52,6 @@ export function stopsApiServer(input: PlanInput, task: PowerTask, { record }: Go
   return standing.kind === 'ready' && podsChangedBy(standing.change, role).includes('control plane');
 }
 
-/** The length of its trial, in seconds. */
 function trialOn(input: PlanInput, { trial }: ApplyTask, address: string): number {
   const standing = changeOn(input, address);
   const node = input.nodes.find((one) => one.address === address);
@@ -61,7 +59,7 @@ function trialOn(input: PlanInput, { trial }: ApplyTask, address: string): numbe
   return trialWith(trial, podsChangedBy(standing.change, roleOfNode(node)));
 }
 
-/** null while the new configuration is not ready. */
+/** Returns null while the new configuration is not ready. */
 export function applyCommandFor(input: PlanInput, task: ApplyTask, address: string): readonly string[] | null {
   const method = methodOn(input, address);
   return method === null ? null : applyCommand(method, trialOn(input, task, address));
@@ -76,7 +74,7 @@ const ways: Readonly<Record<Method, (task: ApplyTask) => string>> = {
   written: () => 'without a trial: only an upgrade or installation uses it',
 };
 
-/** What happens to the node, a sentence each: how it is applied, then each change. */
+/** Returns a sentence on how the configuration is applied, followed by one for each change. */
 export function applyDoes(input: PlanInput, task: ApplyTask, address: string): readonly string[] {
   const standing = changeOn(input, address);
   if (standing.kind !== 'ready') return [];
@@ -88,7 +86,7 @@ export function applyDoes(input: PlanInput, task: ApplyTask, address: string): r
   return [`${counted(lines.length, 'change')}${removals}, ${way}`, ...lines];
 }
 
-/** What is left to do after an upgrade of Kubernetes. What is safe then depends on what is staged or on trial. */
+/** Which follow-up is safe after a Kubernetes upgrade depends on what is staged or on trial. */
 export const afterKubernetes: readonly Afterwards[] = [
   {
     address: null,
@@ -97,7 +95,7 @@ export const afterKubernetes: readonly Afterwards[] = [
   },
 ];
 
-/** Whether every node has its new configuration, and what it does not bring. */
+/** Reports the nodes whose new configuration is blocked or left out, and what it does not change. */
 export function configurationFindings(
   input: PlanInput,
   addresses: readonly string[],
@@ -131,7 +129,7 @@ export function configurationFindings(
 const howToRemove = (): string =>
   `to remove it, set "only on the node" to remove, or run: ${talosTuiLine('apply', '--remove')}`;
 
-/** One line for all nodes with the same reason: there may be hundreds. */
+/** Nodes with the same reason share one finding, because there may be hundreds. */
 function sharedFindings(
   { nodes }: PlanInput,
   found: readonly { readonly address: string; readonly reason: string }[],
@@ -147,6 +145,6 @@ function sharedFindings(
   });
 }
 
-/** The first node whose new configuration is still being made; null if there is none. */
+/** Returns the first node whose new configuration is still being prepared, or null. */
 export const unreadChange = (input: PlanInput, going: readonly Going[]): Going | null =>
   going.find(({ record: { address } }) => changeOn(input, address).kind === 'reading') ?? null;

@@ -46,7 +46,7 @@ const titles: Readonly<Record<PowerCheckId, string>> = {
   wipe: 'Data to wipe',
 };
 
-/** What each check says if it finds nothing. */
+/** Returns the text that each check shows if it has no findings. */
 function passedWords({ etcd }: PlanInput, going: readonly Going[]): Readonly<Record<PowerCheckId, string>> {
   const name = going.length === 1 ? going[0]?.name : undefined;
   const hasMember = going.some(({ loss }) => loss.role !== 'worker');
@@ -147,7 +147,7 @@ export function listPowerChecks(
     ...runSharedRules(input, task, going, gone),
     'api-servers': checkApiServers(input, stopping),
   };
-  // A node that goes down may do so because of its problems.
+  // Only the other nodes' problems count, because a node may be going down precisely to fix its own.
   const others = input.nodes.filter((node) => !records.includes(node));
   const found: Readonly<Record<PowerCheckId, readonly Finding[]>> = {
     session: sessionFindings(input, task),

@@ -28,7 +28,7 @@ export function describeQuorumWarning(
   return [finding('warning', reason, null, { address })];
 }
 
-/** The API servers that the task stops. Without quorum none of them serves, and the etcd checks already say that. */
+/** Cases without a quorum are skipped, because no API server works then and the etcd checks report that. */
 export function stoppingServers(
   input: PlanInput,
   task: PowerTask,
@@ -45,7 +45,7 @@ export function stoppingServers(
   });
 }
 
-/** What blocks the eviction of its pods during a drain. */
+/** Reports what would block the eviction of the node's pods during a drain. */
 function drainFindings(
   report: KubernetesReport,
   task: PowerTask,
@@ -62,7 +62,7 @@ function drainFindings(
   return [finding('warning', reason, first.remedy, { address }), ...stuck];
 }
 
-/** What blocks the drain before a new kubelet. The node stays up. */
+/** Reports what would block the drain before a kubelet upgrade, during which the node stays up. */
 export function kubeletDrainFindings(input: PlanInput, task: PowerTask, going: Going): readonly Finding[] {
   const report = lastValue(input.survey.cluster.kubernetes);
   if (!report || !drainsForKubelet(input, task, going)) return [];
@@ -75,7 +75,7 @@ function deniedKubeconfig(input: PlanInput): Failure | null {
   return message === null ? null : { kind: 'permission', message, hint: 'use a talosconfig with os:admin' };
 }
 
-/** What happens to its pods, and what is unknown about that. */
+/** Reports what happens to the node's pods, and what could not be checked. */
 export function kubernetesFindings(input: PlanInput, task: PowerTask, going: Going): readonly Finding[] {
   const { record, name } = going;
   const about = { address: record.address };
@@ -127,7 +127,7 @@ function unreachedFinding(
   );
 }
 
-/** Other nodes that are not Ready: fewer places for the evicted pods. */
+/** Warns about other nodes that are not Ready, because they cannot take the evicted pods. */
 export function readyFindings(input: PlanInput, going: readonly Going[]): readonly Finding[] {
   const others = input.nodes
     .filter((node) => !going.some(({ record }) => record === node))
@@ -138,7 +138,7 @@ export function readyFindings(input: PlanInput, going: readonly Going[]): readon
   return [finding('warning', `not ready in Kubernetes: ${names}`, 'check them first')];
 }
 
-/** Contradictions and risks in the choice of what to wipe. */
+/** Reports contradictions and risks in the choice of what to wipe. */
 export function wipeFindings(task: PowerTask, going: readonly Going[]): readonly Finding[] {
   if (task.kind !== 'reset') return [];
   const leavesMember = going.some(({ loss, endsCluster }) => loss.role !== 'worker' && !endsCluster);

@@ -20,20 +20,16 @@ import {
 /** 30 minutes is also talosctl's default. It is passed explicitly so that users see it. */
 const waiting = ['--wait', '--timeout', '30m'];
 
-/** What the flags depend on. */
 interface PowerCommandInput {
-  /** The version of the talosctl to run; null if unknown: then use only flags that every talosctl has. */
+  /** If the version is unknown (null), only flags that every talosctl has are used. */
   readonly talosctlVersion: string | null;
-  /**
-   * talosctl's drain timeout in seconds; null if talosctl does not drain. Only for a reboot: in the other cases the
-   * node drains itself.
-   */
+  /** This is null if talosctl does not drain. It applies only to a reboot, as otherwise the node drains itself. */
   readonly drainSeconds: number | null;
 }
 
 /**
- * The command for one node. `rollback` has no flags and does not wait. By default a reset powers off, wipes everything
- * and leaves gracefully (cmd/talosctl/cmd/talos/reset.go), so always pass these flags.
+ * `rollback` has no flags and does not wait. A reset's flags are always passed, because by default it powers off, wipes
+ * everything and leaves gracefully (cmd/talosctl/cmd/talos/reset.go).
  */
 export function powerCommand(task: PowerCommandTask, input: PowerCommandInput): readonly string[] {
   switch (task.kind) {
@@ -48,7 +44,7 @@ export function powerCommand(task: PowerCommandTask, input: PowerCommandInput): 
   }
 }
 
-/** @param mode - `default` is not passed, because every version does that anyway */
+/** The mode `default` is not passed, because every version uses it anyway. */
 function rebootCommand(mode: string, { talosctlVersion, drainSeconds }: PowerCommandInput): readonly string[] {
   const isNewProgram = isFrom('1.13', talosctlVersion) === true;
   return [
@@ -73,7 +69,7 @@ function resetCommand({ graceful, reboot, wipeMode, labels, userDisks }: Reset):
   ];
 }
 
-/** What happens to a node, one sentence each, in order. */
+/** Returns one sentence for each thing that happens to the node, in order. */
 export function doesOf(input: PlanInput, task: PowerTask, going: Going): readonly string[] {
   if (task.kind === 'apply') return applyDoes(input, task, going.record.address);
   const { isDrained } = drainOf(input, task, going);
@@ -82,7 +78,7 @@ export function doesOf(input: PlanInput, task: PowerTask, going: Going): readonl
     : ['The node is not drained; its pods stop with it.'];
   switch (task.kind) {
     case 'reboot':
-      // The `reboot` command is confirmed with this plan, not with the question of its run.
+      // The waits are listed here because the `reboot` command is confirmed from this plan, not during its run.
       return [...drained, ...(isDrained ? waitsOf(input, going) : []), rebootWords[task.mode]];
     case 'shutdown':
       return [...drained, 'Its services stop and the machine powers off. Someone has to power it on again.'];
@@ -131,7 +127,6 @@ function wipeWords(task: Reset): readonly string[] {
   ];
 }
 
-/** The state of the machine afterwards. */
 function endWords(task: Reset, { endsCluster, loss }: Going): string {
   if (!task.reboot) return 'The machine powers off.';
   if (comesBack(task)) {

@@ -9,32 +9,30 @@ import { quorumOf } from '../quorum.ts';
 import { whyNotAllowed } from '../roles.ts';
 import { comesBack, type PowerTask, wipesEphemeral } from './types.ts';
 
-/** A node that goes down, and what etcd loses with it. */
+/** A node that goes down, and the effect that this has on etcd. */
 export interface Going {
   readonly record: NodeRecord;
   readonly name: string;
   readonly loss: Loss;
-  /** True if the cluster is gone afterwards: the last etcd member, or the last control plane's configuration. */
+  /** Whether the task destroys the cluster, by wiping the last etcd member or control plane configuration. */
   readonly endsCluster: boolean;
 }
 
-/** A node that a run already took down. */
 export interface Gone {
   readonly address: string;
-  /** Its etcd member; null if there was none or it is unknown. */
+  /** The ID of the node's etcd member, or null if it had none or it is unknown. */
   readonly memberId: string | null;
 }
 
-/** True if the task removes or stops the node's etcd member. */
+/** Returns true if the task removes or stops the node's etcd member. */
 export function losesMember(task: PowerTask): boolean {
   if (task.kind === 'reset') return !comesBack(task) || wipesEphemeral(task);
   return task.kind === 'shutdown';
 }
 
 /**
- * The nodes in order, each with what the earlier ones leave of etcd.
- *
- * @param gone - nodes that a run already took down; members that left etcd are no longer in its list
+ * Lists the nodes in order, each with the state that the earlier ones leave etcd in. `gone` are the nodes that the run
+ * has already taken down. Members that have left etcd are no longer in its list.
  */
 export function goingNodes(
   input: PlanInput,
@@ -58,7 +56,7 @@ export function goingNodes(
   });
 }
 
-/** True if this is the last control plane, so the cluster is gone with it. */
+/** Returns true if all other control planes go down first, so that the cluster ends with this one. */
 export function isLastControlPlane(
   input: PlanInput,
   records: readonly NodeRecord[],
@@ -67,7 +65,7 @@ export function isLastControlPlane(
 ): boolean {
   const before = records.slice(0, records.indexOf(record));
   const controlPlanes = input.nodes.filter((node) => roleOfNode(node) !== 'worker');
-  // The user may have selected only some nodes; the others are still alive.
+  // The user may have selected only some nodes, and the others are then still running.
   if ((input.etcd.memberCount ?? 0) > controlPlanes.length) return false;
   return controlPlanes
     .filter((node) => node !== record)
@@ -77,13 +75,13 @@ export function isLastControlPlane(
 interface Drain {
   /** Whether talosctl or the node itself evicts the pods before the node goes down. */
   readonly isDrained: boolean;
-  /** Why it is not drained although requested; null if it is drained or that was not requested. */
+  /** The reason why a requested drain is skipped, or null if the node is drained or no drain was requested. */
   readonly whyNot: string | null;
 }
 
 /**
- * Who drains: for a reboot, talosctl 1.13 and newer, and only on request. For a shutdown and a graceful reset, the node
- * itself (machined's sequences, and the recordings).
+ * For a reboot, talosctl 1.13 or newer drains the node, and only on request. For a shutdown or a graceful reset, the
+ * node drains itself (according to machined's sequences and the recordings).
  */
 export function drainOf(input: PlanInput, task: PowerTask, going: Going): Drain {
   if (!isWanted(task)) return { isDrained: false, whyNot: null };
@@ -97,10 +95,10 @@ function isWanted(task: PowerTask): boolean {
   return task.kind === 'reboot' && task.drain;
 }
 
-/** The node uses its kubelet's kubeconfig, so it does not matter what we can reach. */
+/** The node drains itself with its kubelet's kubeconfig, so it does not matter what this computer can reach. */
 export const drainsItself = ({ kind }: PowerTask): boolean => kind === 'shutdown' || kind === 'reset';
 
-/** E.g. when shutting down all nodes: the API server stops working once the earlier ones have taken quorum away. */
+/** When all nodes shut down, for example, the API server stops once the earlier ones have broken the quorum. */
 function whyNoKubernetes({ etcd }: PlanInput, { loss }: Going): string | null {
   const voters = (etcd.members ?? []).filter(({ learner }) => !learner);
   const left = voters.filter(({ id, healthy }) => healthy && !loss.down.includes(id));

@@ -24,11 +24,11 @@ import {
   wipesState,
 } from './types.ts';
 
-/** No node is left that could remove a member or a Node object. */
+/** No other follow-up applies, because no node is left that could remove a member or a Node object. */
 const again = (): string =>
   `The cluster is gone. To start a new one, run ${talosctlLine('bootstrap', '-n', 'ADDRESS')} on one control plane; to restore an etcd snapshot, add --recover-from=FILE.`;
 
-/** What remains to do after the last node. */
+/** Lists what remains to be done after the last node. */
 function afterwardsOf(task: PowerTask, going: readonly Going[]): readonly Afterwards[] {
   if (task.kind === 'apply' && task.upgrade) return afterKubernetes;
   if (task.kind === 'shutdown') {
@@ -58,8 +58,8 @@ function afterwardsOf(task: PowerTask, going: readonly Going[]): readonly Afterw
 }
 
 /**
- * For a shutdown or reset, control planes go last because the workers need them. Otherwise the same order as an
- * upgrade: the etcd leader is the last control plane. A Kubernetes upgrade starts with the API servers that it repairs.
+ * For a shutdown or reset, control planes go last because the workers need them. Otherwise the order is that of an
+ * upgrade, with the etcd leader as the last control plane. A Kubernetes upgrade first repairs API servers.
  */
 function ordered(input: PlanInput, { task, addresses }: PowerRequest) {
   const isLeft = (address: string): boolean => task.kind === 'apply' && changeOn(input, address).kind === 'left out';
@@ -137,10 +137,8 @@ function verdictOf(
 }
 
 /**
- * The current plan for a request: each node with its exact command, its effects and what blocks it. Each node is judged
- * by what the earlier ones leave of etcd.
- *
- * @param gone - nodes that a run already took down
+ * Builds the plan for a request, with each node's exact command, effects and blockers. Each node is assessed in the
+ * state that the earlier ones leave etcd in. `gone` are the nodes that a run has already taken down.
  */
 export function makePowerPlan(input: PlanInput, request: PowerRequest, gone: readonly Gone[] = []): PowerPlan {
   const { task } = request;

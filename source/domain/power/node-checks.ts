@@ -24,7 +24,6 @@ import type { Going } from './going-down.ts';
 import { rollbackFindings } from './rollback.ts';
 import { type PowerCommandTask, type PowerTask, wipesState, wipesTalos } from './types.ts';
 
-/** What this session may not do. */
 export function sessionFindings(input: PlanInput, { kind }: PowerTask): readonly Finding[] {
   const denied = whyNotAllowed(input, kind);
   return [
@@ -33,13 +32,13 @@ export function sessionFindings(input: PlanInput, { kind }: PowerTask): readonly
   ];
 }
 
-/** Whether the node next boots with whatever is on its disk. A run that applies a configuration knows what that is. */
+/** Whether the node next boots an unknown configuration from its disk. An apply run knows what it stored. */
 export function bootsFromDisk(task: PowerTask): boolean {
   if (task.kind === 'apply' || task === rebootOfStaged) return false;
   return task.kind !== 'reset' || !wipesState(task);
 }
 
-/** Whether the node goes down, and then boots the default entry that it has now. */
+/** Whether the node goes down and then boots its current default boot entry. */
 export function bootsDefault(input: PlanInput, task: PowerTask, address: string): boolean {
   if (task.kind === 'rollback' || staysUp(input, task, address)) return false;
   return task.kind !== 'reset' || !wipesTalos(task);
@@ -73,8 +72,8 @@ const participles: Readonly<Record<PowerCommandTask['kind'], string>> = {
 };
 
 /**
- * Talos in a container refuses all of these, except for a reset: that stops the container, and wipes nothing
- * (Mode.capabilities and Sequencer.Reset in its source).
+ * Talos in a container refuses all power commands except reset, which only stops the container and wipes nothing
+ * (Mode.capabilities and Sequencer.Reset in the Talos source).
  */
 export function platformFindings({ kind }: PowerCommandTask, { record, name }: Going): readonly Finding[] {
   if (!isContainer(record)) return [];
@@ -102,21 +101,21 @@ function modeFindings(
   ];
 }
 
-/** From here on, an upgrade may leave out a minor: the other system may be two minors older. */
+/** From this version on, an upgrade may skip a minor, so the other installation may be two minors older. */
 const firstWithLeap = '1.15';
 
 /**
- * Whether the previous Talos can read the configuration on the disk, and keeps the Kubernetes version. Talos does not report its version: it is taken for the oldest
- * that an upgrade can come from. It may as well be of the same minor, so this can be overridden.
+ * Checks that the previous Talos can read the stored configuration and keeps the Kubernetes version. Talos does not
+ * report that version, so the oldest possible one is assumed and the blockers can be overridden.
  */
 export function documentFindings(input: PlanInput, { record, name }: Going): readonly Finding[] {
   const version = talosVersionOf(record);
   const minor = version === null ? null : minorOf(version);
   const previous = minor === null ? null : minorAfter(minor, isFrom(firstWithLeap, version) ? -2 : -1);
-  // The node boots the version that it runs now.
+  // If `isRead` is set, the rollback boots the version that is already running.
   if (previous === null || rollbackTarget(input, record)?.isRead) return [];
   const { configuration } = surveyOf(input.survey, record.address);
-  // The check says that it is still reading.
+  // While the configuration loads, the check has the status `reading`.
   if (configuration.status === 'loading') return [];
   const reason = configurationAgainst(name, configuration, version, `v${previous}.0`);
   const least = minorAfter(previous);
@@ -138,7 +137,7 @@ export function documentFindings(input: PlanInput, { record, name }: Going): rea
   ];
 }
 
-/** What happens to the Kubernetes API if the cluster endpoint is one of the nodes going down. */
+/** Warns that kubectl will fail if the cluster endpoint is one of the nodes going down. */
 export function clusterEndpointFindings(
   input: PlanInput,
   task: PowerTask,
@@ -155,8 +154,8 @@ export function clusterEndpointFindings(
 }
 
 /**
- * Talos moves a virtual IP only when its holder's etcd stops, or its API server's pod is gone at one of the checks every 15 s
- * (operator/vip.go), and has no call to move it. The holder's API server must restart in any order of nodes.
+ * Talos moves a virtual IP only when the holder's etcd stops or a check (every 15 s) finds its API server pod gone
+ * (operator/vip.go). No API call moves it, so no order of nodes avoids the outage.
  */
 export function virtualIpFindings({ survey }: PlanInput): readonly Finding[] {
   const addresses = [...virtualHosts(survey)];

@@ -13,7 +13,7 @@ import { changeOn, rebootOfStaged, staysUp } from './apply.ts';
 import { drainOf, drainsItself, type Going } from './going-down.ts';
 import { comesBack, type PowerTask } from './types.ts';
 
-/** True if the node is drained for a new kubelet. A plan covers all parts, the check before a step only its own. */
+/** A plan considers all parts of the upgrade, but the check before a step considers only that step's part. */
 export function drainsForKubelet(input: PlanInput, task: PowerTask, { record }: Going): boolean {
   const standing = changeOn(input, record.address);
   if (task.kind !== 'apply' || !task.upgrade || standing.kind !== 'ready') return false;
@@ -22,7 +22,7 @@ export function drainsForKubelet(input: PlanInput, task: PowerTask, { record }: 
   return parts.some((part) => isDrainedFor({ ...upgrade, part }));
 }
 
-/** The nodes that go down or are drained, in order. */
+/** Lists the nodes that go down or are drained, in execution order. */
 function outagesOf(input: PlanInput, task: PowerTask, going: readonly Going[]): readonly Outage[] {
   return going.flatMap((one) => {
     const { address } = one.record;
@@ -36,12 +36,11 @@ function outagesOf(input: PlanInput, task: PowerTask, going: readonly Going[]): 
 
 const staysDown = (task: PowerTask): boolean => task.kind === 'shutdown' || (task.kind === 'reset' && !comesBack(task));
 
-/** What the storage systems have against the task. */
 export function powerStorageFindings(input: PlanInput, task: PowerTask, going: readonly Going[]): readonly Finding[] {
   return outageFindings(input, outagesOf(input, task, going), staysDown(task));
 }
 
-/** Pods that may take longer to stop than the task's drain waits. */
+/** Warns about pods that may take longer to stop than the drain timeout. */
 export function slowDrainFindings(input: PlanInput, task: PowerTask, going: readonly Going[]): readonly Finding[] {
   const report = lastValue(input.survey.cluster.kubernetes);
   const drained = outagesOf(input, task, going)
@@ -51,7 +50,7 @@ export function slowDrainFindings(input: PlanInput, task: PowerTask, going: read
   return report ? slowPodFindings(report, drained, input.choices.drainTimeout, downAtOnce) : [];
 }
 
-/** Virtual machines that will not migrate, and controllers that may undo the task. */
+/** Reports virtual machines that will not migrate and controllers that may undo the task. */
 export function addOnFindings(input: PlanInput, task: PowerTask, going: readonly Going[]): readonly Finding[] {
   const report = lastValue(input.survey.cluster.kubernetes);
   const drained = outagesOf(input, task, going).filter(({ isDrained }) => isDrained);
@@ -64,7 +63,7 @@ export function addOnFindings(input: PlanInput, task: PowerTask, going: readonly
   ];
 }
 
-/** The replicas that a reset wipes. A replica on an earlier node is no safety. */
+/** Warns about replicas lost in a reset. A copy on a node that is reset earlier does not count. */
 export function wipedReplicaFindings(input: PlanInput, task: PowerTask, going: readonly Going[]): readonly Finding[] {
   const { kubernetes } = input.survey.cluster;
   if (task.kind !== 'reset') return [];

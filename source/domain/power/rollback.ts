@@ -7,7 +7,6 @@ import type { PlanInput } from '../preflight/plan.ts';
 import type { Finding } from '../preflight/survey.ts';
 import { compareVersions } from '../versions.ts';
 
-/** What a rollback boots, in a sentence. */
 export function rollbackDoes(input: PlanInput, record: NodeRecord): string {
   const target = rollbackTarget(input, record);
   if (target === null) return 'It boots its other Talos installation with its current configuration.';
@@ -16,7 +15,7 @@ export function rollbackDoes(input: PlanInput, record: NodeRecord): string {
     : `It boots its other Talos installation, last known as ${target.version}, with its current configuration.`;
 }
 
-/** Warns if the version is unknown, newer, or of an older minor on a control plane. */
+/** Warns if the target version is unknown or newer, or if a control plane returns to an older minor. */
 export function rollbackFindings(input: PlanInput, record: NodeRecord, name: string): readonly Finding[] {
   const [running, target] = [talosVersionOf(record), rollbackTarget(input, record)?.version];
   const warning = (reason: string, remedy: string) => [finding('warning', reason, remedy, { address: record.address })];

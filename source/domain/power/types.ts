@@ -2,30 +2,26 @@ import type { Role } from '../node.ts';
 import type { Check, OverrideOf, PlannedCommand } from '../preflight/plan.ts';
 import type { KubernetesUpgrade } from '../upgrade-k8s/images.ts';
 
-/**
- * `default` boots the new kernel from the running one (kexec); `force` skips the clean shutdown (talosctl 1.12 and
- * newer).
- */
+/** `default` boots the new kernel with kexec. `force` skips the clean shutdown and needs talosctl 1.12+. */
 export type RebootMode = 'default' | 'powercycle' | 'force';
 
 type WipeMode = 'all' | 'system-disk' | 'user-disks';
 
-/** Gives nodes a new configuration: on trial first, or with a reboot where Talos needs one. */
+/** Applies a new configuration to nodes, on trial first, or with a reboot if Talos needs one. */
 export interface ApplyTask {
   readonly kind: 'apply';
-  /** The folder of configurations, what the user has edited, or only the images of `upgrade`. */
+  /** The change comes from the configuration folder, from the user's edit, or from the images of `upgrade`. */
   readonly source: 'folder' | 'edit' | 'upgrade';
-  /** How long a trial lasts unless it is kept, in seconds. */
+  /** The trial reverts after this many seconds unless it is confirmed. */
   readonly trial: number;
-  /** Also applies Kubernetes versions, even older ones. */
+  /** If true, changes of Kubernetes versions are applied too, even downgrades. */
   readonly kubernetes: boolean;
-  /** Also removes what only the node has. Journals of before lack it. */
+  /** If true, settings that exist only on the node are removed. Older journals lack this field. */
   readonly removes?: boolean | undefined;
-  /** Another Kubernetes version. What runs well is kept without a question, and anything else reverts. */
+  /** This is set for a Kubernetes upgrade. A healthy result is kept without asking; any other is reverted. */
   readonly upgrade?: KubernetesUpgrade | undefined;
 }
 
-/** What to do with each node. */
 export type PowerTask =
   | { readonly kind: 'reboot'; readonly mode: RebootMode; readonly drain: boolean }
   /** `force` skips the drain. */
@@ -33,24 +29,24 @@ export type PowerTask =
   | { readonly kind: 'rollback' }
   | {
       readonly kind: 'reset';
-      /** Cordons, drains and leaves etcd. */
+      /** If true, the node is cordoned and drained, and leaves etcd. */
       readonly graceful: boolean;
       /** If false, the machine powers off. */
       readonly reboot: boolean;
       readonly wipeMode: WipeMode;
-      /** Labels of system disk partitions, e.g. STATE and EPHEMERAL; empty: the whole disk. */
+      /** These are labels of system disk partitions, e.g. STATE. An empty list means the whole disk. */
       readonly labels: readonly string[];
-      /** Device paths. Only disks named here are wiped, whatever the mode. */
+      /** These are device paths. A user disk is wiped only if it is listed here, whatever the mode. */
       readonly userDisks: readonly string[];
-      /** Takes an etcd snapshot first if one of the nodes is a control plane. */
+      /** If true, an etcd snapshot is taken first when one of the nodes is a control plane. */
       readonly snapshot: boolean;
     }
   | ApplyTask;
 
-/** What has a talosctl command of its own. */
+/** These tasks each map to a single talosctl command. */
 export type PowerCommandTask = Exclude<PowerTask, ApplyTask>;
 
-/** In display order; docs/dev/checks.md explains each. */
+/** The checks are listed in display order. docs/dev/checks.md explains each one. */
 export const powerCheckIds = [
   'session',
   'nodes',
@@ -68,53 +64,48 @@ export type PowerCheckId = (typeof powerCheckIds)[number];
 
 export type PowerCheck = Omit<Check, 'id'> & { readonly id: PowerCheckId };
 
-/** A blocker that the user overrode. Its address is null for the whole cluster. */
+/** This is a blocker that the user overrode. Its address is null if it concerns the whole cluster. */
 export type PowerOverride = OverrideOf<PowerCheckId, string | null>;
 
 export interface PowerRequest {
   readonly task: PowerTask;
-  /** Marked nodes, each address once. */
+  /** These are the addresses of the marked nodes, without duplicates. */
   readonly addresses: readonly string[];
   readonly overrides: readonly PowerOverride[];
 }
 
-/** What would happen to one node. */
 export interface PowerNode {
   readonly address: string;
-  /** The host name, otherwise the address. */
+  /** This is the host name, or the address if the name is unknown. */
   readonly name: string;
   readonly role: Role | null;
-  /** The running version; null if unknown. */
+  /** This is the running Talos version, or null if it is unknown. */
   readonly version: string | null;
-  /** null if no endpoint reaches the node. */
+  /** This is null if no endpoint reaches the node. */
   readonly command: PlannedCommand | null;
-  /**
-   * Why it has this place in the order, e.g. "etcd leader, goes last of the control planes"; null if there is no
-   * reason.
-   */
+  /** This explains the node's position in the order, e.g. "etcd leader, goes last of the control planes". */
   readonly place: string | null;
-  /** What happens to it, one sentence each: what is wiped, how it ends up, what that means for etcd. */
+  /** Each sentence describes one effect: what is wiped, the node's final state, or the impact on etcd. */
   readonly does: readonly string[];
-  /** What stays available while it is down. */
+  /** Each sentence says what stays available while the node is down. */
   readonly meanwhile: readonly string[];
-  /** `cluster`: type the name of the cluster, because the cluster is gone afterwards. */
+  /** With `cluster`, the user must type the cluster's name, because the task destroys the cluster. */
   readonly confirmation: 'y' | 'name' | 'cluster';
 }
 
-/** A manual step that remains. */
+/** The user must carry out this step by hand after the run. */
 export interface Afterwards {
-  /** The node that makes it necessary; null if it is not about a single node. */
+  /** This is the node that makes the step necessary, or null if no single node does. */
   readonly address: string | null;
-  /** A sentence, with the command if there is one. */
+  /** This sentence describes the step and includes its command, if there is one. */
   readonly words: string;
 }
 
 export interface PowerPlan {
   readonly request: PowerRequest;
-  /** In execution order. */
+  /** The nodes are in execution order. */
   readonly nodes: readonly PowerNode[];
   readonly checks: readonly PowerCheck[];
-  /** What remains to do after the last node. */
   readonly afterwards: readonly Afterwards[];
   readonly verdict: 'reading' | 'ready' | 'blocked' | 'nothing to do';
 }
@@ -123,21 +114,18 @@ export type Reset = Extract<PowerTask, { readonly kind: 'reset' }>;
 
 type Wiped = Pick<Reset, 'wipeMode' | 'labels'>;
 
-/** True if the system disk's partition with this label is wiped. */
 function wipesLabel({ wipeMode, labels }: Wiped, label: string): boolean {
   return wipeMode !== 'user-disks' && (labels.length === 0 || labels.includes(label));
 }
 
-/** True if the node's own configuration is wiped, so it no longer belongs to this cluster. */
+/** STATE holds the node's configuration. Without it, the node no longer belongs to the cluster. */
 export const wipesState = (task: Wiped): boolean => wipesLabel(task, 'STATE');
 
-/** True if /var is wiped, with etcd, images and logs. A dedicated ETCD volume (Talos 1.14) has its own label. */
+/** EPHEMERAL is /var, with etcd, images and logs. A dedicated ETCD volume (Talos 1.14) has its own label. */
 export const wipesEphemeral = (task: Wiped): boolean => wipesLabel(task, 'EPHEMERAL');
 
-/** True if the whole system disk is wiped, including Talos. */
 export const wipesTalos = ({ wipeMode, labels }: Wiped): boolean => wipeMode !== 'user-disks' && labels.length === 0;
 
-/** True if the node boots after the reset and rejoins this cluster. */
 export function comesBack(task: Wiped & Pick<Reset, 'reboot'>): boolean {
   return task.reboot && !wipesState(task);
 }

@@ -1,13 +1,13 @@
 import { type Reset, wipesTalos } from './types.ts';
 
-/** The wiped parts of the system disk, for use in a sentence; null if nothing is wiped. */
+/** Returns null if the system disk is not touched. */
 function systemDisk(task: Reset): string | null {
   if (task.wipeMode === 'user-disks') return null;
   if (wipesTalos(task)) return 'the whole system disk';
   return `${task.labels.join(' and ')} of the system disk`;
 }
 
-/** All that a reset wipes, e.g. "the whole system disk, /dev/sdb". */
+/** Lists everything that a reset wipes, e.g. "the whole system disk, /dev/sdb". */
 export function wipedText(task: Reset): string {
   const disks = task.wipeMode === 'system-disk' ? [] : task.userDisks;
   return [systemDisk(task), ...disks].filter((part) => part !== null).join(', ') || 'nothing yet';

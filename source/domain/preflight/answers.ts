@@ -18,7 +18,7 @@ function factsNow(node: NodeRecord): Facts {
   };
 }
 
-/** Looks up a node's values in the live view. For a silent node, stage and services are outdated, so leave them out. */
+/** Looks up a node's facts in the live view. The stage and services of a silent node are marked as stale. */
 export function factsAt({ nodes }: PlanInput): (address: string) => Facts {
   const byAddress = new Map(nodes.map((node) => [node.address, factsNow(node)]));
   return (address) => byAddress.get(address) ?? unread;
@@ -30,8 +30,8 @@ interface Unread {
 }
 
 /**
- * The results of reading the same value from several nodes. If only the latest read failed, a node is in both `told`
- * and `unread`.
+ * Holds the results of reading the same value from several nodes. If only the latest read failed, a node is in both
+ * `reported` and `unread`.
  */
 export interface Answers<T, N = NodePlan> {
   readonly told: readonly { readonly node: N; readonly value: T }[];
@@ -46,7 +46,7 @@ export function asOfNow<T>(node: NodeRecord, loaded: Loaded<T>): Loaded<T> {
   return { ...loaded, status: 'stale', error };
 }
 
-/** Nodes that respond or failed only once. Their last values count. */
+/** Keeps the nodes that respond or have failed only once, because their last values still count. */
 export function notSilent(nodes: readonly NodePlan[], input: PlanInput): readonly NodePlan[] {
   const addresses = new Set(input.nodes.filter(isSilent).map(({ address }) => address));
   return nodes.filter(({ address }) => !addresses.has(address));
@@ -57,7 +57,7 @@ export function namesOf(nodes: readonly NodeLabel[]): string {
   return listed(nodes.map(({ name }) => name));
 }
 
-/** One finding for all these nodes, with an address if it is only one; none for an empty list. */
+/** Creates one finding for all the nodes, or none for an empty list. It has an address only for a single node. */
 export function forAll(nodes: readonly NodeLabel[], make: (names: string) => Finding): readonly Finding[] {
   const [first, ...others] = nodes;
   if (!first) return [];
@@ -65,20 +65,17 @@ export function forAll(nodes: readonly NodeLabel[], make: (names: string) => Fin
   return [{ ...make(namesOf(nodes)), address: others.length === 0 ? first.address : null, concerns }];
 }
 
-/** Why a value was not read; null if it was, or still may be. */
+/** Returns null if the value was read, or may still be. */
 function reasonOf(loaded: Loaded<unknown>, address: string, { trouble, nodes }: PlanInput): string | null {
   const error = errorOf(loaded);
   const node = nodes.find((one) => one.address === address);
-  // The check `nodes` already blocks and explains it.
+  // The `nodes` check already blocks on a silent node and explains why.
   if (node && isSilent(node) && trouble === null && (error || loaded.status === 'loading')) return 'not responding';
   if (error) return error.message;
   return loaded.status === 'loading' ? (trouble?.message ?? null) : null;
 }
 
-/**
- * Groups nodes by the result of a read.
- * @param pick - the value for the node with this address
- */
+/** @param pick - returns the value for the node with the given address */
 export function answersOf<T, N extends NodeLabel = NodePlan>(
   nodes: readonly N[],
   input: PlanInput,
@@ -101,8 +98,8 @@ export function answersOf<T, N extends NodeLabel = NodePlan>(
 }
 
 /**
- * One warning for each reason why something could not be read.
- * @param what - e.g. "the free space"
+ * Creates one warning for each distinct reason.
+ * @param what - the value that could not be read, e.g. "the free space"
  */
 export function unreadFindings(what: string, unread: readonly Unread[]): readonly Finding[] {
   const reasons = [...new Set(unread.map(({ reason }) => reason))];
@@ -113,7 +110,7 @@ export function unreadFindings(what: string, unread: readonly Unread[]): readonl
   });
 }
 
-/** What is being read, e.g. "the free space of intel"; null if nothing is. */
+/** Returns e.g. "the free space of intel", or null if nothing is being read. */
 export function readingText(what: string, reading: readonly NodeLabel[]): string | null {
   return reading.length === 0 ? null : `${what} of ${namesOf(reading)}`;
 }

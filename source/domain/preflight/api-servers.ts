@@ -6,14 +6,12 @@ import type { PlanInput } from './plan.ts';
 import type { RuleResult } from './policy.ts';
 import type { ApiServer } from './survey.ts';
 
-/** The key of the blocker, by which it is overridden. */
 export const lastApiServerKey = 'last-api-server';
 
-/** A control plane whose API server stops. */
 export interface StoppingServer {
   readonly address: string;
   readonly name: string;
-  /** Addresses of the control planes that are shut down or wiped before it. */
+  /** These are the addresses of the control planes that are shut down or wiped before this one. */
   readonly gone: readonly string[];
 }
 
@@ -23,15 +21,15 @@ const isOn = (server: ApiServer, { address, name }: StoppingServer): boolean =>
 const othersOf = (servers: readonly ApiServer[], node: StoppingServer): readonly ApiServer[] =>
   servers.filter((server) => !isOn(server, node) && !node.gone.includes(server.address ?? ''));
 
-/** E.g. "the API server of ryzen is not serving: its pod is not ready"; null if it serves. */
+/** Returns e.g. "the API server of ryzen is not serving: its pod is not ready", or null if it is serving. */
 export function apiServerProblemText({ name, state, reason }: ApiServer): string | null {
   if (state === 'serving') return null;
   return `the API server of ${name} ${state === 'down' ? 'is not serving' : 'may not be serving'}: ${reason}`;
 }
 
 /**
- * Why Kubernetes would have no API without this node; null if another server is known to serve. A server that is down has
- * nothing to lose, and the etcd rule already warns about the only control plane.
+ * Explains why the Kubernetes API would stop with this node. Returns null if another server is serving, if this one is
+ * already down, or if it is the only control plane, which the etcd check already warns about.
  */
 export function lastApiServerText(servers: readonly ApiServer[], node: StoppingServer): string | null {
   const others = othersOf(servers, node);
@@ -43,7 +41,7 @@ export function lastApiServerText(servers: readonly ApiServer[], node: StoppingS
     : `${node.name} may have the last serving API server (down or unknown: ${names}), so the Kubernetes API may stop with it`;
 }
 
-/** The address of the only API server that serves, if there are others; otherwise null. */
+/** If there are several API servers but only one is serving, returns its address. Otherwise returns null. */
 export function onlyServingAddress({ survey }: PlanInput): string | null {
   const servers = lastValue(survey.cluster.apiServers) ?? [];
   const [first, ...others] = servers.filter(({ state }) => state === 'serving');
@@ -52,7 +50,7 @@ export function onlyServingAddress({ survey }: PlanInput): string | null {
 
 export const apiServersPassed = 'another API server keeps serving';
 
-/** The same rule for every plan that stops an API server. */
+/** Every plan that stops an API server uses this check. */
 export function checkApiServers(input: PlanInput, nodes: readonly StoppingServer[]): RuleResult {
   const { apiServers } = input.survey.cluster;
   if (nodes.length === 0) return { findings: [], reading: null };

@@ -8,15 +8,14 @@ import { podPlaces } from './disruptions.ts';
 import type { PlanInput } from './plan.ts';
 import type { KubernetesReport } from './survey.ts';
 
-/** The node that goes down, as far as etcd is concerned. */
 export interface GoingDown {
-  /** null if unknown: then it counts as a control plane. */
+  /** This is null if the role is unknown. The node then counts as a control plane. */
   readonly role: Role | null;
-  /** Its etcd member; null if there is none or it is unknown. */
+  /** This is null if the node has no etcd member or the member is unknown. */
   readonly memberId: string | null;
 }
 
-/** E.g. "etcd 2/3, can lose 0". */
+/** Returns e.g. "etcd 2/3, can lose 0". */
 function etcdText(healthy: number, voters: number): string {
   const { held, tolerates } = quorumOf(voters, healthy);
   return `etcd ${healthy}/${voters}, ${held ? `can lose ${tolerates}` : 'no quorum'}`;
@@ -25,7 +24,6 @@ function etcdText(healthy: number, voters: number): string {
 const votersOf = (members: readonly MemberCondition[]) => members.filter(({ learner }) => !learner);
 const healthyOf = (members: readonly MemberCondition[]) => members.filter(({ healthy }) => healthy).length;
 
-/** etcd without the node; empty for a worker. */
 function etcdMeanwhile({ members, list }: EtcdSummary, { role, memberId }: GoingDown): readonly string[] {
   if (role === 'worker') return [];
   if (list !== 'read' || !members?.some(({ id }) => id === memberId)) return ['unknown how many etcd members stay up'];
@@ -37,7 +35,7 @@ const isUp = ({ contact }: NodeRecord) => contact.state !== 'unasked' && contact
 
 const isWorker = (node: NodeRecord) => roleOfNode(node) === 'worker';
 
-/** Nodes with the same role that stay up, e.g. "2 of 3 control planes". */
+/** Says how many nodes of the same role stay up, e.g. "2 of 3 control planes". */
 function othersUp(role: Role | null, address: string, nodes: readonly NodeRecord[]): readonly string[] {
   if (role === null) return [];
   const all = nodes.filter((node) => roleOfNode(node) === role);
@@ -48,8 +46,8 @@ function othersUp(role: Role | null, address: string, nodes: readonly NodeRecord
 }
 
 /**
- * What happens to its pods, e.g. "12 pods to evict, 2 nodes can take them"; empty if there are none or it is unknown.
- * The only control plane is not drained, because the scheduler is down with it.
+ * Returns e.g. "12 pods to evict, 2 nodes can take them", or nothing if no pods are known. A sole control plane is not
+ * drained, because the scheduler goes down with it.
  */
 function podsMeanwhile(
   { role, address }: GoingDown & { readonly address: string },
@@ -71,11 +69,7 @@ function podsMeanwhile(
   return [places.stuck === 0 ? moving : `${moving}, but ${places.stuck} cannot run elsewhere`];
 }
 
-/**
- * What stays available while the node is down, one sentence each, e.g. "etcd 2/3, can lose 0".
- *
- * @param kubernetes - null if the Kubernetes API has not responded
- */
+/** Describes what stays available while the node is down. `kubernetes` is null if its API has not responded. */
 export function meanwhile(
   etcd: EtcdSummary,
   node: GoingDown & { readonly address: string },
@@ -89,7 +83,6 @@ export function meanwhile(
   ];
 }
 
-/** The same for the node with this address. */
 export function stuckAt({ nodes, now }: Pick<PlanInput, 'nodes' | 'now'>, address: string): string | null {
   const node = nodes.find((one) => one.address === address);
   return node ? stuckOf(node, now) : null;

@@ -21,7 +21,7 @@ const addAnother = (): string =>
 
 const virtualIps = 'the virtual IPs in the machine configuration';
 
-/** Nodes without a route, or with one that goes down with the node. */
+/** Reports nodes that have no route, or whose route goes down with the node. */
 function lostFindings(routes: readonly Route[], isSingle: boolean, policy: DownPolicy): readonly Finding[] {
   const none = routes.filter(({ kind }) => kind === 'none');
   const itself = routes.filter(({ kind }) => kind === 'the node itself');
@@ -64,8 +64,8 @@ function doubtfulFindings(routes: readonly Route[], words: string): readonly Fin
 }
 
 /**
- * Machine configurations that could still show that an endpoint is a virtual IP. Its holder announces it as one of its
- * own addresses, so only an address that the user gave for a node is certainly not virtual.
+ * Finds the unread configurations that could still show an endpoint to be a virtual IP. The holder announces a virtual
+ * IP as its own address, so only an address that the user gave for a node is certainly not virtual.
  */
 function virtualReadings(routes: readonly Route[], controlPlanes: readonly NodeLabel[], input: PlanInput) {
   const named = new Set(input.nodes.map(({ address }) => hostOf(address)));

@@ -13,7 +13,7 @@ import type { NodePart, PlanInput } from './plan.ts';
 import type { DownPolicy, RuleResult } from './policy.ts';
 import type { Finding } from './survey.ts';
 
-/** Whether a node responds: no problem, a finding, too early to say, or overdue without a failure. */
+/** null means no problem, `reading` that it is too early to say, and `overdue` that a response is late. */
 export type NodeOutcome = Finding | 'reading' | 'overdue' | null;
 
 interface CheckedNode {
@@ -51,7 +51,7 @@ function versionOf({ record, part }: CheckedNode, policy: DownPolicy): NodeOutco
   const [name, version, error] = [nodeName(record), talosVersionOf(record), errorOf(facts.version)];
   if (version !== null && (isVersion(version) || !policy.needsWorkingNode)) {
     if (!error) return null;
-    // The last known version proves nothing: the node responds, but may have been upgraded since.
+    // The last known version proves nothing, because the node may have been upgraded since.
     const reason = `${name} last reported ${version}, but its version cannot be read now: ${error.message}`;
     return finding('warning', reason, `run: ${talosctlLine('version', '-n', address)}`, { address });
   }
@@ -77,7 +77,7 @@ function roleOf(record: NodeRecord, policy: DownPolicy): NodeOutcome {
   });
 }
 
-/** A virtual IP belongs to its current holder: when that goes down, the next command reaches another machine. */
+/** When the holder of a virtual IP goes down, the next command to that address reaches another machine. */
 function virtualName(virtual: ReadonlySet<string>, { address, name }: NodeLabel): Finding | null {
   if (!virtual.has(hostOf(address))) return null;
   const reason = `${name} is listed by the virtual IP ${address}, which moves to another node when it goes down`;

@@ -2,12 +2,12 @@ import { type LabelSelector, selects } from '../label-selector.ts';
 import type { BlockedEviction, KubernetesReport, PodPlaces, Taint } from './survey.ts';
 
 export interface Toleration {
-  /** null: every taint. */
+  /** A null key matches every taint. */
   readonly key: string | null;
-  /** Exists or Equal. */
+  /** The operator is Exists or Equal. */
   readonly operator: string;
   readonly value: string;
-  /** null: every effect. */
+  /** A null effect matches every effect. */
   readonly effect: string | null;
 }
 
@@ -24,51 +24,47 @@ export function isTolerated(taints: readonly Taint[], tolerations: readonly Tole
     .every((taint) => tolerations.some((toleration) => covers(toleration, taint)));
 }
 
-/** A node must match both parts: its labels, and its fields, of which Kubernetes only knows `metadata.name`. */
+/** A node must match both selectors. The only field that Kubernetes supports is `metadata.name`. */
 export interface NodeTerm {
   readonly labels: LabelSelector;
   readonly fields: LabelSelector;
 }
 
-/** The parts of a pod that matter for its eviction. */
+/** This holds only the fields of a pod that matter for eviction. */
 export interface Pod {
   readonly namespace: string;
   readonly name: string;
-  /** The Kubernetes name of its node; null if it has none. */
+  /** This is the Kubernetes name of the pod's node, or null if the pod is not scheduled. */
   readonly node: string | null;
   readonly labels: Readonly<Record<string, string>>;
-  /** E.g. "Running". */
   readonly phase: string;
   readonly isReady: boolean;
-  /** Already deleted and shutting down. */
   readonly isTerminating: boolean;
-  /** A static pod, created by the kubelet from a file: it cannot be evicted. */
+  /** The kubelet creates a static pod from a file, so it cannot be evicted. */
   readonly isStatic: boolean;
-  /** The kind of controller that replaces it, e.g. "ReplicaSet"; null if there is none. */
+  /** This is the kind of controller that would replace the pod, e.g. "ReplicaSet", or null if there is none. */
   readonly controller: string | null;
-  /** Missing if it has none. */
   readonly tolerations?: readonly Toleration[];
-  /** Its node selector and required node affinity: a node must match one of these. Missing if any node will do. */
+  /** A node must match one of these terms, which come from the node selector and required affinity, if any. */
   readonly nodeTerms?: readonly NodeTerm[];
-  /** `terminationGracePeriodSeconds`; missing unless it is longer than the default. */
+  /** This is `terminationGracePeriodSeconds`. It is set only if it is longer than the default. */
   readonly graceSeconds?: number;
 }
 
-/** A PodDisruptionBudget (policy/v1). */
+/** This mirrors a PodDisruptionBudget (policy/v1). */
 export interface DisruptionBudget {
   readonly namespace: string;
   readonly name: string;
-  /** null selects no pod. */
+  /** A null selector matches no pod. */
   readonly selector: LabelSelector | null;
-  /** How many pods may be evicted now. */
+  /** This many pods may be evicted now. */
   readonly disruptionsAllowed: number;
   readonly currentHealthy: number;
   readonly desiredHealthy: number;
-  /** `unhealthyPodEvictionPolicy: AlwaysAllow`: pods that are not ready can always be evicted. */
+  /** With `unhealthyPodEvictionPolicy: AlwaysAllow`, pods that are not ready can always be evicted. */
   readonly letsUnhealthyGo: boolean;
 }
 
-/** The cluster according to the Kubernetes API. */
 interface KubernetesState {
   readonly nodes: readonly LabelledNode[];
   readonly pods: readonly Pod[];
@@ -77,15 +73,14 @@ interface KubernetesState {
 
 const ended: readonly string[] = ['Succeeded', 'Failed'];
 
-/** Whether a drain evicts the pod: not if it belongs to a daemon set or is static. */
 export function isEvicted({ phase, isStatic, controller }: Pick<Pod, 'phase' | 'isStatic' | 'controller'>): boolean {
   return !isStatic && controller !== 'DaemonSet' && !ended.includes(phase);
 }
 
 /**
- * The budgets that block the eviction, by the rules of the API server (pkg/registry/core/pod/storage/eviction.go):
- * pending and terminating pods are not protected, two budgets for one pod always block, and an unhealthy pod may go if
- * its budget is met without it or allows it.
+ * Follows the API server's rules (pkg/registry/core/pod/storage/eviction.go): pending and terminating pods are not
+ * protected, two budgets for one pod always block, and an unhealthy pod may be evicted if its budget allows that or is
+ * met without it.
  */
 function refusing(pod: Pod, budgets: readonly DisruptionBudget[]): readonly DisruptionBudget[] {
   if (pod.phase === 'Pending' || pod.isTerminating) return [];
@@ -97,14 +92,13 @@ function refusing(pod: Pod, budgets: readonly DisruptionBudget[]): readonly Disr
   return mayGo ? [] : [budget];
 }
 
-/** What lets a blocked pod go. */
 export function evictionRemedy({ isForGood = false }: BlockedEviction): string {
   return isForGood
     ? 'delete all but one of these budgets: Kubernetes never evicts a pod with several'
     : 'add a replica, or wait until the others are Ready';
 }
 
-/** What a drain of each node would evict, and which evictions are blocked now. Pods without a node are ignored. */
+/** Reports what a drain of each node would evict and which evictions are blocked. Unscheduled pods are ignored. */
 export function reportDisruptions({ nodes, pods, budgets }: KubernetesState): KubernetesReport {
   const byNamespace = Map.groupBy(budgets, ({ namespace }) => namespace);
   const evictable = new Map(nodes.map(({ name }) => [name, 0]));
@@ -140,7 +134,6 @@ export function reportDisruptions({ nodes, pods, budgets }: KubernetesState): Ku
   };
 }
 
-/** A node with its labels, which are missing if it has none. */
 export type LabelledNode = KubernetesReport['nodes'][number] & {
   readonly labels?: Readonly<Record<string, string>>;
 };
@@ -150,7 +143,6 @@ const isOpen = ({ ready, cordoned }: LabelledNode): boolean => ready && !cordone
 const matches = ({ name, labels = {} }: LabelledNode, term: NodeTerm): boolean =>
   selects(term.labels, labels) && selects(term.fields, { 'metadata.name': name });
 
-/** The open nodes that this pod tolerates and selects. */
 function nodesFor({ tolerations = [], nodeTerms }: Pod, open: readonly LabelledNode[]): ReadonlySet<string> {
   const fits = (node: LabelledNode): boolean =>
     isTolerated(node.taints ?? [], tolerations) && (nodeTerms?.some((term) => matches(node, term)) ?? true);
@@ -159,11 +151,7 @@ function nodesFor({ tolerations = [], nodeTerms }: Pod, open: readonly LabelledN
 
 const withoutOne = (names: ReadonlySet<string>, name: string): number => names.size - (names.has(name) ? 1 : 0);
 
-/**
- * Where the pods of each node can go, if taints or selectors keep some of them off other nodes; null if nothing does.
- *
- * @param pods - pods that a drain evicts
- */
+/** Works out where each node's evicted `pods` can move. Returns null if no taint or selector restricts them. */
 function placesOf(nodes: readonly LabelledNode[], pods: readonly Pod[]): Readonly<Record<string, PodPlaces>> | null {
   const open = nodes.filter(isOpen);
   const isTainted = open.some(({ taints = [] }) => taints.length > 0);
@@ -186,10 +174,7 @@ function placesOf(nodes: readonly LabelledNode[], pods: readonly Pod[]): Readonl
   return Object.fromEntries(places);
 }
 
-/**
- * Where the pods of a drained node can go.
- * @param name - its Kubernetes name
- */
+/** Returns where the pods of a drained node can move. `name` is the node's Kubernetes name. */
 export function podPlaces({ nodes, evictable, places }: KubernetesReport, name: string): PodPlaces {
   const told = places?.[name];
   if (told) return told;

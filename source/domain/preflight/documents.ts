@@ -4,8 +4,8 @@ import { listed } from '../words.ts';
 import type { MachineConfiguration } from './survey.ts';
 
 /**
- * Kinds of configuration documents, by the first Talos minor that knows them: what its source registers in
- * pkg/machinery/config/types. The main document has no kind.
+ * Each kind is listed under the first Talos minor that registers it in pkg/machinery/config/types. The main document
+ * has no kind.
  */
 const kindsSince: Readonly<Record<string, string>> = {
   '1.6': `
@@ -38,7 +38,7 @@ const kindsSince: Readonly<Record<string, string>> = {
     SecurityProfileConfig SysctlConfig SysfsConfig UdevRulesConfig UnattendedInstallConfig VethConfig`,
 };
 
-/** Any other kind is newer than the table. */
+/** A kind that is missing from the table is assumed to be newer than the table. */
 const newest = '1.15';
 
 const firstMinors = new Map(
@@ -51,16 +51,14 @@ const firstMinors = new Map(
 );
 
 /**
- * The documents that this Talos does not know. With one of them on its disk it never opens its API, not even for
- * maintenance (seen with 1.13.3).
- *
- * @param version - e.g. "v1.13.3"; every kind is known to a version that is itself unknown
+ * Returns the document kinds that this Talos version does not know, or none if the version is unknown. With such a
+ * document on disk, Talos never opens its API, not even in maintenance mode (seen with 1.13.3).
  */
 export function unknownDocuments(kinds: readonly string[], version: string | null): readonly string[] {
   return kinds.filter((kind) => isFrom(firstMinors.get(kind) ?? newest, version) === false);
 }
 
-/** Why a node with these documents cannot run that Talos; null if it can. */
+/** Explains why a node with these document kinds cannot run the Talos version, or returns null if it can. */
 export function documentsAgainst(name: string, kinds: readonly string[], version: string): string | null {
   const unknown = unknownDocuments(kinds, version);
   if (unknown.length === 0) return null;
@@ -68,13 +66,12 @@ export function documentsAgainst(name: string, kinds: readonly string[], version
   return `${talos} would never respond again on ${name}: it does not know ${listed(unknown)}`;
 }
 
-/** From here on, `talosctl gen config` writes documents that the minor before does not know. */
+/** From this version on, `talosctl gen config` writes documents that the previous minor does not know. */
 const firstWithDocuments = '1.12';
 
 /**
- * The same for the configuration of a node that goes back to an older minor; one that cannot be read may have any document.
- *
- * @param running - the version that it runs now
+ * Explains why a node's configuration prevents going back from `running` to `previous`, or returns null. An unreadable
+ * configuration also blocks, because it may contain any document.
  */
 export function configurationAgainst(
   name: string,

@@ -1,17 +1,17 @@
 import { listed } from '../words.ts';
 import type { KubernetesReport } from './survey.ts';
 
-/** How long a run waits for running backups, and then for volumes to detach. */
+/** A run waits this long for running backups, and as long again for volumes to detach. */
 export const volumeWaitMinutes = 2;
 
-/** A pod whose eviction an operator refuses at first: it lifts a budget after the cordon, or migrates a virtual machine. */
+/** An operator delays this pod's eviction until it has lifted a budget or migrated a virtual machine. */
 export interface ReleasedPod {
   readonly pod: string;
-  /** E.g. "Longhorn". */
+  /** This is the operator's display name, e.g. "Longhorn". */
   readonly operator: string;
 }
 
-/** @param node - its name in Kubernetes */
+/** `node` is the node's Kubernetes name. */
 export function releasedPods(
   { blocked, storage = [], virtualMachines = [] }: KubernetesReport,
   node: string,
@@ -31,11 +31,7 @@ export function releasedPods(
   return [...lifted, ...migrating];
 }
 
-/**
- * What the drain of a node with storage waits for, one sentence each; empty if it has no storage.
- *
- * @param node - its name in Kubernetes
- */
+/** Describes what the drain waits for if the node has storage. `node` is the node's Kubernetes name. */
 export function drainWaits(report: KubernetesReport | null, node: string | null): readonly string[] {
   const own = report?.nodes.find(({ name }) => name === node);
   if (!report || !own || !(own.hasVolumes || report.storage)) return [];

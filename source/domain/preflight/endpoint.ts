@@ -6,23 +6,22 @@ import type { PlanInput } from './plan.ts';
 import type { Survey } from './survey.ts';
 
 /**
- * What an endpoint is, from the view of the node that goes down. Only `another node` certainly stays up. A `tunnel`
- * (loopback), a `host name` and a `virtual` address (a virtual IP or load balancer) may lead to the node itself.
+ * This classifies an endpoint relative to the node that goes down. Only `another node` is sure to stay up. A `tunnel`
+ * (loopback), `host name` or `virtual` address (virtual IP or load balancer) may lead to the node itself.
  */
 type EndpointKind = 'another node' | 'tunnel' | 'host name' | 'virtual' | 'the node itself' | 'none';
 
 interface EndpointChoice {
-  /** As configured; null for `none`. */
+  /** This is the endpoint as configured, or null if the kind is `none`. */
   readonly endpoint: string | null;
   readonly kind: EndpointKind;
 }
 
-/** Best first. */
 const byWorth: readonly EndpointKind[] = ['another node', 'tunnel', 'host name', 'virtual', 'the node itself'];
 
 /**
- * The endpoint to use for upgrading a node: another responding control plane, preferably the one in use. The node
- * itself is the last resort. Workers and silent nodes cannot forward calls, so they are excluded.
+ * Prefers another responding control plane, ideally the one in use, and picks the node itself only as a last resort.
+ * Workers and silent nodes are excluded because they cannot forward calls.
  */
 export function endpointFor(address: string, input: PlanInput): EndpointChoice {
   const { endpoints, endpoint: inUse } = input;
@@ -35,22 +34,22 @@ export function endpointFor(address: string, input: PlanInput): EndpointChoice {
   return best ?? { endpoint: null, kind: 'none' };
 }
 
-/** Which machine a host belongs to, according to the cluster. */
+/** This index maps hosts to the machines that own them, according to the cluster. */
 interface Hosts {
-  /** A node may announce a virtual IP while it holds it, but it is still not the node's own address. */
+  /** A node may announce a virtual IP while it holds it, but that is not the node's own address. */
   readonly virtual: ReadonlySet<string>;
   readonly owners: ReadonlyMap<string, NodeRecord>;
-  /** Addresses of all machines in discovery, including those that are not shown as nodes. */
+  /** These are the addresses of all machines in discovery, including those not shown as nodes. */
   readonly listed: ReadonlySet<string>;
 }
 
-/** Virtual IPs from all machine configurations read so far. */
+/** Returns the virtual IPs from all machine configurations read so far. */
 export function virtualHosts({ nodes }: Survey): ReadonlySet<string> {
   const configurations = Object.values(nodes).map(({ configuration }) => lastValue(configuration));
   return new Set(configurations.flatMap((one) => one?.virtualAddresses.map(hostOf) ?? []));
 }
 
-/** This runs for each of possibly hundreds of nodes, so compute the hosts only once per input. */
+/** The index is needed for each of possibly hundreds of nodes, so it is built only once per input. */
 const known = new WeakMap<PlanInput, Hosts>();
 
 function hostsOf(input: PlanInput): Hosts {
@@ -72,7 +71,7 @@ function collectHosts({ nodes, survey, memberAddresses }: PlanInput): Hosts {
   return { virtual: virtualHosts(survey), owners, listed: new Set(machines.flat()) };
 }
 
-/** `none` for a machine that cannot forward calls. */
+/** Returns `none` for a machine that cannot forward calls. */
 function kindOf(endpoint: string, address: string, input: PlanInput): EndpointKind {
   const host = hostOf(endpoint);
   const isInUse = endpoint === input.endpoint;
@@ -86,23 +85,23 @@ function kindOf(endpoint: string, address: string, input: PlanInput): EndpointKi
   if (owner) return canPassOn(owner, isInUse) ? 'another node' : 'none';
   if (listed.has(host)) return isInUse ? 'another node' : 'none';
   if (!isAddress(host)) return host === 'localhost' ? 'tunnel' : 'host name';
-  // The address belongs to no node. Without nodes to compare with, this only tells whether it leaves this machine.
+  // The address belongs to no node. Given empty node lists, this call only tests whether it is non-local.
   return isForeignEndpoint(endpoint, [], []) ? 'virtual' : 'tunnel';
 }
 
-/** A host name's target is unknown, so only the name of the node itself is trusted. */
+/** Host names are not resolved, so only the node's own host name counts as a match. */
 function isNameOf(node: NodeRecord, host: string): boolean {
   const hostname = lastValue(node.facts.hostname) ?? node.announced.hostname;
   return hostname !== null && hostOf(hostname) === host;
 }
 
-/** Only control planes forward calls. One with an unknown role counts while the endpoint works. */
+/** Only control planes forward calls. A node of unknown role counts if it is the endpoint in use. */
 function canPassOn(node: NodeRecord, isInUse: boolean): boolean {
   const role = roleOfNode(node);
   return node.contact.state === 'answering' && (role === 'controlplane' || (role === null && isInUse));
 }
 
-/** Other nodes that are endpoints with an unknown role. Once it is known, they may turn out to be usable. */
+/** Lists the other endpoint nodes whose role is still being read. They may turn out to be usable. */
 export function undecidedEndpoints(address: string, input: PlanInput): readonly string[] {
   const { owners } = hostsOf(input);
   const target = owners.get(hostOf(address));

@@ -3,25 +3,23 @@ import type { EtcdSummary, MemberCondition } from '../etcd.ts';
 import type { Role } from '../node.ts';
 import { quorumOf } from '../quorum.ts';
 
-/** The key of the finding that the state of etcd is unknown. */
 export const etcdUnknownKey = 'etcd-unknown';
 
-/** A node that goes down, and what went down before it. */
+/** This describes a node that goes down, and the etcd members that went down before it. */
 export interface Loss {
   readonly name: string;
-  /** null if unknown: then it counts as a control plane. */
+  /** This is null if the role is unknown. The node then counts as a control plane. */
   readonly role: Role | null;
-  /** Its etcd member; null if there is none or it is unknown. */
+  /** This is null if the node has no etcd member or the member is unknown. */
   readonly memberId: string | null;
-  /** True if its member leaves etcd first. */
+  /** If true, the node's member leaves etcd before the node goes down. */
   readonly leaves: boolean;
-  /** Members powered off, or wiped without leaving etcd, before this node. */
+  /** These members were powered off, or wiped without leaving etcd, before this node. */
   readonly down: readonly string[];
-  /** Members that left etcd before this node. */
+  /** These members left etcd before this node. */
   readonly left: readonly string[];
 }
 
-/** etcd without this node. */
 export interface Rest {
   readonly voters: number;
   readonly healthy: number;
@@ -30,25 +28,24 @@ export interface Rest {
   readonly tolerates: number;
 }
 
-/** Why etcd is a reason not to take a node down; one sentence each. */
+/** These are the etcd-related reasons not to take a node down, one sentence each. */
 export interface EtcdAgainst {
-  /** Why the state of etcd is unknown; null if it is known. */
+  /** This explains why the state of etcd is unknown. It is null if the state is known. */
   readonly unknown: string | null;
-  /** The other unhealthy members. */
+  /** These are the unhealthy members other than the node's own. */
   readonly ill: readonly { readonly id: string; readonly sentence: string }[];
-  /** Set if quorum would be lost. */
+  /** This is set if quorum would be lost. */
   readonly breaks: string | null;
   readonly warnings: readonly string[];
-  /** null if unknown, and for workers. */
+  /** This is null for workers and if the state of etcd is unknown. */
   readonly rest: Rest | null;
 }
 
 const nothing: EtcdAgainst = { unknown: null, ill: [], breaks: null, warnings: [], rest: null };
 
 /**
- * The quorum rule for taking a node down on purpose, also for an upgrade: the other members alone must keep quorum. The
- * node's own member may be unhealthy (a typical reason for a reboot) or may not come back (docs/dev/talos.md, "Quorum").
- * Unknown never counts as fine.
+ * A node may be taken down only if the other members alone keep quorum, because its own member may be unhealthy or may
+ * not come back (docs/dev/talos.md, "Quorum"). An unknown state never counts as safe.
  */
 export function etcdAgainst(etcd: EtcdSummary, loss: Loss): EtcdAgainst {
   const unknown = etcdUnknown(etcd);
@@ -78,10 +75,7 @@ export function etcdAgainst(etcd: EtcdSummary, loss: Loss): EtcdAgainst {
   };
 }
 
-/**
- * True if the nodes taken down earlier already cost the quorum. The other members are then unhealthy as a result, so do
- * not report them.
- */
+/** If earlier nodes have already cost the quorum, the other members are unhealthy as a result and are not reported. */
 function isLostBefore(members: readonly MemberCondition[], { down }: Loss): boolean {
   const voters = members.filter(({ learner }) => !learner);
   return !quorumOf(voters.length, voters.filter(({ id }) => !down.includes(id)).length).held;
@@ -100,7 +94,7 @@ function restOf(members: readonly MemberCondition[], { memberId, leaves, down }:
   const others = voters.filter(({ id }) => id !== memberId);
   const isOwnVote = others.length < voters.length;
   const known = others.filter((member) => member.healthy && !down.includes(member.id)).length;
-  // Its own member is unknown and may be one of the healthy ones.
+  // If the node's own member is unknown, it may be one of the healthy ones.
   const healthy = Math.max(0, known - (isOwnVote || memberId !== null ? 0 : 1));
   const count = leaves && isOwnVote ? others.length : voters.length;
   return { voters: count, healthy, ...quorumOf(count, healthy) };

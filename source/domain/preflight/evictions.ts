@@ -5,10 +5,8 @@ import { finding } from './finding.ts';
 import type { BlockedEviction, Finding, KubernetesReport } from './survey.ts';
 
 /**
- * The evictions from a node that will still be refused after its cordon, each with what lets it go. A budget that a hazard explains is
- * left to the storage check, which knows the cure.
- *
- * @param node - its name in Kubernetes
+ * Lists the evictions that will still be refused after the node is cordoned, each with a remedy. Budgets explained by a
+ * storage hazard are left to the storage check. `node` is the node's Kubernetes name.
  */
 export function heldEvictions(
   { blocked, storage = [] }: KubernetesReport,
@@ -34,27 +32,25 @@ export function heldEvictions(
     });
 }
 
-/** A node that drains itself gives each pod this long, in seconds, whatever the pod asks for (Client.Drain in Talos' source). */
+/** A node that drains itself gives each pod this long, whatever the pod requests (Client.Drain in Talos). */
 const talosGrace = 60;
 
-/** A node that is drained. */
 export interface DrainedNode {
-  /** Its name in Kubernetes. */
+  /** This is the node's Kubernetes name. */
   readonly kubernetes: string;
   readonly drainsItself: boolean;
 }
 
-/** True if a run drains this node before Talos does, and so gives its pods more time (run/drain-first.ts). */
+/** Whether the run drains this node before Talos does, which gives its pods more time (run/drain-first.ts). */
 function isDrainedByRun({ nodes, storage }: KubernetesReport, name: string, downAtOnce: number): boolean {
   const own = nodes.find((node) => node.name === name);
   return Boolean(own && (own.ready || own.hasVolumes || storage)) && nodes.length > downAtOnce;
 }
 
 /**
- * Pods that may take longer to stop than the drain waits. One warning names them all, because most pods stop long before their limit.
- *
- * @param timeout - of our drain and talosctl's, in seconds
- * @param downAtOnce - the most nodes that are down at the same time
+ * Warns about pods that may outlast the drain. They share one warning because most stop long before their limit.
+ * @param timeout - the drain timeout of talos-tui and talosctl, in seconds
+ * @param downAtOnce - the maximum number of nodes that are down at the same time
  */
 export function slowPodFindings(
   report: KubernetesReport,

@@ -1,7 +1,7 @@
 import type { Check, CheckStatus, OverrideOf } from './plan.ts';
 import type { Finding } from './survey.ts';
 
-/** A finding about a node or, without an address, about the cluster. A blocker with a `key` can be overridden. */
+/** Without an address, the finding is about the cluster. A blocker with a `key` can be overridden. */
 export function finding(
   status: Finding['status'],
   reason: string,
@@ -23,7 +23,7 @@ export function finding(
   };
 }
 
-/** A blocker whose remedy also says how to override it. */
+/** Creates a blocker whose remedy also says how to override it. */
 export function overridable(
   key: string,
   reason: string,
@@ -35,7 +35,7 @@ export function overridable(
   return { ...finding('blocked', reason, remedy, { address: node.address, key }), fix };
 }
 
-/** The findings of a check, marked if one of the overrides covers them. */
+/** Sets `isOverridden` on the findings that one of the overrides covers. */
 function withOverrides<Id extends string>(
   check: Id,
   findings: readonly Finding[],
@@ -50,18 +50,17 @@ function withOverrides<Id extends string>(
   }));
 }
 
-/** The result of a rule. */
 export interface CheckFindings<Id> {
   readonly id: Id;
   readonly title: string;
-  /** One line to show if the check passes. */
+  /** This summary is shown if the check passes. */
   readonly passed: string;
   readonly findings: readonly Finding[];
-  /** What is still being read, e.g. "the machine configuration of intel"; null if nothing is. */
+  /** This names what is still being read, e.g. "the machine configuration of intel". */
   readonly reading?: string | null;
-  /** False if there is nothing to check. */
+  /** This is false if there is nothing to check. */
   readonly isNeeded?: boolean;
-  /** The text for that case. */
+  /** This summary is shown if `isNeeded` is false. */
   readonly skipped?: string;
 }
 
@@ -72,7 +71,7 @@ function statusOf(findings: readonly Finding[], isReading: boolean, isNeeded: bo
   return isNeeded ? 'passed' : 'skipped';
 }
 
-/** Builds the check from its findings. It can block before everything is read, but only passes afterwards. */
+/** A check can block before everything has been read, but it can pass only afterwards. */
 export function checkFrom<Id extends string>(
   found: CheckFindings<Id>,
   overrides: readonly OverrideOf<Id, string | null>[],
@@ -94,17 +93,17 @@ export function checkFrom<Id extends string>(
   };
 }
 
-/** The blockers that can still be overridden. Those with the same node and key count as one. */
+/** Lists the blockers that can still be overridden. Blockers with the same node and key count as one. */
 export function openBlockers(findings: readonly Finding[]): readonly Finding[] {
   const open = findings.filter((one) => one.status === 'blocked' && one.canOverride && !one.isOverridden);
   return open.filter((one) => open.find(({ address, key }) => address === one.address && key === one.key) === one);
 }
 
-/** Of each node, the blocker that typing its name overrides. */
+/** Returns, for each node, the blocker that typing the node's name would override. */
 export function nextBlockers(findings: readonly Finding[]): readonly Finding[] {
   return [...Map.groupBy(openBlockers(findings), ({ address }) => address).values()].flatMap((own) => own.slice(0, 1));
 }
 
-/** A finding about the whole path. It belongs to no node, so it cannot be overridden. */
+/** This blocker belongs to no node, so it cannot be overridden. */
 export const blocked = (reason: string, remedy: string | null) => finding('blocked', reason, remedy);
 export const warning = (reason: string, remedy: string | null) => finding('warning', reason, remedy);

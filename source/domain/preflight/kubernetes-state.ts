@@ -9,18 +9,18 @@ import { finding } from './finding.ts';
 import type { NodePlan, PlanInput } from './plan.ts';
 import type { Finding, KubernetesReport } from './survey.ts';
 
-/** The node's own view of its Kubernetes Node object. */
+/** Returns the node's own view of its Kubernetes Node object. */
 export function kubernetesOf({ nodes }: PlanInput, address: string): Loaded<KubernetesNode | null> {
   const node = nodes.find((candidate) => candidate.address === address);
   return node ? asOfNow(node, node.facts.kubernetes) : loading;
 }
 
-/** The node's name in Kubernetes, otherwise its own. */
+/** Falls back to the node's own name. */
 export function kubernetesName(input: PlanInput, node: { readonly address: string; readonly name: string }): string {
   return lastValue(kubernetesOf(input, node.address))?.name ?? node.name;
 }
 
-/** Nodes on which the doctor finds this, or the Kubernetes API, which may know it earlier. */
+/** Uses both the doctor's findings and the Kubernetes API, which may report the condition earlier. */
 export function foundOn<T extends Pick<NodePlan, 'address' | 'name'>>(
   nodes: readonly T[],
   what: 'kubernetes' | 'cordon',
@@ -36,7 +36,7 @@ export function foundOn<T extends Pick<NodePlan, 'address' | 'name'>>(
   return nodes.filter((node) => addresses.has(node.address) || names.has(kubernetesName(input, node)));
 }
 
-/** Pods that no other node can take. They wait until this one is back. */
+/** Warns about pods that no other node can take, which stay down until this node is back. */
 export function stuckFindings(
   report: KubernetesReport,
   { name, address, kubernetes }: Readonly<Record<'name' | 'address' | 'kubernetes', string>>,

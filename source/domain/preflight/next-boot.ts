@@ -8,7 +8,7 @@ import { finding } from './finding.ts';
 import type { PlanInput } from './plan.ts';
 import { type Finding, type Survey, surveyOf } from './survey.ts';
 
-/** The version of the boot loader's default entry; null if unknown. A value that could not be read again may be from an earlier boot. */
+/** Returns null if the version is unknown. A stale value is ignored because it may be from an earlier boot. */
 export function defaultVersionOf(survey: Survey, address: string): string | null {
   const { defaultVersion } = surveyOf(survey, address);
   return defaultVersion.status === 'ok' ? defaultVersion.value : null;
@@ -21,7 +21,7 @@ function recordedOf({ survey: { past }, nodes }: PlanInput, record: NodeRecord):
   return installationsOf(changes, past.boots[record.address] ?? [], { at, version });
 }
 
-/** null if nothing says that the next boot starts another version. */
+/** Returns null unless there is evidence that the next boot starts another version. */
 export function nextBootIn(input: PlanInput, record: NodeRecord): NextBoot | null {
   const running = talosVersionOf(record);
   const defaultVersion = defaultVersionOf(input.survey, record.address);
@@ -29,7 +29,7 @@ export function nextBootIn(input: PlanInput, record: NodeRecord): NextBoot | nul
   return nextBootOf(running, defaultVersion, recordedOf(input, record));
 }
 
-/** The version that a rollback boots; null if unknown. `isRead`: the machine says so, and not only this program's records. */
+/** Returns the version that a rollback boots, if known. `isRead` means that the machine itself confirms it. */
 export function rollbackTarget(
   input: PlanInput,
   record: NodeRecord,
@@ -38,13 +38,13 @@ export function rollbackTarget(
   if (running === null) return null;
   if (defaultVersion !== null && defaultVersion !== running) return { version: running, isRead: true };
   const { other, upgrade } = recordedOf(input, record);
-  // Which of the two is the default is unknown after an upgrade that has not booted.
+  // After an upgrade that has not booted, it is unknown which installation is the default.
   return other === null || (upgrade !== null && defaultVersion === null) ? null : { version: other, isRead: false };
 }
 
 /**
- * What speaks against the next boot of a node. An upgrade keeps the default installation and deletes the other one, which is
- * then the one that runs.
+ * Reports a node whose next boot would start another version. An upgrade keeps the default installation and deletes the
+ * other, which in this case is the running one.
  */
 export function nextBootFindings(
   input: PlanInput,

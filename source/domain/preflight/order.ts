@@ -6,26 +6,26 @@ interface OrderQuestion {
   readonly nodes: readonly NodeRecord[];
   /** The etcd leader's node; null if unknown. */
   readonly leaderAddress: string | null;
-  /** The node with the only API server that serves, if the others are down. */
+  /** This is set if only one API server is serving and the others are down. */
   readonly lastServerAddress?: string | null;
   readonly choices: Pick<Choices, 'order' | 'sequence' | 'canary'>;
 }
 
 interface Place {
   readonly address: string;
-  /** Why it has this place, e.g. "etcd leader, last of the control planes"; null if there is no reason. */
+  /** This explains the position, e.g. "etcd leader, last of the control planes". It is null if there is no reason. */
   readonly place: string | null;
 }
 
 const addressesOf = (nodes: readonly NodeRecord[]) => nodes.map(({ address }) => address);
 
-/** Control planes as listed, with one of them moved to the end. */
+/** Returns the control planes' addresses in list order, with `last` moved to the end. */
 function controlPlanes(nodes: readonly NodeRecord[], last: string | null): readonly string[] {
   const addresses = addressesOf(nodes.filter((node) => roleOfNode(node) === 'controlplane'));
   return [...addresses.filter((one) => one !== last), ...addresses.filter((one) => one === last)];
 }
 
-/** By role. Nodes with an unknown role come last, because they may be control planes. */
+/** Nodes with an unknown role come last, because they may be control planes. */
 function byRole({ nodes, leaderAddress, lastServerAddress, choices }: OrderQuestion): readonly string[] {
   const ofRole = (role: Role | null) => addressesOf(nodes.filter((node) => roleOfNode(node) === role));
   const [first, workers] = [controlPlanes(nodes, lastServerAddress ?? leaderAddress), ofRole('worker')];
@@ -33,15 +33,14 @@ function byRole({ nodes, leaderAddress, lastServerAddress, choices }: OrderQuest
   return [...known, ...ofRole(null)];
 }
 
-/** Moves these addresses to the front, if present; the rest keeps its order. */
 function moved(addresses: readonly string[], first: readonly string[]): readonly string[] {
   const present = [...new Set(first)].filter((address) => addresses.includes(address));
   return [...present, ...addresses.filter((address) => !present.includes(address))];
 }
 
 /**
- * The upgrade order: first the canary, then the user's own sequence, then the others by role. The etcd leader is the
- * last control plane, because each leader change costs an election. The only API server that serves comes even later.
+ * Orders the upgrades: the canary, then the user's sequence, then the rest by role. The etcd leader is the last control
+ * plane, because each leader change costs an election. A node with the only serving API server comes even later.
  */
 export function orderNodes(question: OrderQuestion): readonly Place[] {
   const { nodes, leaderAddress, lastServerAddress, choices } = question;

@@ -19,7 +19,7 @@ const warnings = (address: string): Readonly<Record<Pending, readonly [reason: s
 
 export type PendingConfiguration = Loaded<Pick<MachineConfiguration, 'pending'>>;
 
-/** Warns that a node will boot with another configuration than it has now. Talos before 1.10 does not report that. */
+/** Warns if a node will boot with a different configuration. Talos before 1.10 does not report this. */
 function knownFindings(configuration: PendingConfiguration, { name, address }: NamedNode): readonly Finding[] {
   const pending = lastValue(configuration)?.pending;
   if (pending === undefined) return [];
@@ -27,7 +27,7 @@ function knownFindings(configuration: PendingConfiguration, { name, address }: N
   return [finding('warning', `${name} ${reason}`, remedy, { address })];
 }
 
-/** The same, and a warning if its configuration cannot be read. */
+/** Warns if a configuration is staged or on trial, and also if the configuration cannot be read. */
 export function bootFindings(configuration: PendingConfiguration, node: NamedNode): readonly Finding[] {
   const { name, address } = node;
   const error = errorOf(configuration);

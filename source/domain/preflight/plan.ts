@@ -9,22 +9,22 @@ import type { Finding, Survey } from './survey.ts';
 
 export type Order = 'controlplanes-first' | 'workers-first';
 
-/** Choices from the user or the configuration. Addresses are as passed to `-n`. */
+/** These choices come from the user or the configuration. Addresses are as passed to `-n`. */
 export interface Choices {
   readonly target: UpgradeTarget;
   readonly order: Order;
-  /** The user's own order. Other addresses follow in the computed order. */
+  /** This is the user's own order. Addresses that are not listed follow in the computed order. */
   readonly sequence: readonly string[];
   readonly leftOut: readonly string[];
-  /** Goes first, whatever its role; null if there is none. */
+  /** The canary node is upgraded first, whatever its role. */
   readonly canary: string | null;
-  /** Blockers that the user overrode by typing the node's name. */
+  /** The user overrode these blockers by typing the node's name. */
   readonly overrides: readonly Override[];
-  /** Drain timeout in seconds. */
+  /** The timeout is in seconds. */
   readonly drainTimeout: number;
 }
 
-/** No upgrade choices, for code that only needs the cluster as a plan sees it. */
+/** This placeholder is for code that needs a `PlanInput` but does not plan an upgrade. */
 export const noChoices: Choices = {
   target: { version: null, image: null },
   order: 'controlplanes-first',
@@ -35,87 +35,83 @@ export const noChoices: Choices = {
   drainTimeout: 300,
 };
 
-/** An overridden blocker: one finding of this check, on this node. */
+/** This identifies an overridden finding by its check, node and key. */
 export interface OverrideOf<Id, Address> {
   readonly check: Id;
   readonly address: Address;
-  /** The finding's. Older journals have none: then it covers the whole check. */
+  /** This is the finding's key. Older journals have none, and the override then covers the whole check. */
   readonly key?: string | undefined;
 }
 
 export type Override = OverrideOf<CheckId, string>;
 
-/** The current cluster and everything else a plan depends on. */
 export interface PlanInput {
   readonly now: number;
   readonly clusterName: string;
-  /** All known nodes of the cluster, as listed. */
+  /** These are all known nodes of the cluster, in list order. */
   readonly nodes: readonly NodeRecord[];
   readonly etcd: EtcdSummary;
-  /** The configured endpoints, and the one in use (null until one has responded). */
+  /** These are the configured endpoints. `endpoint` is the one in use, or null until one has responded. */
   readonly endpoints: readonly string[];
   readonly endpoint: string | null;
-  /** All addresses of each machine in discovery; empty if not read yet. */
+  /** Each entry holds all addresses of one machine in discovery. The list is empty until discovery is read. */
   readonly memberAddresses: readonly (readonly string[])[];
   readonly roles: readonly string[] | null;
   readonly certificateNotAfter: number | null;
   readonly readOnly: boolean;
-  /** True if a single key may not confirm anything. */
+  /** If true, a single key press is not enough to confirm anything. */
   readonly production: boolean;
-  /** A failure that prevents every read; null if there is none. */
+  /** This is set if a failure prevents every read. */
   readonly trouble: Failure | null;
-  /** The problems that the header knows. Missing: only those of each machine count. */
+  /** These are the problems shown in the header. If omitted, only each machine's own problems count. */
   readonly problems?: readonly DoctorFinding[];
   readonly survey: Survey;
   readonly releases: ReleaseTable;
   readonly choices: Choices;
 }
 
-/** One Talos upgrade from one version to the next. */
 export interface TalosStep {
   readonly kind: 'talos';
-  /** The oldest version running before it. */
+  /** This is the oldest version that runs before the step. */
   readonly from: string;
   readonly to: string;
-  /** Why the step is needed: the latest patch of a minor comes before the next minor. */
+  /** This says why the step is needed. The latest patch of a minor is installed before the next minor. */
   readonly why: 'latest patch' | 'next minor' | 'target';
-  /** Set if the step changes the etcd minor: once the last control plane is upgraded, there is no rollback. */
+  /** This is set if the etcd minor changes. No rollback is possible once the last control plane is upgraded. */
   readonly etcd: { readonly from: string; readonly to: string } | null;
 }
 
-/** A Kubernetes upgrade that is required before the next step. */
+/** This Kubernetes upgrade is required before the next Talos step. */
 export interface KubernetesStep {
   readonly kind: 'kubernetes';
   readonly from: string;
   readonly to: string;
-  /** Which Talos version requires it, e.g. "Talos v1.12.11 works with Kubernetes 1.30 to 1.35". */
+  /** This names the Talos version that requires it, e.g. "Talos v1.12.11 works with Kubernetes 1.30 to 1.35". */
   readonly why: string;
 }
 
 export type PathStep = TalosStep | KubernetesStep;
 
 export interface UpgradePath {
-  /** Steps in order. The first is planned now, the others later. Empty: everything is at the target. */
+  /** Only the first step is planned now. The list is empty if every node is at the target version. */
   readonly steps: readonly PathStep[];
-  /** What blocks the whole path, with remedies. */
+  /** These findings block the whole path. */
   readonly problems: readonly Finding[];
 }
 
-/** Which installer image a node gets, and why. */
+/** This says which installer image a node gets, and why. */
 export interface ImageChoice {
-  /** The full reference; null if there is none. */
+  /** This is the full image reference, or null if there is none. */
   readonly image: string | null;
   readonly how: 'given' | 'schematic' | 'stock' | 'empty schematic' | 'none';
   readonly schematicBefore: string | null;
-  /** null if the new image has none or it is unknown. */
+  /** This is null if the new image has no schematic or its schematic is unknown. */
   readonly schematicAfter: string | null;
-  /** Names with versions, e.g. "amd-ucode 20251125". */
+  /** Each entry is a name with a version, e.g. "amd-ucode 20251125". */
   readonly extensions: readonly string[];
-  /** What happens to them. */
   readonly extensionsAfter: 'kept' | 'changed' | 'dropped' | 'unknown' | 'none';
-  /** What the user changes in its schematic; missing if nothing. */
+  /** These are the user's changes to the schematic, if any. */
   readonly edits?: readonly SchematicEdit[];
-  /** Additional information, one sentence each. */
   readonly notes: readonly string[];
   readonly refusals: readonly ImageRefusal[];
 }
@@ -123,56 +119,49 @@ export interface ImageChoice {
 export interface ImageRefusal {
   readonly reason: string;
   readonly remedy: string;
-  /** False if it cannot work in any case. */
+  /** This is false if the image cannot possibly work. */
   readonly canOverride: boolean;
-  /** Only if it can be overridden: the key of its finding. */
+  /** This is the finding's key. It is set only if the refusal can be overridden. */
   readonly key?: string;
 }
 
-/** Whether this step upgrades the node. `newer`: it runs something newer than the step's target. */
+/** This says whether the step upgrades a node. `newer` means that the node is already past the target. */
 export type NodePart = 'upgrade' | 'at target' | 'newer' | 'left out' | 'not known';
 
 export interface PlannedCommand {
-  /** The configured talosctl program. */
+  /** This is the configured talosctl program. */
   readonly program: string;
-  /** Without `-e`, `-n`, talosconfig and context, as the runner expects it. */
+  /** The arguments omit `-e`, `-n`, talosconfig and context, as the runner expects. */
   readonly command: readonly string[];
   readonly endpoint: string;
   readonly node: string;
 }
 
-/** The plan for one node in this step. */
 export interface NodePlan {
   readonly address: string;
-  /** The host name, otherwise the address. */
+  /** This is the host name, or the address if the name is unknown. */
   readonly name: string;
   readonly role: Role | null;
   readonly part: NodePart;
-  /** The running version, and the one after the step; null if unknown. */
+  /** These are the versions before and after the step. Each is null if it is unknown. */
   readonly from: string | null;
   readonly to: string | null;
-  /** null if the node is not upgraded. */
+  /** This is null if the node is not upgraded. */
   readonly image: ImageChoice | null;
-  /** null if there is no image or the node is not upgraded. */
+  /** This is null if there is no image or the node is not upgraded. */
   readonly command: PlannedCommand | null;
-  /**
-   * Why it has this place in the order or is not upgraded, e.g. "etcd leader, goes last of the control planes"; null if
-   * there is no reason.
-   */
+  /** This explains the node's position in the order or why it is skipped, e.g. "etcd leader, goes last…". */
   readonly place: string | null;
-  /**
-   * What stays available while it is down, one sentence each, e.g. "etcd 2/3, can lose 0". Empty if it is not
-   * upgraded.
-   */
+  /** Each sentence says what stays available while the node is upgraded, e.g. "etcd 2/3, can lose 0". */
   readonly meanwhile: readonly string[];
-  /** What to type to confirm it. */
+  /** The user confirms the node by typing "y" or its name. */
   readonly confirmation: 'y' | 'name';
 }
 
-/** `skipped`: nothing to check, because no node is upgraded. */
+/** `skipped` means that there is nothing to check because no node is upgraded. */
 export type CheckStatus = 'reading' | 'passed' | 'warning' | 'blocked' | 'skipped';
 
-/** In display order; docs/dev/checks.md explains each. */
+/** The checks are listed in display order. docs/dev/checks.md explains each one. */
 export const checkIds = [
   'nodes',
   'path',
@@ -202,21 +191,20 @@ export const checkIds = [
 
 export type CheckId = (typeof checkIds)[number];
 
-/** One preflight check. */
 export interface Check {
   readonly id: CheckId;
   readonly title: string;
   readonly status: CheckStatus;
-  /** One line: the result, or what is being read. */
+  /** This single line gives the result or says what is being read. */
   readonly summary: string;
-  /** Only while its status is `reading`: what is being read, e.g. "the version of intel". */
+  /** While the status is `reading`, this names what is being read, e.g. "the version of intel". */
   readonly awaits?: string;
-  /** What the run takes care of itself. It is no warning, but the JSON lists it among the findings. */
+  /** The run handles these matters itself. They are not warnings, but the JSON lists them among the findings. */
   readonly notes?: readonly Finding[];
   readonly findings: readonly Finding[];
 }
 
-/** Everything a run of this step does, in order. */
+/** This is one of the things that a run does, with its commands in order. */
 export interface PlannedStep {
   readonly title: string;
   readonly commands: readonly PlannedCommand[];
@@ -225,12 +213,12 @@ export interface PlannedStep {
 export interface Plan {
   readonly target: UpgradeTarget;
   readonly path: UpgradePath;
-  /** The planned step of the path; null if there is none (Kubernetes comes first, or there is nothing to do). */
+  /** This is the step being planned, or null if Kubernetes must be upgraded first or there is nothing to do. */
   readonly step: TalosStep | null;
-  /** Nodes to upgrade, in order; then the others, as listed. */
+  /** The nodes to upgrade come first, in execution order. The others follow in list order. */
   readonly nodes: readonly NodePlan[];
   readonly checks: readonly Check[];
   readonly steps: readonly PlannedStep[];
-  /** `reading` while the result is still open. */
+  /** The verdict is `reading` until the result is known. */
   readonly verdict: 'reading' | 'ready' | 'blocked' | 'nothing to do';
 }

@@ -15,9 +15,8 @@ import type {
 import { surveyOf, type TalosctlProgram } from './survey.ts';
 
 /**
- * The talosctl for a node: the one configured for its minor, otherwise the one without a minor.
- *
- * @param programs - the default talosctl first; throws a RangeError if empty
+ * Picks the talosctl configured for the node's minor, or else the default one, which is first in `programs`.
+ * @throws RangeError if `programs` is empty
  */
 export function programFor(nodeVersion: string | null, programs: readonly TalosctlProgram[]): TalosctlProgram {
   const minor = nodeVersion === null ? null : minorOf(nodeVersion);
@@ -27,7 +26,7 @@ export function programFor(nodeVersion: string | null, programs: readonly Talosc
   return program;
 }
 
-/** Version difference between talosctl and a node's Talos. More than one minor is too far. */
+/** This compares the versions of talosctl and a node's Talos. More than one minor apart is `too far`. */
 type Skew = 'same' | 'adjacent' | 'too far' | 'not known';
 
 export function skewOf({ version }: TalosctlProgram, nodeVersion: string | null): Skew {
@@ -39,33 +38,26 @@ export function skewOf({ version }: TalosctlProgram, nodeVersion: string | null)
 }
 
 export interface UpgradeCommandInput {
-  /** The Talos version on the node, e.g. "v1.13.3": its server decides what the flags do. */
+  /** The node's Talos version, e.g. "v1.13.3", decides what the flags do. */
   readonly nodeVersion: string;
-  /** The version of the talosctl to run; null if unknown: then use only flags that every talosctl has. */
+  /** If the version is unknown (null), only flags that every talosctl supports are used. */
   readonly talosctlVersion: string | null;
   readonly image: string;
-  /** null: no drain. Only talosctl 1.13 and newer drains; before that the node drains itself. */
+  /** Null means no drain. talosctl drains only from 1.13 on; before that, the node drains itself. */
   readonly drain: { readonly timeoutSeconds: number } | null;
-  /**
-   * Uses the old API although the node has the new one, because it keeps GRUB's extraKernelArgs
-   * (siderolabs/talos#13967).
-   */
+  /** If true, the old upgrade API is used, because it keeps GRUB's extraKernelArgs (siderolabs/talos#13967). */
   readonly isLegacyForced: boolean;
 }
 
-/**
- * Waits until the node is back. 30 minutes is also talosctl's default. It is passed explicitly so that users see it.
- */
+/** 30 minutes is also talosctl's default. It is passed explicitly so that users can see it. */
 const waiting = ['--wait', '--timeout', '30m'];
 
 /**
- * The upgrade command for one node, depending on its Talos and talosctl versions; null if the node's version is
- * unknown, because the wrong flags could wipe it.
- *
- * Talos ≤1.7 wipes EPHEMERAL and leaves etcd without `--preserve` (documentation of 1.6 and 1.7, "--preserve"). Newer
- * versions never wipe and read the flag as "skip the etcd check" (siderolabs/talos 89e307e58), so they never get it.
- * Since 1.13, talosctl runs the upgrade itself: pull, install, drain, reboot, uncordon (its upgrade.go). With
- * `--legacy`, and on older nodes, it leaves all that to the node and ignores drain flags.
+ * Returns null if the node's version is unknown, because the wrong flags could wipe the node.
+ * Without `--preserve`, Talos ≤1.7 wipes EPHEMERAL and leaves etcd (see the docs of 1.6 and 1.7). Newer versions never
+ * wipe and read the flag as "skip the etcd check" (siderolabs/talos 89e307e58), so they never get it.
+ * Since 1.13, talosctl itself pulls, installs, drains, reboots and uncordons (its upgrade.go). With `--legacy`, and on
+ * older nodes, it leaves all that to the node and ignores the drain flags.
  */
 export function upgradeCommand(input: UpgradeCommandInput): readonly string[] | null {
   const { nodeVersion, talosctlVersion, image, drain, isLegacyForced } = input;
@@ -80,20 +72,20 @@ export function upgradeCommand(input: UpgradeCommandInput): readonly string[] | 
   return [...upgrade, ...progress, ...drained];
 }
 
-/** Pulls an installer into Talos' own image store, where the upgrade expects it. */
+/** The installer is pulled into Talos' own image store, where the upgrade expects it. */
 export function pullCommand(image: string): readonly string[] {
   return ['image', 'pull', '--namespace', 'system', image];
 }
 
-/** @param path - where to save the etcd snapshot on this machine */
+/** `path` is where the etcd snapshot is saved on the local machine. */
 export function snapshotCommand(path: string): readonly string[] {
   return ['etcd', 'snapshot', path];
 }
 
-/** The program of commands of our own: they are run in a shell, and find their nodes themselves. */
+/** Planned commands with this program are run in a shell and find their nodes themselves. */
 export const ownProgram = 'talos-tui';
 
-/** The command as it runs on a node; null if no endpoint reaches it. */
+/** Returns null if no endpoint reaches the node. */
 export function commandOn(input: PlanInput, node: NodeRecord, command: readonly string[]): PlannedCommand | null {
   const { endpoint } = endpointFor(node.address, input);
   if (endpoint === null) return null;
@@ -101,7 +93,6 @@ export function commandOn(input: PlanInput, node: NodeRecord, command: readonly 
   return { program: path, command, endpoint, node: node.address };
 }
 
-/** True if Kubernetes or an administrator already cordoned the node. */
 function isCordoned(input: PlanInput, node: NodeRecord): boolean {
   const kubernetes = lastValue(node.facts.kubernetes);
   const report = lastValue(input.survey.cluster.kubernetes);
@@ -110,9 +101,8 @@ function isCordoned(input: PlanInput, node: NodeRecord): boolean {
 }
 
 /**
- * How to drain the node; null for no drain: nobody could uncordon the only control plane, a drain would remove an
- * administrator's cordon, and without the Kubernetes API or a kubelet it fails after the installation (docs/dev/talos.md,
- * "Upgrades").
+ * Returns null to skip the drain: nothing could uncordon a sole control plane, a drain would remove an administrator's
+ * cordon, and without the Kubernetes API or a kubelet it fails after the installation (docs/dev/talos.md, "Upgrades").
  */
 function drainOf(input: PlanInput, node: NodeRecord): { readonly timeoutSeconds: number } | null {
   const isOnlyControlPlane = isControlPlane(node) && input.nodes.filter(isControlPlane).length === 1;
@@ -138,7 +128,6 @@ function isLegacyForced(input: PlanInput, node: NodeRecord): boolean {
   return !isUki && mayHaveArguments;
 }
 
-/** The command that upgrades one node to an image. */
 export function upgradeOf(input: PlanInput, node: NodeRecord, image: string): PlannedCommand | null {
   const nodeVersion = talosVersionOf(node);
   if (nodeVersion === null) return null;
@@ -153,15 +142,12 @@ export function upgradeOf(input: PlanInput, node: NodeRecord, image: string): Pl
   return command && commandOn(input, node, command);
 }
 
-/** Uses the same endpoint and program as the upgrade. */
+/** The pull uses the same endpoint and talosctl as the upgrade. */
 function pullOf({ command, image }: NodePlan): PlannedCommand | null {
   return command && image?.image ? { ...command, command: pullCommand(image.image) } : null;
 }
 
-/**
- * An etcd snapshot from a control plane with a healthy member; null if there is none.
- * @param name - part of the file name
- */
+/** Uses a control plane with a healthy etcd member, or returns null. `name` becomes part of the file name. */
 export function plannedSnapshot(input: PlanInput, name: string): PlannedCommand | null {
   const healthy = (input.etcd.members ?? []).filter((member) => member.healthy && !member.learner);
   const node = healthy
@@ -175,15 +161,15 @@ export function plannedSnapshot(input: PlanInput, name: string): PlannedCommand 
 const isCommand = (command: PlannedCommand | null): command is PlannedCommand => command !== null;
 
 /**
- * Checks everything that must be healthy before the next node goes down, and reports it by exit code. It never passes
- * while a node is cordoned (docs/dev/talos.md, "Health"); in that case check the etcd members instead.
+ * The gate's exit code says whether the next node may go down. `talosctl health` never passes while a node is cordoned
+ * (docs/dev/talos.md, "Health"), so in that case only the etcd members are checked.
  */
 function gateCommand(input: PlanInput): readonly string[] {
   const isAnyCordoned = input.nodes.some((node) => isCordoned(input, node));
   return isAnyCordoned ? ['etcd', 'status'] : ['health', '--wait-timeout', '10m'];
 }
 
-/** The check between two nodes, because talosctl waits for the machine but not for etcd. */
+/** A gate is needed between two nodes because talosctl waits for the machine but not for etcd. */
 function gateBefore(input: PlanInput, next: NodePlan, last: NodePlan, gate: readonly string[]): PlannedStep {
   const controlPlanes = input.nodes.filter(isControlPlane);
   const stays = controlPlanes.find(({ address, contact }) => address !== next.address && contact.state === 'answering');
@@ -195,7 +181,7 @@ function gateBefore(input: PlanInput, next: NodePlan, last: NodePlan, gate: read
   };
 }
 
-/** Kubernetes comes before the next Talos: a run of its own, which upgrades all nodes. */
+/** Kubernetes is upgraded on all nodes in a separate run, before the next Talos version. */
 function kubernetesSteps(input: PlanInput, { from, to }: KubernetesStep): readonly PlannedStep[] {
   const node = input.nodes.find((one) => isControlPlane(one) && one.contact.state === 'answering');
   const command = node && commandOn(input, node, ['upgrade-k8s', '--to', to.replace(/^v/, '')]);
@@ -207,7 +193,7 @@ function kubernetesSteps(input: PlanInput, { from, to }: KubernetesStep): readon
   ];
 }
 
-/** Everything a run of this step does, in order; empty if no node is upgraded. */
+/** Lists everything that a run of this step does, in order. The list is empty if no node is upgraded. */
 export function plannedSteps(
   input: PlanInput,
   path: UpgradePath,
@@ -218,7 +204,7 @@ export function plannedSteps(
   if (first?.kind === 'kubernetes') return kubernetesSteps(input, first);
   const going = nodes.filter(({ part }) => part === 'upgrade');
   if (!step || going.length === 0) return [];
-  // The same for all nodes, and slow to compute for hundreds of them.
+  // The gate is the same for all nodes and slow to compute for hundreds of them, so it is built once.
   const gate = gateCommand(input);
   const before = [plannedSnapshot(input, step.from), ...going.map(pullOf)].filter(isCommand);
   return [

@@ -12,7 +12,7 @@ import type { Finding } from './survey.ts';
 const isRunning = (node: NodeRecord): boolean =>
   !isSilent(node) && (lastValue(node.facts.machineStatus)?.stage ?? 'running') === 'running';
 
-/** Unlike the doctor, a plan also counts what is muted or normal after a boot on a machine. */
+/** Unlike the doctor, a plan also counts problems that are muted or are normal just after a boot. */
 function problemsOn(node: NodeRecord, { now, etcd, problems = [] }: PlanInput): readonly DoctorFinding[] {
   const own = findingsOf(checksOfNode({ ...liveView(node, now), member: undefined, etcd })).filter(isProblem);
   const isNew = (one: DoctorFinding): boolean => one.node === node.address && !own.some(({ key }) => key === one.key);
@@ -20,15 +20,15 @@ function problemsOn(node: NodeRecord, { now, etcd, problems = [] }: PlanInput): 
 }
 
 interface Question {
-  /** The nodes whose problems count. Those of the whole cluster always do. */
+  /** Only the problems of these nodes count, plus those of the whole cluster. */
   readonly nodes: readonly NodeRecord[];
-  /** Only an upgrade is blocked by problems that have no check of their own. */
+  /** Only an upgrade is blocked by problems that have no dedicated check. */
   readonly canBlock: boolean;
-  /** The plan has the check of the API servers, which names those that are down. */
+  /** If true, the plan has its own API server check, which already reports servers that are down. */
   readonly checksApiServers: boolean;
 }
 
-/** What the known problems mean for a plan that takes nodes down, by the table of their kinds. */
+/** Turns the doctor's problems into findings for a plan that takes nodes down, according to `findingKinds`. */
 export function problemFindings(input: PlanInput, { nodes, canBlock, checksApiServers }: Question): readonly Finding[] {
   function judge({ name, key, text, next }: DoctorFinding, node: NodeRecord | null): readonly Finding[] {
     const { beforeDown } = findingKinds[name];
@@ -42,7 +42,8 @@ export function problemFindings(input: PlanInput, { nodes, canBlock, checksApiSe
         : finding('warning', reason, next, about),
     ];
   }
-  // What else such a machine lacks follows from its stage. An upgrade has its own rule for it.
+  // For a node that is not running, only the first problem is shown, as the rest follow from its stage. Upgrades check
+  // this separately.
   const notRunning = (canBlock ? [] : nodes)
     .filter((node) => !isSilent(node) && !isRunning(node))
     .flatMap((node) =>

@@ -3,15 +3,10 @@ import type { DataCopy, StorageState } from '../storage/types.ts';
 import { listed } from '../words.ts';
 import type { KubernetesReport } from './survey.ts';
 
-/** What the loss of a node means for data on it. `with the others`: its other good replicas are lost before. */
+/** This rates the data on a lost node. `with the others` means that its other good replicas are lost first. */
 type Fate = 'last' | 'with the others' | 'unknown' | 'safe';
 
-/**
- * The names of the data on a node, by fate.
- *
- * @param node - its name in Kubernetes
- * @param earlier - nodes that are lost before it
- */
+/** Groups the names of a node's data by risk. `node` and the `earlier` lost nodes are Kubernetes names. */
 export function fatesOf(
   { copies }: StorageState,
   node: string,
@@ -33,7 +28,7 @@ export function fatesOf(
   return new Map([...own].map(([fate, same]) => [fate, [...new Set(same.map(({ subject }) => subject))]]));
 }
 
-/** They follow e.g. "intel loses Longhorn data". The worst first; where data is permanently lost, every name counts. */
+/** Each text completes e.g. "intel loses Longhorn data". The worst come first and list every name in full. */
 const endings: readonly (readonly [Fate, (subjects: readonly string[]) => string])[] = [
   ['last', (all) => `permanently, because no other node has a good replica: ${all.join(', ')}`],
   [
@@ -44,10 +39,7 @@ const endings: readonly (readonly [Fate, (subjects: readonly string[]) => string
   ['safe', (all) => `that other nodes also have: ${listed(all)}`],
 ];
 
-/**
- * The replicas that go with a wiped or removed machine, one sentence for each system and fate. It is empty while Kubernetes is
- * still being read.
- */
+/** Returns one sentence per storage system and risk for a wiped or removed machine, or none while loading. */
 export function lostReplicas(
   kubernetes: Loaded<KubernetesReport>,
   node: string,
@@ -56,7 +48,7 @@ export function lostReplicas(
   const { storage = [], uncheckedStorage = [], unread } = lastValue(kubernetes) ?? {};
   const unknown = (problem: string) => `unknown whether ${node} has the last replica of a volume: ${problem}`;
   const error = errorOf(kubernetes);
-  // An old list could call a replica safe that is the last one by now.
+  // A stale report could call a replica safe although it is now the last one.
   if (error) return [unknown(error.message)];
   const unchecked = [
     ...uncheckedStorage.map(({ title }) => unknown(`talos-tui does not check ${title}`)),

@@ -8,34 +8,33 @@ import type { PlanInput } from './plan.ts';
 import { fatesOf } from './replicas.ts';
 import type { Finding, KubernetesReport } from './survey.ts';
 
-/** A node that goes down or is drained. */
+/** This is a node that goes down or is drained. */
 export interface Outage {
   readonly address: string;
-  /** Its name in Kubernetes. */
+  /** This is the node's Kubernetes name. */
   readonly kubernetes: string;
   readonly isDrained: boolean;
 }
 
-/** The installed systems at the last successful read. */
+/** Returns the storage systems that were installed at the last successful read. */
 export const storageSystems = ({ survey }: PlanInput): readonly StorageReading[] =>
   lastValue(survey.cluster.kubernetes)?.storage ?? [];
 
-/** A plan has no storage check only if it is known that there is nothing to check. */
+/** The storage check is hidden only if there is known to be nothing to check. */
 export const isStorageCheckShown = (input: PlanInput, findings: readonly Finding[]): boolean =>
   findings.length > 0 || storageSystems(input).length > 0;
 
-/** The summary of a check that found nothing. */
 export const storagePassed = (input: PlanInput): string =>
   `healthy: ${listed(storageSystems(input).map(({ title }) => title))}`;
 
-/** More concerns of one kind become one finding: a node may have dozens of volumes. */
+/** Above this count, concerns of one kind are merged into one finding, as a node may have dozens of volumes. */
 const mostOfAKind = 3;
 
 type Concern = Pick<Damage, 'key' | 'subject' | 'message' | 'remedy'>;
 
 const kindOf = ({ key }: Concern): string => key.split('/', 2).join('/');
 
-/** The key of a group changes with its members, so that its override covers no new one. */
+/** A group's key changes with its members, so that an override does not cover a new member. */
 function folded(concerns: readonly Concern[]): readonly Concern[] {
   return [...Map.groupBy(concerns, kindOf)].flatMap(([kind, same]) => {
     const [first, ...others] = same;
@@ -62,7 +61,7 @@ function findingsFrom<T extends Concern>(
   ];
 }
 
-/** The first node's name overrides it, but it says nothing about that node. */
+/** The first node's name overrides the finding, but the finding is not about that node. */
 const ofCluster = (found: Finding): Finding => ({ ...found, concerns: [] });
 
 function ofState(state: StorageState, outages: readonly Outage[], first: Outage, mayBlock: boolean) {
@@ -78,10 +77,8 @@ function ofState(state: StorageState, outages: readonly Outage[], first: Outage,
 }
 
 /**
- * What the storage systems have against these outages. A problem of the whole cluster blocks the first node only: the run
- * takes that override for all nodes.
- *
- * @param mayBlock - false if no node stays up, so that there is no availability to protect
+ * A cluster-wide problem blocks only the first node, and the run applies that override to all nodes.
+ * @param mayBlock - false if no node stays up, so there is no availability to protect
  */
 export function storageFindingsOf(
   { storage = [] }: KubernetesReport,
@@ -100,7 +97,7 @@ export function storageFindingsOf(
   });
 }
 
-/** Data that survives each of the outages alone, but not all of them at once. */
+/** Finds data that survives each outage alone, but not all of them at once. */
 function togetherFindings({ storage = [] }: KubernetesReport, outages: readonly Outage[]): readonly Finding[] {
   const names = outages.map(({ kubernetes }) => kubernetes);
   return storage.flatMap((reading) =>
@@ -118,7 +115,7 @@ function togetherFindings({ storage = [] }: KubernetesReport, outages: readonly 
   );
 }
 
-/** Storage that talos-tui has no rules for, one warning each. @param hasGate - a gate command would run between the nodes */
+/** Warns about storage that talos-tui has no rules for. `hasGate` means a gate command can run between nodes. */
 export function uncheckedFindings(
   { nodes, uncheckedStorage = [], unread }: KubernetesReport,
   hasGate: boolean,
@@ -143,9 +140,8 @@ function unreachableFinding(input: PlanInput, { message, hint }: Failure): Findi
 }
 
 /**
- * The findings of a plan's storage check. An API that cannot be reached blocks nothing: a reboot may be what repairs it.
- *
- * @param staysDown - true if each node is still down when the next one goes
+ * An unreachable Kubernetes API only causes a warning, because a reboot may be what repairs it.
+ * @param staysDown - true if each node is still down when the next one goes down
  */
 export function outageFindings(input: PlanInput, outages: readonly Outage[], staysDown: boolean): readonly Finding[] {
   const { kubernetes } = input.survey.cluster;

@@ -7,57 +7,55 @@ import { type Loaded, loading } from '../loaded.ts';
 import type { UncheckedStorage } from '../storage/drivers.ts';
 import type { StorageReading } from '../storage/types.ts';
 
-/** `get securitystate`. */
+/** These values come from `get securitystate`. */
 export interface BootSecurity {
   readonly secureBoot: boolean;
-  /** False with GRUB (or U-Boot); null if this Talos does not report it. */
+  /** This is false with GRUB or U-Boot, and null if the Talos version does not report it. */
   readonly bootedWithUki: boolean | null;
 }
 
-/** What an upgrade needs from `get machineconfig v1alpha1`. The rest is full of secrets and never kept. */
+/** This is what an upgrade needs from `get machineconfig v1alpha1`. The rest holds secrets and is never saved. */
 export interface MachineConfiguration {
-  /** `.machine.install.image`, or the one in an UnattendedInstallConfig (Talos 1.14); null if neither has one. */
+  /** This is `.machine.install.image` or the image of an UnattendedInstallConfig (Talos 1.14), if either is set. */
   readonly installImage: string | null;
-  /** True if the image is in an UnattendedInstallConfig, which takes precedence over `.machine.install`. */
+  /** If true, the image is in an UnattendedInstallConfig, which takes precedence over `.machine.install`. */
   readonly isUnattendedInstall?: boolean;
-  /** The disk selector expression in that document; missing if it has none. */
+  /** This is the disk selector expression of the UnattendedInstallConfig, if it has one. */
   readonly diskSelector?: string;
-  /** `.machine.install.extraKernelArgs`. */
+  /** This is `.machine.install.extraKernelArgs`. */
   readonly extraKernelArguments: readonly string[];
-  /** `.machine.install.grubUseUKICmdline` (Talos 1.12): GRUB uses the kernel arguments of the image. */
+  /** With `.machine.install.grubUseUKICmdline` (Talos 1.12), GRUB uses the image's kernel arguments. */
   readonly grubUsesImageArguments?: boolean;
-  /** From `.cluster.controlPlane` or a KubeClusterConfig (Talos 1.14), e.g. "https://192.168.1.101:6443". */
+  /** The URL comes from `.cluster.controlPlane` or a KubeClusterConfig (Talos 1.14). */
   readonly clusterEndpoint: string | null;
-  /** The port of this node's own API server; missing for the default. */
+  /** This is the port of the node's own API server. It is omitted if it is the default. */
   readonly apiServerPort?: number;
-  /** Virtual IPs of all interfaces. */
+  /** These are the virtual IPs of all interfaces. */
   readonly virtualAddresses: readonly string[];
-  /** kube-proxy runs in the mode `ipvs`; true or missing. The control planes tell it for all nodes. */
+  /** This is set if kube-proxy runs in `ipvs` mode. The control planes' setting applies to all nodes. */
   readonly usesIpvs?: boolean;
-  /** The kernel modules that it loads; missing if there are none. */
   readonly kernelModules?: readonly string[];
-  /** The names of its ExtensionServiceConfig documents; missing if there are none. */
+  /** These are the names of the ExtensionServiceConfig documents, if any. */
   readonly serviceConfigs?: readonly string[];
-  /** Its settings for containerd that Talos 1.15 no longer supports; missing if there are none. */
+  /** These are the containerd settings that Talos 1.15 no longer supports, if any. */
   readonly oldContainerd?: readonly string[];
-  /** The Kubernetes components of this node at its next boot, with the tag of their image; null where none is set. */
+  /** These are the image tags of the node's Kubernetes components at its next boot. An unset tag is null. */
   readonly kubernetesImages?: readonly {
     readonly part: 'kube-apiserver' | 'kube-controller-manager' | 'kube-scheduler' | 'kubelet';
     readonly tag: string | null;
   }[];
-  /** Kinds of the other documents on the disk, also those staged for the next boot; missing if there are none. */
+  /** These are the kinds of the other documents on disk, including those staged for the next boot. */
   readonly documents?: readonly string[];
-  /** Why the next boot brings another configuration; missing if it does not, and before Talos 1.10, which does not report it. */
+  /** This is set if the next boot uses a different configuration. Talos before 1.10 does not report that. */
   readonly pending?: Pending;
 }
 
-/** A partition that Talos boots from, identified by its label. */
+/** Talos boots from this partition, which is identified by its label. */
 export interface BootVolume {
   readonly label: 'EFI' | 'BOOT';
   readonly bytes: number;
 }
 
-/** Space on a file system, in bytes. */
 export interface Room {
   readonly availableBytes: number;
   readonly totalBytes: number;
@@ -66,215 +64,209 @@ export interface Room {
 /** Since Talos 1.14 these can be separate volumes. Before that, and by default, they are directories on EPHEMERAL. */
 export type OwnVolume = 'ETCD' | 'CRI' | 'KUBELET' | 'LOG';
 
-/** Space on EPHEMERAL and on the volumes split off from it. */
+/** This is the space on EPHEMERAL and on the volumes split off from it. */
 export interface EphemeralRoom extends Room {
-  /** Missing if there are none. */
   readonly volumes?: readonly (Room & { readonly name: OwnVolume })[];
 }
 
-/** `get imagefactoryschematics` (Talos 1.14 and newer). */
+/** These values come from `get imagefactoryschematics` (Talos 1.14 and newer). */
 export interface FactorySchematic {
   readonly id: string;
-  /** The factory's own name, e.g. "Image Factory"; not part of the image. null if not reported. */
+  /** This is the factory's own name, e.g. "Image Factory", if reported. It is not part of the image. */
   readonly flavor: string | null;
-  /** E.g. "https://factory.talos.dev"; null if not reported. */
+  /** This is e.g. "https://factory.talos.dev", or null if it is not reported. */
   readonly apiUrl: string | null;
 }
 
-/** Data that a plan needs from one node, beyond the live view. */
+/** A plan needs this data from each node in addition to the live view. */
 export interface NodeSurvey {
   readonly security: Loaded<BootSecurity>;
   readonly configuration: Loaded<MachineConfiguration>;
-  /** The kernel command line, split into arguments. */
+  /** This is the kernel command line, split into arguments. */
   readonly kernelArguments: Loaded<readonly string[]>;
-  /** Images in Talos' own namespace: `image list --namespace system`. */
+  /** These images come from `image list --namespace system`. */
   readonly systemImages: Loaded<readonly string[]>;
-  /** On the system disk; empty if this Talos does not report them (older than 1.8). */
+  /** These volumes are on the system disk. The list is empty before Talos 1.8, which does not report them. */
   readonly bootVolumes: Loaded<readonly BootVolume[]>;
-  /** Space on EPHEMERAL, which is /var; null if it is not mounted. */
+  /** This is the space on EPHEMERAL (/var), or null if it is not mounted. */
   readonly ephemeral: Loaded<EphemeralRoom | null>;
-  /** null: the image was not built by a factory, or Talos is older than 1.14. */
+  /** The value is null if the image was not built by a factory or Talos is older than 1.14. */
   readonly factory: Loaded<FactorySchematic | null>;
-  /** The version of the boot loader's default entry; null with GRUB, before Talos 1.11, and if the role may not read it. */
+  /** This is the default boot entry's version. It is null with GRUB, before Talos 1.11, or without read access. */
   readonly defaultVersion: Loaded<string | null>;
 }
 
 export type SurveyFact = keyof NodeSurvey;
 
-/** An available talosctl: the default one, or one configured for a minor. */
+/** This is either the default talosctl or one that is configured for a Talos minor. */
 export interface TalosctlProgram {
-  /** As configured: a path, or a name to look up in PATH. */
+  /** This is a path or a name to look up in PATH, as configured. */
   readonly path: string;
-  /** The Talos minor it is configured for, e.g. "1.12"; null for the default talosctl. */
+  /** This is the Talos minor that the program is configured for, e.g. "1.12", or null for the default. */
   readonly minor: string | null;
-  /** Its own version, e.g. "v1.13.3". */
+  /** This is the version of talosctl itself, e.g. "v1.13.3". */
   readonly version: Loaded<string>;
 }
 
-/** A pod that cannot be evicted now. */
 export interface BlockedEviction {
-  /** The Kubernetes name of its node. */
+  /** This is the Kubernetes name of the pod's node. */
   readonly node: string;
-  /** E.g. "default/web-6d4cf56db6-00002". */
+  /** The name includes the namespace, e.g. "default/web-6d4cf56db6-00002". */
   readonly pod: string;
-  /** The disruption budget, e.g. "default/web". */
+  /** This names the disruption budget, e.g. "default/web". */
   readonly budget: string;
-  /** True if it has several: Kubernetes never evicts such a pod. */
+  /** This is true if the pod has several budgets. Kubernetes never evicts such a pod. */
   readonly isForGood?: boolean;
 }
 
-/** Where the pods of a drained node can go. */
+/** This says where the pods of a drained node can move. */
 export interface PodPlaces {
-  /** Number of other nodes that can take at least one of them. */
+  /** This many other nodes can take at least one of the pods. */
   readonly nodes: number;
-  /** Number of pods that no other node can take. */
+  /** This many pods fit on no other node. */
   readonly stuck: number;
 }
 
-/** A running virtual machine of KubeVirt. */
+/** This is a running KubeVirt virtual machine. */
 export interface VirtualMachine {
   readonly namespace: string;
   readonly name: string;
-  /** The Kubernetes name of its node. */
+  /** This is the Kubernetes name of the machine's node. */
   readonly node: string;
-  /** NAMESPACE/NAME of the pods that run it. */
+  /** These pods run the machine. Each is given as NAMESPACE/NAME. */
   readonly pods: readonly string[];
-  /** `refuses`: it must migrate, but cannot. `no target`: it can, but no other node is open. Both hold the drain. */
+  /** The drain is blocked by `refuses` (it must migrate but cannot) and `no target` (no other node is schedulable). */
   readonly onEviction: 'moves' | 'stops' | 'refuses' | 'no target';
 }
 
-/** An object that makes a controller in the cluster upgrade it. */
+/** This Kubernetes object tells an in-cluster controller to upgrade the cluster. */
 export interface Upgrader {
   readonly program: 'tuppr' | 'system-upgrade-controller';
   readonly kind: string;
   readonly name: string;
   readonly product: 'Talos' | 'Kubernetes';
-  /** The version that it installs; null if it names none. */
+  /** This is the version that the controller installs, or null if the object names none. */
   readonly version: string | null;
   readonly isSuspended: boolean;
 }
 
-/** Keeps pods off a node unless they tolerate it. */
 export interface Taint {
   readonly key: string;
   readonly value: string;
-  /** NoSchedule, PreferNoSchedule or NoExecute. */
+  /** The effect is NoSchedule, PreferNoSchedule or NoExecute. */
   readonly effect: string;
 }
 
-/** Data from the Kubernetes API for a drain. */
+/** This holds the data from the Kubernetes API that a drain depends on. */
 export interface KubernetesReport {
   readonly nodes: readonly {
     readonly name: string;
     readonly cordoned: boolean;
     readonly ready: boolean;
-    /** Within the cluster; missing if it has none. */
+    /** These are the node's addresses within the cluster, if any. */
     readonly addresses?: readonly string[];
-    /** Missing if it has none. */
     readonly taints?: readonly Taint[];
-    /** Volumes are attached to it; missing if none is. */
+    /** This is set if any volume is attached to the node. */
     readonly hasVolumes?: true;
   }[];
   /**
-   * Number of pods a drain would evict, by the node's Kubernetes name; without pods of daemon sets, mirror pods and
-   * finished pods.
+   * This counts the pods that a drain would evict, by Kubernetes node name. Daemon set, mirror and finished pods are
+   * excluded.
    */
   readonly evictable: Readonly<Record<string, number>>;
   readonly blocked: readonly BlockedEviction[];
-  /** Pods that a drain deletes for good, because no controller replaces them; missing if there are none. */
+  /** A drain deletes these pods permanently, because no controller replaces them. */
   readonly unmanaged?: readonly Pick<BlockedEviction, 'node' | 'pod'>[];
-  /** Pods that may take longer to stop than the default 30 seconds; missing if there are none. */
+  /** These pods may take longer to stop than the default 30 seconds. */
   readonly slow?: readonly (Pick<BlockedEviction, 'node' | 'pod'> & { readonly seconds: number })[];
-  /** By the node's Kubernetes name; missing if no open node has a taint. */
+  /** The keys are Kubernetes node names. This is omitted if no taint or selector restricts the pods. */
   readonly places?: Readonly<Record<string, PodPlaces>>;
-  /** Storage systems and database operators; missing only if none is installed. If that is unknown, a reading has a `problem`. */
+  /** These are the installed storage systems and database operators. An unreadable one has a `problem`. */
   readonly storage?: readonly StorageReading[];
-  /** Missing if there is none, or if `unread` has `drivers`. */
+  /** This is omitted if there is no such storage or if `unread.drivers` is set. */
   readonly uncheckedStorage?: readonly UncheckedStorage[];
-  /** The names of the CSI drivers; missing if there are none, or if `unread` has them. */
+  /** These are the names of the CSI drivers. This is omitted if there are none or they could not be read. */
   readonly drivers?: readonly string[];
-  /** Missing if there are none, or if `unread` has them. */
+  /** This is omitted if there are none or they could not be read (see `unread`). */
   readonly virtualMachines?: readonly VirtualMachine[];
-  /** Missing if there are none, or if `unread` has them. */
+  /** This is omitted if there are none or they could not be read (see `unread`). */
   readonly upgraders?: readonly Upgrader[];
-  /** Why a part could not be read; missing if all were. */
+  /** This holds the error message of each part that could not be read. */
   readonly unread?: Readonly<Partial<Record<'drivers' | 'virtualMachines' | 'upgraders', string>>>;
 }
 
-/** The API server of one control plane. */
 export interface ApiServer {
   readonly name: string;
   readonly address: string | null;
-  /** If this computer cannot reach its port, a pod that is ready and does not restart counts as `serving`. */
+  /** If the port is unreachable from here, a pod that is ready and not restarting counts as `serving`. */
   readonly state: 'serving' | 'down' | 'unknown';
-  /** Why it is down or unknown; null if it serves. */
+  /** This explains why the server is down or unknown. It is null if the server is serving. */
   readonly reason: string | null;
 }
 
-/** Data that a plan needs from the cluster as a whole. */
+/** A plan needs this data from the cluster as a whole. */
 export interface ClusterSurvey {
   readonly clusterId: Loaded<string>;
-  /** The default talosctl first. */
+  /** The default talosctl comes first. */
   readonly programs: readonly TalosctlProgram[];
   readonly health: Loaded<HealthReport>;
   readonly kubernetes: Loaded<KubernetesReport>;
   readonly apiServers: Loaded<readonly ApiServer[]>;
 }
 
-/** State of pulling the image on a node, before the first node goes down. */
+/** Each node pulls its image before the first node goes down. */
 export type Pull =
   | { readonly state: 'pulling' }
   | { readonly state: 'pulled' }
   | { readonly state: 'failed'; readonly message: string };
 
-/** What this program has recorded of the cluster. */
+/** This is what talos-tui has recorded about the cluster. */
 export interface RecordedPast {
   readonly changes: readonly PastChange[];
-  /** From the timeline, by address. */
+  /** The boots come from the timeline and are keyed by address. */
   readonly boots: Readonly<Record<string, readonly VersionBoot[]>>;
 }
 
 export interface Finding {
   readonly status: 'warning' | 'blocked';
   readonly reason: string;
-  /** How to fix it; null if waiting is the best option. */
+  /** This is null if waiting is the best option. */
   readonly remedy: string | null;
-  /** Only if `remedy` also offers the override: the fix alone, for a run, in which nothing can be overridden. */
+  /** If `remedy` also offers an override, this is the fix alone. A run shows it because it allows no overrides. */
   readonly fix?: string;
-  /** The affected node; null for several nodes or the cluster. */
+  /** This is the affected node, or null if the finding concerns several nodes or the cluster. */
   readonly address: string | null;
-  /** Addresses of all affected nodes, even if there is only one; empty for the cluster, even if a node's name overrides it. */
+  /** This lists every affected address. It is empty for a cluster finding, even if a node's name overrides it. */
   readonly concerns: readonly string[];
-  /** True if typing the node's name overrides it. */
+  /** If true, typing the node's name overrides the finding. */
   readonly canOverride: boolean;
-  /** Only if it can be overridden: tells it from the others of its node, and stays the same while it lasts. */
+  /** This stable key distinguishes the findings of one node. It is set only if `canOverride` is true. */
   readonly key?: string;
-  /** True if the user overrode it: then it counts as a warning. */
+  /** An overridden blocker counts as a warning. */
   readonly isOverridden: boolean;
 }
 
-/** All data read for a plan. Times are in ms since the epoch. */
+/** This holds all data read for a plan. Times are in ms since the epoch. */
 export interface Survey {
-  /** By address. */
+  /** The keys are node addresses. */
   readonly nodes: Readonly<Record<string, NodeSurvey>>;
   readonly cluster: ClusterSurvey;
-  /** Addresses of nodes that an interrupted run of ours left cordoned. */
+  /** An interrupted talos-tui run left the nodes with these addresses cordoned. */
   readonly ownCordons: readonly string[];
-  /** By address, and only valid for `image`: a different image must be pulled again. */
+  /** The keys are node addresses. An entry is valid only for its `image`; another image must be pulled again. */
   readonly pulls: Readonly<Record<string, { readonly image: string; readonly pull: Pull }>>;
-  /** New configurations, by address. Only where they are applied. */
+  /** These are the new configurations by address. Only plans that apply a configuration have them. */
   readonly changes?: Readonly<Record<string, ChangeStanding>>;
-  /** What speaks against an upgrade of Kubernetes in the whole cluster, or in the user's folder. Only where one is planned. */
+  /** If a Kubernetes upgrade is planned, these are its findings about the whole cluster and the user's folder. */
   readonly upgradeFindings?: readonly Finding[];
-  /** Addresses of the control planes whose API server is down, and which that upgrade repairs. */
+  /** The Kubernetes upgrade repairs the failed API servers of the control planes with these addresses. */
   readonly repairs?: readonly string[];
-  /** Missing until the first node is read. */
+  /** This is missing until the first node has been read. */
   readonly past?: RecordedPast;
 }
 
 export type UpgradeSurvey = Required<Pick<Survey, 'upgradeFindings' | 'repairs'>>;
 
-/** A node without any data for a plan yet. */
 export const unreadNode: NodeSurvey = {
   security: loading,
   configuration: loading,
@@ -286,10 +278,7 @@ export const unreadNode: NodeSurvey = {
   defaultVersion: loading,
 };
 
-/**
- * The state before anything is read.
- * @param programs - the available talosctl programs, the default one first
- */
+/** `programs` lists the available talosctl programs, starting with the default one. */
 export function initialSurvey(programs: readonly Omit<TalosctlProgram, 'version'>[]): Survey {
   return {
     nodes: {},
@@ -305,7 +294,6 @@ export function initialSurvey(programs: readonly Omit<TalosctlProgram, 'version'
   };
 }
 
-/** The data read from one node for a plan. */
 export function surveyOf({ nodes }: Survey, address: string): NodeSurvey {
   return nodes[address] ?? unreadNode;
 }

@@ -4,7 +4,7 @@ import { finding } from './finding.ts';
 import type { PlanInput } from './plan.ts';
 import type { Finding, Upgrader } from './survey.ts';
 
-/** tuppr leaves an object with this annotation alone, whatever its value. */
+/** tuppr ignores an object with this annotation, whatever its value. */
 export const tupprSuspension = 'tuppr.home-operations.com/suspend';
 
 function remedyOf({ program, kind, name }: Upgrader): string {
@@ -28,9 +28,8 @@ function upgraderFinding(upgrader: Upgrader, target: string | null): readonly Fi
 }
 
 /**
- * Controllers in the cluster that also change this product's version. talos-tui cannot coordinate with them.
- *
- * @param target - the version that the nodes will run; null if it is unknown
+ * Warns about in-cluster controllers that also upgrade the product, as talos-tui cannot coordinate with them.
+ * @param target - the version that the nodes will run, or null if it is unknown
  */
 export function upgraderFindings(
   { survey }: PlanInput,

@@ -4,14 +4,14 @@ import { type Pod, podPlaces } from './disruptions.ts';
 import { finding } from './finding.ts';
 import type { Finding, KubernetesReport, VirtualMachine } from './survey.ts';
 
-/** One of KubeVirt's VirtualMachineInstances. */
+/** This mirrors the KubeVirt resource of the same name. */
 export interface MachineInstance {
   readonly namespace: string;
   readonly name: string;
   readonly uid: string;
-  /** Empty if it is not running. */
+  /** This is empty if the machine is not running. */
   readonly node: string;
-  /** Its `evictionStrategy`, or else that of the cluster; empty if neither has one. */
+  /** This is the machine's `evictionStrategy`, or else the cluster's. It is empty if neither is set. */
   readonly strategy: string;
   readonly canMigrate: boolean;
 }
@@ -25,8 +25,8 @@ function evictionResult({ strategy, canMigrate }: MachineInstance, hasTarget: bo
 }
 
 /**
- * Adds the machines to a report. KubeVirt answers the eviction of a machine before any disruption budget does, and a machine that
- * migrates never has to stop. So budgets and grace periods only count for machines that stop.
+ * KubeVirt handles a machine's eviction before any disruption budget does, and a migrating machine never has to stop.
+ * Budgets and grace periods therefore count only for machines that stop.
  */
 export function withVirtualMachines(
   report: KubernetesReport,
@@ -57,10 +57,9 @@ export function withVirtualMachines(
   };
 }
 
-/** A node that is drained. */
 interface DrainTarget {
   readonly address: string;
-  /** Its name in Kubernetes. */
+  /** This is the node's Kubernetes name. */
   readonly kubernetes: string;
 }
 
@@ -81,9 +80,8 @@ function refusal(machine: VirtualMachine, address: string, mayBlock: boolean): F
 }
 
 /**
- * The virtual machines on a node that will not migrate.
- *
- * @param mayBlock - false if a drain that fails leaves nothing half done
+ * Reports the virtual machines on a node that will not migrate.
+ * @param mayBlock - false if a failed drain would leave nothing half done
  */
 export function virtualMachineFindings(
   { virtualMachines = [] }: KubernetesReport,
@@ -99,7 +97,7 @@ export function virtualMachineFindings(
   ];
 }
 
-/** A warning if KubeVirt is installed, but its machines could not be read. */
+/** Warns if KubeVirt is installed but its machines could not be read. */
 export function unreadMachineFindings({ unread }: KubernetesReport): readonly Finding[] {
   const problem = unread?.virtualMachines;
   if (problem === undefined) return [];

@@ -13,22 +13,20 @@ import {
   unchangedMs,
 } from './restore-state.ts';
 
-/* What comes next once etcd has a leader. */
-
 function leaderOf(node: NodeRecord | undefined): string | null {
   return (node && freshStatus(node)?.leaderId) ?? null;
 }
 
 const isVoter = (node: NodeRecord): boolean => freshStatus(node)?.learner === false;
 
-/** Control planes that respond, and do not vote in the restored etcd; null if that has no leader, so nothing is known of them. */
+/** Lists responding control planes that do not vote in the restored etcd. Returns null if it has no leader. */
 export function missingMembers(nodes: readonly NodeRecord[], restored: string): readonly NodeRecord[] | null {
   const leader = leaderOf(nodes.find(({ address }) => address === restored));
   if (leader === null) return null;
   return planesOf(nodes).responding.filter((node) => !isVoter(node) || leaderOf(node) !== leader);
 }
 
-/** Workers whose kubelet has run since before the restore: it knows newer revisions than exist now, and misses changes. */
+/** A kubelet started before the restore knows newer revisions than now exist, so it misses changes. */
 const staleKubelets = (nodes: readonly NodeRecord[], restoredAt: number): readonly NodeRecord[] =>
   nodes.filter((node) => {
     const kubelet = lastValue(node.facts.services)?.find(({ id }) => id === 'kubelet');
@@ -46,7 +44,7 @@ function problemOf(node: NodeRecord, waitedMs: number): JoinProblem | null {
   return waitedMs < restoreLimits.join ? null : 'late';
 }
 
-/** The other control planes join, then the kubelets restart. */
+/** After the restore, the other control planes join, and then the kubelets are restarted. */
 export function afterRestore(
   sight: RestoreSight,
   memory: RestoreMemory,
@@ -75,7 +73,7 @@ export function afterRestore(
   return { kind: 'finished', planes: silent.filter(({ address }) => memory.lost.includes(address)) };
 }
 
-/** etcd has its quorum without a restore. A wipe is reported while it is recent, or its machine has not rejoined. */
+/** Handles an etcd that has quorum without a restore. A wipe is reported if it is recent or the node has not rejoined. */
 export function withoutRestore({ nodes, orders, now }: RestoreSight): RestoreStep {
   const { responding, silent } = planesOf(nodes);
   const restoredAt = orders.restore && !orders.restore.hasFailed ? orders.restore.at : 0;

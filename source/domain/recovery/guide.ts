@@ -1,7 +1,7 @@
 import type { SaidLine } from '../lines.ts';
 import type { GuardedCommand } from '../roles.ts';
 
-/** The parts of each task, in their usual order. A task that continues skips some, and a restore may go back. */
+/** The phases are in their normal order. A resumed task skips some, and a restore may go back. */
 export const recoveryPhases = {
   backup: ['check', 'snapshot'],
   restore: ['check', 'save', 'wipe', 'restore', 'join'],
@@ -12,50 +12,53 @@ export type RecoveryTask = keyof typeof recoveryPhases;
 export type RecoveryPhase = (typeof recoveryPhases)[RecoveryTask][number];
 
 /**
- * `loss`: what the next change costs, one line each. `done` and `failed`: the end of a step. `blocked`: a check has failed.
- * `refused`: the step may not even be checked.
+ * `loss` lists what the next change destroys. `done` and `failed` end a step. `blocked` means that a check failed, and
+ * `refused` that the step may not even be checked.
  */
 export type RecoveryNoteKind = 'info' | 'loss' | 'warning' | 'done' | 'failed' | 'blocked' | 'refused';
 
-/** Where the user reads: advice names keys on the screen, and commands in a shell. */
+/** Advice names keys if it is shown on the screen, and commands if it is printed in a shell. */
 export type RecoveryPlace = 'screen' | 'shell';
 
-/** A change of the cluster that has passed its checks. */
+/** This is a change to the cluster that has passed its checks. */
 export interface RecoveryChange {
   readonly title: string;
-  /** What the user types to confirm it. */
+  /** The user types this word to confirm the change. */
   readonly word: string;
   readonly does: readonly string[];
-  /** As typed into a shell; null if there is none. */
+  /** This is the command as typed in a shell, or null if there is none. */
   readonly command: string | null;
   readonly warnings: readonly string[];
 }
 
 export interface RecoveryResult {
-  /** `stopped`: a step was blocked or has failed, and the last notes say why. Otherwise the first line is the verdict. */
+  /**
+   * `stopped` means that a step was blocked or failed, as the last notes explain. Otherwise `lines` starts with the
+   * verdict.
+   */
   readonly kind: 'complete' | 'incomplete' | 'unreachable' | 'stopped';
   readonly lines: readonly SaidLine[];
-  /** Only a page shows them. */
+  /** Only the full-screen page shows these facts. */
   readonly facts?: readonly (readonly [label: string, text: string])[];
 }
 
 /**
- * How a backup, a restore or a replacement talks to the user: in plain lines, or on a page. It decides nothing. Once the user has
- * left, its promises never settle, so no further step starts.
+ * A backup, restore or replacement talks to the user through this interface, in plain lines or on a page. It makes no
+ * decisions. Once the user has left, its promises never settle, so no further step starts.
  */
 export interface RecoveryGuide {
   readonly place: RecoveryPlace;
   phase(phase: RecoveryPhase): void;
-  /** Sets what is in progress, for a user who looks. */
+  /** Sets the status text without announcing it. */
   doing(words: string): void;
-  /** The same for what takes long enough to be announced. It is called again and again during a wait. */
+  /** Sets and announces the status text of a slow operation. It is called repeatedly during a wait. */
   announce(words: string): Promise<void>;
-  /** What the running change waits for now. */
+  /** Reports what the running change is waiting for. */
   progress(words: string): void;
   tell(kind: RecoveryNoteKind, ...lines: readonly SaidLine[]): Promise<void>;
-  /** Resolves once the word was typed. @param purpose - starts with a verb */
+  /** Resolves once the user has typed the word. `purpose` starts with a verb. */
   confirm(word: string, purpose: string): Promise<void>;
-  /** Shows the change, and resolves once its word was typed. */
+  /** Shows the change and resolves once the user has typed its confirmation word. */
   confirmChange(change: RecoveryChange): Promise<void>;
   /** Asks whether to restore the snapshot that the user named, or newer data that was saved from a control plane. */
   chooseData(): Promise<'mine' | 'newest'>;

@@ -14,18 +14,18 @@ import {
 } from './restore-state.ts';
 import { whyForeign } from './snapshots.ts';
 
-/** The control planes, as the rules need them. */
+/** This groups the control planes in the ways that the rules below need. */
 interface Scene {
   readonly sight: RestoreSight;
   readonly memory: RestoreMemory;
   readonly responding: readonly NodeRecord[];
-  /** Those that do not respond, and were not given up. */
+  /** These control planes do not respond but have not been given up. */
   readonly away: readonly NodeRecord[];
-  /** Those that respond, and whose etcd is in one of these states. */
+  /** Returns the responding control planes whose etcd is in one of these states. */
   readonly where: (...states: readonly EtcdOnPlane[]) => readonly NodeRecord[];
-  /** Those that must be wiped. */
+  /** These control planes still have etcd data and must be wiped. */
   readonly withData: readonly NodeRecord[];
-  /** True if a corrupt etcd still has a leader. */
+  /** This is true if etcd is corrupt but still has a leader. */
   readonly hasLeader: boolean;
 }
 
@@ -43,7 +43,7 @@ function sceneOf(sight: RestoreSight, memory: RestoreMemory): Scene {
   };
 }
 
-/** The first of these steps that concerns any control plane. */
+/** Returns the first step that applies to at least one control plane. */
 const first = (...steps: readonly Extract<RestoreStep, { planes: unknown }>[]): RestoreStep | null =>
   steps.find(({ planes }) => planes.length > 0) ?? null;
 
@@ -51,13 +51,13 @@ const wait = (what: RestoreWait, planes: readonly NodeRecord[]) => ({ kind: 'wai
 const blocked = (obstacle: RestoreObstacle, planes: readonly NodeRecord[]) =>
   ({ kind: 'blocked', obstacle, planes }) as const;
 
-/** A wiped machine that rejoins a corrupt etcd gets its data, but no alarm of its own. */
+/** A wiped machine that rejoins a corrupt etcd receives the corrupt data but raises no alarm of its own. */
 function isCorrupt({ nodes }: RestoreSight, { accepted }: RestoreMemory): boolean {
   const corruption = corruptionOf(nodes);
   return corruption === 'all' || corruption === 'unnamed' || (corruption === 'some' && accepted.includes('corrupt'));
 }
 
-/** Nothing is decided while a machine is on its way down or up, except that a corrupt etcd must lose its leader first. */
+/** Nothing is decided while a machine restarts, except that a corrupt etcd must first lose its leader. */
 function whileRestarting({ sight, away, where, hasLeader, withData }: Scene): RestoreStep | null {
   const leaving = where('leaving');
   const hanging = leaving.filter((node) => sight.orders.wipes.has(node.address) && !isRestarting(sight, node));
@@ -65,14 +65,14 @@ function whileRestarting({ sight, away, where, hasLeader, withData }: Scene): Re
   return first(blocked('hangs', hanging), wait('restart', hasLeader && withData.length > 0 ? [] : restarting));
 }
 
-/** A control plane that starts again may save etcd. One that is given up must never come back with its old data. */
+/** A silent control plane may save etcd if it returns. Once given up, it must never return with its old data. */
 function aboutSilent({ sight, away, responding }: Scene): RestoreStep | null {
   if (responding.length === 0) return { kind: 'unreachable' };
   const plane = away.find((node) => !isRestarting(sight, node));
   return plane ? { kind: 'give up', plane } : null;
 }
 
-/** A problem of any control plane stops the restore before the first one is wiped. */
+/** A problem on any control plane stops the restore before the first one is wiped. */
 function obstacles({ sight, memory, responding, where, withData, hasLeader }: Scene): RestoreStep | null {
   const staying = responding.filter((node) => etcdOn(sight, node) !== 'leaving');
   const isUnread = (node: NodeRecord): boolean =>
@@ -99,12 +99,12 @@ function obstacles({ sight, memory, responding, where, withData, hasLeader }: Sc
   );
 }
 
-/** Those of these control planes that got the order to restore within this time. */
+/** Returns the node, if it is among `nodes`, that was sent the restore command within the last `limitMs`. */
 function ordered({ now, orders: { restore } }: RestoreSight, nodes: readonly NodeRecord[], limit: number) {
   return nodes.filter(({ address }) => address === restore?.address && !restore.hasFailed && now - restore.at < limit);
 }
 
-/** An etcd that was just restored needs time to find its leader, and must not be wiped unless it has failed. */
+/** A freshly restored etcd needs time to elect a leader, and must not be wiped unless it has failed. */
 function whileRestoring({ sight, memory, where, withData }: Scene): RestoreStep | null {
   const planes = ordered(sight, where('reports', 'mute'), restoreLimits.settle);
   const limit = memory.isRestored ? restoreLimits.broken : restoreLimits.join;
@@ -121,8 +121,8 @@ function whileMute({ sight, memory, where, withData, hasLeader }: Scene): Restor
 }
 
 /**
- * A member without a leader proves that others are missing. The known control planes explain that only if most of them are down,
- * and they look like a whole cluster: discovery forgets a machine after 30 minutes.
+ * A leaderless member proves that others are missing. Discovery forgets a machine after 30 minutes, so the known
+ * control planes explain this only if most of them are down and they look like a whole cluster.
  */
 function mayHaveUnseen({ sight, where, hasLeader }: Scene): boolean {
   const { responding, silent } = planesOf(sight.nodes);
@@ -144,13 +144,13 @@ function aboutRisks(scene: Scene): RestoreStep | null {
   return first(...open.map(([risk, planes]) => ({ kind: 'accept', risk, planes }) as const));
 }
 
-/** The saved data, if it is newer than the named snapshot. Corrupt data is never offered. */
+/** Returns the saved data if it is newer than the user's snapshot. Corrupt data is never offered. */
 function newerData({ sight: { newestSaved, snapshot }, memory }: Scene) {
   const isNewer = newestSaved !== null && newestSaved.revision > (snapshot.revision ?? 0);
   return isNewer && !memory.accepted.includes('corrupt') ? newestSaved : null;
 }
 
-/** Saves every control plane, has the data chosen, and finds out what else is lost. */
+/** Saves each control plane's data, asks which data to restore, and measures what else a wipe would destroy. */
 function preparations(scene: Scene): RestoreStep | null {
   const { sight, memory, where, withData } = scene;
   const plane = where('reports', 'mute', 'crashes').find(({ address }) => !memory.saved.has(address));
@@ -161,32 +161,30 @@ function preparations(scene: Scene): RestoreStep | null {
   return first({ kind: 'measure', planes });
 }
 
-/** A control plane with old data refuses the restore or forms a second cluster, so all are wiped before one is restored. */
+/** A control plane with old data refuses the restore or forms a second cluster, so all are wiped first. */
 function nextChange(scene: Scene): RestoreStep {
   const { sight, memory, where, withData, hasLeader } = scene;
   const [wiped] = withData;
   if (wiped) return { kind: 'wipe', plane: wiped, planes: withData, hasLeader };
   const empty = where('empty');
-  // One that lost the order in a restart gets it again.
+  // A node that lost the restore command in a restart is sent it again.
   const plane = empty.find(({ address }) => address === sight.orders.restore?.address) ?? empty[0];
   if (!plane) return { kind: 'unreachable' };
   return { kind: 'recover', plane, saved: memory.choice?.takesSaved ? newerData(scene) : null };
 }
 
-/** The order that started the etcd that runs now; null if it is the old one, or the restore is long over. */
+/** Returns the restore command that started the running etcd, or null if there is no recent one. */
 function orderOf({ now, orders: { restore } }: RestoreSight, { isRestored }: RestoreMemory) {
   return restore && (isRestored || !restore.hasFailed) && now - restore.at < restoreLimits.resume ? restore : null;
 }
 
-/** True if etcd has a leader and sound data. */
+/** Whether etcd has a leader and its data is not corrupt. */
 export const isEtcdUsable = (sight: RestoreSight, memory: RestoreMemory): boolean =>
   isEtcdAlive(sight.nodes, sight.etcd) && !isCorrupt(sight, memory);
 
 /**
- * What comes next between a lost etcd and a restored one. It depends only on what was seen and done, so a restore also continues
- * after a `kill -9`. Every check and question comes before the first wipe.
- *
- * @param memory - after `withSight`
+ * The step depends only on what was observed and done, so a restore can continue even after `kill -9`. All checks and
+ * questions come before the first wipe. `memory` must have been updated with `updateRestoreProgress`.
  */
 export function nextRestore(sight: RestoreSight, memory: RestoreMemory): RestoreStep {
   if (isEtcdUsable(sight, memory)) {
@@ -206,7 +204,10 @@ export function nextRestore(sight: RestoreSight, memory: RestoreMemory): Restore
   );
 }
 
-/** Changes whenever something happens that the restore may be waiting for. A crashing etcd runs for a moment every few seconds. */
+/**
+ * The key changes whenever the restore makes progress. `crashes` counts as `mute`, as a crashing etcd flips between
+ * them.
+ */
 function progressKey(sight: RestoreSight, memory: RestoreMemory): string {
   const order = isEtcdUsable(sight, memory) ? orderOf(sight, memory) : null;
   if (order) return JSON.stringify(missingMembers(sight.nodes, order.address)?.map(({ address }) => address) ?? null);
@@ -217,13 +218,13 @@ function progressKey(sight: RestoreSight, memory: RestoreMemory): string {
   return JSON.stringify({ states });
 }
 
-/** Updates the memory with a new sight: a machine that responds is not lost, and what a wiped one gets later is not saved. */
+/** A machine that responds is no longer lost, and the data of a wiped one no longer counts as saved. */
 export function withSight(memory: RestoreMemory, sight: RestoreSight): RestoreMemory {
   const states = new Map(planesOf(sight.nodes).responding.map((node) => [node.address, etcdOn(sight, node)]));
   const key = progressKey(sight, memory);
   const isNew = memory.unchanged?.key !== key;
   const hasData = ([address]: readonly [string, unknown]): boolean => states.get(address) !== 'empty';
-  // An etcd that was broken may have come back, and can be saved now.
+  // An etcd that was broken may have recovered, so saving it is tried again.
   const isSettled = ([address, isSaved]: readonly [string, boolean]): boolean =>
     isSaved || !isNew || states.get(address) !== 'reports';
   return {

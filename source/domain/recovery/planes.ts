@@ -6,22 +6,22 @@ import { compareMinors, minorOf } from '../minors.ts';
 import type { NodeRecord, Service } from '../node.ts';
 import { type PlaneDetails, type RestoreSight, restoreLimits } from './restore-state.ts';
 
-/** The state of etcd on a control plane that responds. */
+/** This applies only to control planes that respond. */
 export type EtcdOnPlane =
   /** The machine is shutting down. */
   | 'leaving'
-  /** It waits for something else, e.g. the network. */
+  /** etcd is waiting for something else, e.g. the network. */
   | 'starting'
-  /** Talos pulls its image first, whether or not there is data. */
+  /** Talos is pulling the etcd image, which it does first whether or not there is data. */
   | 'pulling'
   | 'pull failed'
-  /** It has no data, and waits for others to join or for a bootstrap. */
+  /** etcd has no data and is waiting for a cluster to join or for a bootstrap. */
   | 'empty'
-  /** It is preparing, but the images cannot be read: it may be pulling or empty. */
+  /** etcd is preparing, but the image list cannot be read, so it may be `pulling` or `empty`. */
   | 'unread'
-  /** It has data and reports its status. */
+  /** etcd has data and reports its status. */
   | 'reports'
-  /** It reports nothing, for an unknown reason. */
+  /** etcd reports nothing, for an unknown reason. */
   | 'mute'
   | 'crashes'
   /** Part of a snapshot may be on the disk. */
@@ -42,29 +42,30 @@ export const detailsOf = ({ details }: Pick<RestoreSight, 'details'>, { address 
 /** Talos restarts etcd every 5 s, and reports `Waiting` in between (system/runner/restart/restart.go). */
 export const isCrashing = (service: Service): boolean => service.state === 'Waiting' && hasServiceFailed(service);
 
-/** Containerd may list it under a longer name, or by its digest alone. After an upgrade, the old image is still there. */
+/** containerd may list the image under a longer name or by digest alone. An upgrade leaves the old image behind. */
 export function listsEtcdImage(images: readonly string[], wanted: string | null): boolean {
   const [name = '', digest] = wanted?.split('@') ?? ['etcd'];
   return images.some((image) => image.includes(digest ?? name.slice(name.lastIndexOf('/') + 1)));
 }
 
 /**
- * Talos logs this every 30 s once it has the image and no data (system/services/etcd.go, `buildInitialCluster`). It proves nothing
- * once the service has changed its state (system/service_runner.go): etcd may have joined since.
+ * Talos logs this line every 30 s while etcd has its image but no data (`buildInitialCluster` in
+ * system/services/etcd.go). After a later state change (system/service_runner.go) it proves nothing, as etcd may have
+ * joined since.
  */
 export function showsEmptyEtcd(kernelLog: readonly string[]): boolean {
   const waits = kernelLog.findLastIndex((line) => line.includes('etcd is waiting to join the cluster'));
   return waits > kernelLog.findLastIndex((line) => line.includes('service[etcd]('));
 }
 
-/** The errors are those of `PreFunc` in Talos' system/services/etcd.go. */
+/** The messages come from `PreFunc` in Talos' system/services/etcd.go. */
 function failureOf(service: Service): EtcdOnPlane {
   if (hasGivenUpJoining(service)) return 'empty';
   if (service.message.includes('failed to pull image')) return 'pull failed';
   return service.message.includes('error recovering from the snapshot') ? 'restore failed' : 'crashes';
 }
 
-/** An etcd with data prepares for a moment, too; the step that wipes a machine waits that long itself. In ms. */
+/** An etcd with data is also briefly in the state `Preparing`. The wipe step waits this long itself. */
 const preparesMs = 10_000;
 
 export function etcdOn(sight: RestoreSight, node: NodeRecord): EtcdOnPlane {
@@ -84,7 +85,7 @@ export function etcdOn(sight: RestoreSight, node: NodeRecord): EtcdOnPlane {
   return hasImage ? 'empty' : 'pulling';
 }
 
-/** Whether etcd has a partition of its own; null if that is unknown. */
+/** Returns null if it is unknown whether etcd has its own partition. */
 export function isApartOn(sight: Pick<RestoreSight, 'details'>, node: NodeRecord): boolean | null {
   const { volumes } = detailsOf(sight, node);
   if (volumes) return isEtcdApart(volumes);
@@ -96,6 +97,6 @@ export function isApartOn(sight: Pick<RestoreSight, 'details'>, node: NodeRecord
 export const waitsForClock = ({ facts }: NodeRecord): boolean =>
   lastValue(facts.machineStatus)?.unmetConditions.some(({ name }) => name === 'time') ?? false;
 
-/** True if it was wiped so recently that it may still be restarting. */
+/** Whether the node was wiped so recently that it may still be restarting. */
 export const isRestarting = ({ now, orders }: RestoreSight, { address }: NodeRecord): boolean =>
   now - (orders.wipes.get(address) ?? Number.NEGATIVE_INFINITY) < restoreLimits.restart;

@@ -10,29 +10,29 @@ import { isGivenUp } from '../node-facts.ts';
 
 export type Removal = Extract<ActionRequest, { readonly kind: 'remove member' | 'delete node' }>;
 
-/** What the cluster reports about a machine that is to be replaced. */
+/** This is what the cluster reports about a machine that is to be replaced. */
 export interface Remains {
   readonly node: NodeRecord;
-  /** All known machines. */
+  /** These are all known machines. */
   readonly nodes: readonly NodeRecord[];
-  /** Its member, also if that was removed; null for a worker. */
+  /** This is the machine's etcd member, even if it has been removed. It is null for a worker. */
   readonly member: MemberView | null;
-  /** The ids of the members that etcd lists; null if the list cannot be read now. */
+  /** These are the ids of the current etcd members, or null if the list cannot be read now. */
   readonly listed: readonly string[] | null;
-  /** All Node objects. An old list counts as unknown. */
+  /** These are all Kubernetes Node objects. A stale list counts as unknown. */
   readonly objects: Loaded<readonly KubernetesMachine[]>;
-  /** What blocks a removal, e.g. a missing quorum or role. */
+  /** Lists what blocks a removal, e.g. a lack of quorum or a missing role. */
   readonly blockersOf: (request: Removal) => readonly string[];
 }
 
-/** What was done in this session. It is not stored: after an interruption, the cluster shows what is left. */
+/** This covers the current session only. It is not stored, as the cluster itself shows what is left to do. */
 export interface ReplacementHistory {
-  /** When the wait for Kubernetes began, in ms since the epoch; null before that. */
+  /** This is when the wait for Kubernetes started, in ms since the epoch, or null if it has not. */
   readonly waitsSince: number | null;
-  /** The user has confirmed that the machine is dead, because Kubernetes could not be read. */
+  /** If Kubernetes cannot be read, the user must confirm that the machine is dead. */
   readonly isDeathConfirmed: boolean;
   readonly hasSnapshot: boolean;
-  /** The lists may still show these for a moment. */
+  /** The cluster may still list these removed items for a moment. */
   readonly removed: readonly Removal[];
 }
 
@@ -49,9 +49,9 @@ export type ReplacementStep =
       readonly cause: 'responds' | 'ready' | 'etcd unknown' | 'kubernetes unknown' | 'refused';
       readonly message: string;
     }
-  /** `wait`: until Kubernetes notices the death. `ask`: whether the machine is dead. `request` is the removal that comes next. */
+  /** `wait` waits for Kubernetes to notice that the machine is dead, and `ask` asks the user. `request` comes next. */
   | { readonly kind: 'wait' | 'ask'; readonly message: string; readonly request: Removal }
-  /** `snapshot`: of etcd, before `request` changes it. `remove` cannot be undone. */
+  /** `snapshot` saves etcd before `request` changes it. `remove` cannot be undone. */
   | { readonly kind: 'snapshot' | 'remove'; readonly request: Removal }
   /** Nothing is left of the machine, so its successor can join. */
   | { readonly kind: 'join' };
@@ -78,7 +78,7 @@ const ownObjects = ({ node, nodes, member, objects }: Remains): readonly Kuberne
 const targetOf = (request: Removal): string =>
   request.kind === 'remove member' ? `member ${request.memberId}` : `node ${request.name}`;
 
-/** What is known to be left, in order: a dead member counts against quorum, and a Node object keeps volumes attached. */
+/** The dead member goes first, as it counts against quorum. Then go the Node objects, which keep volumes attached. */
 export function removalsOf(remains: Remains, { removed }: ReplacementHistory): readonly Removal[] {
   const id = remains.member?.id ?? null;
   const all: readonly Removal[] = [
@@ -88,13 +88,12 @@ export function removalsOf(remains: Remains, { removed }: ReplacementHistory): r
   return all.filter((request) => !removed.map(targetOf).includes(targetOf(request)));
 }
 
-/** Why Kubernetes cannot be read; null if it can. */
 function whyUnread({ objects }: Remains): string | null {
   if (objects.status === 'ok') return null;
   return 'error' in objects ? objects.error.message : 'no response yet';
 }
 
-/** What stops the replacement before Kubernetes is consulted. All removals are checked before the first one. */
+/** Finds blockers that do not depend on Kubernetes. All removals are checked before the first one is made. */
 function blockerOf(remains: Remains, history: ReplacementHistory, now: number): Blocked | null {
   const { node, member, listed, blockersOf } = remains;
   const name = nodeName(node);
@@ -112,9 +111,8 @@ function blockerOf(remains: Remains, history: ReplacementHistory, now: number): 
 }
 
 /**
- * What comes next, decided by what the cluster reports now. So it also continues after the program was killed.
- *
- * @param now - in ms since the epoch
+ * The step depends on what the cluster reports now, so a replacement can continue after the program was killed. `now`
+ * is in ms since the epoch.
  */
 export function nextReplacement(remains: Remains, history: ReplacementHistory, now: number): ReplacementStep {
   const blocker = blockerOf(remains, history, now);
@@ -129,7 +127,7 @@ export function nextReplacement(remains: Remains, history: ReplacementHistory, n
   }
   const isReady = ownObjects(remains).some(({ ready }) => ready);
   const { waitsSince } = history;
-  // After it was seen Ready, a failed reading does not cut the wait short.
+  // Once the node has been observed as Ready, a failed read does not cut the wait short.
   const isInDoubt = isReady || (unread !== null && waitsSince !== null);
   if (isInDoubt && now - (waitsSince ?? now) < deathNoticeMs) {
     const message = `${name} is still Ready in Kubernetes; waiting up to ${durationText(deathNoticeMs)} for that to change`;
@@ -147,7 +145,7 @@ export function nextReplacement(remains: Remains, history: ReplacementHistory, n
   return { kind: request.kind === 'remove member' && !history.hasSnapshot ? 'snapshot' : 'remove', request };
 }
 
-/** The history after a step has succeeded. @param now - when the step began, in ms since the epoch */
+/** Call this after the step has succeeded. `now` is when the step started, in ms since the epoch. */
 export function afterReplacementStep(
   history: ReplacementHistory,
   step: ReplacementStep,

@@ -76,7 +76,7 @@ function returnedLines(
   ];
 }
 
-/** How the restore has ended, and what to do now. */
+/** Describes how the restore ended and what the user should do now. */
 export function endLines(sight: RestoreSight, end: RestoreEnd, place: RecoveryPlace = 'shell'): readonly SaidLine[] {
   const isOnScreen = place === 'screen';
   const isAlone = hasOnePlane(sight.nodes);

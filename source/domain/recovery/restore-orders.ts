@@ -2,22 +2,22 @@ import { hostOf } from '../address.ts';
 import { type PastChange, placeChanges } from '../history.ts';
 import { type NodeRecord, nodeName } from '../node.ts';
 
-/** What was ordered before, by this program's log. */
+/** These earlier commands are taken from the change log of talos-tui. */
 export interface RestoreOrders {
-  /** The control plane that was told last to restore etcd; null if there was none, or it was wiped since. `hasFailed`: talosctl said so. */
+  /** This is the last restore command, or null if its node has been wiped since. `hasFailed` comes from talosctl. */
   readonly restore: { readonly address: string; readonly at: number; readonly hasFailed?: true } | null;
-  /** When these addresses were told to wipe the data of etcd. */
+  /** This maps each address to the time when its etcd data was ordered to be wiped. */
   readonly wipes: ReadonlyMap<string, number>;
-  /** Names and addresses of the members that were removed from etcd. A successor may have the same ones. */
+  /** These are the names and addresses of removed etcd members. A successor may reuse them. */
   readonly removed: readonly string[];
 }
 
-/** @param history - the oldest first */
+/** `history` is sorted oldest first. */
 export function restoreOrders(history: readonly PastChange[], nodes: readonly NodeRecord[]): RestoreOrders {
   const changes = placeChanges(history, nodes);
   const wipes = changes.flatMap((one) => (one.kind === 'reset' && one.wipesEtcd && one.end !== 'failed' ? [one] : []));
   const order = changes.findLast(({ kind }) => kind === 'restore');
-  // Others may be wiped after it, to join the restored one.
+  // Only a wipe of the same node cancels the restore. Other nodes may be wiped later in order to join it.
   const isOfNow = order?.node && order.at > (wipes.findLast(({ node }) => node === order.node)?.at ?? 0);
   return {
     restore:
@@ -35,6 +35,5 @@ export function restoreOrders(history: readonly PastChange[], nodes: readonly No
   };
 }
 
-/** It may be a machine that was replaced. */
 export const mayBeReplaced = (node: NodeRecord, { removed }: RestoreOrders): boolean =>
   removed.includes(nodeName(node)) || removed.includes(hostOf(node.address));

@@ -28,7 +28,7 @@ import { lossWarnings } from './wipe-loss.ts';
 
 type SaveStep = Extract<RestoreStep, { readonly kind: 'save' }>;
 
-/** What the dialogue would do if the user agreed to everything, up to the first step that needs the cluster. */
+/** This is what a restore would do if the user agreed to everything, up to the first step that needs the cluster. */
 export interface RestorePreview {
   readonly questions: readonly RestoreQuestion[];
   readonly saves: readonly SaveStep[];
@@ -51,13 +51,13 @@ export function previewRestore(sight: RestoreSight, start: RestoreMemory): Resto
   }
 }
 
-/** `step` in the JSON of `etcd restore`. */
+/** Returns the value of `step` in the JSON output of `etcd restore`. */
 export function restoreOutlook(sight: RestoreSight, { step, memory }: RestorePreview) {
   if (isEtcdUsable(sight, memory)) return 'has quorum';
   return step.kind === 'wipe' || step.kind === 'recover' || step.kind === 'blocked' ? step.kind : 'unknown';
 }
 
-/** The snapshot as a user would restore it by hand. `before`: how to get that file. */
+/** This is a snapshot that the user restores by hand. `before` explains how to obtain the file. */
 export interface SnapshotByHand extends SnapshotToRestore {
   readonly before: readonly SaidLine[];
 }
@@ -111,7 +111,7 @@ function stepLines(sight: RestoreSight, preview: RestorePreview, snapshot: Snaps
   }
 }
 
-/** What to do now, with the commands for this cluster. */
+/** Tells the user what to do now, with the commands for this cluster. */
 export function restorePreviewLines(
   sight: RestoreSight,
   preview: RestorePreview,
@@ -124,7 +124,7 @@ export function restorePreviewLines(
   ];
 }
 
-/** What a script must know before it runs the commands. */
+/** Returns the warnings that a script should see before it runs the commands. */
 export function restoreWarnings(sight: RestoreSight, { questions, step, memory }: RestorePreview): readonly string[] {
   const risks = questions.filter(({ kind }) => kind !== 'give up').flatMap((one) => askedLines(sight, one).slice(0, 1));
   const ofStep =

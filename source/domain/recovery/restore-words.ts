@@ -111,7 +111,7 @@ function riskLines(sight: RestoreSight, { risk, planes }: Of<'accept'>): readonl
   }
 }
 
-/** What the user must know to answer. */
+/** Returns the background that the user needs to answer the question. */
 export function askedLines(sight: RestoreSight, question: RestoreQuestion): readonly SaidLine[] {
   if (question.kind === 'give up') return giveUpLines(sight, question.plane);
   if (question.kind === 'accept') return riskLines(sight, question);
@@ -125,7 +125,7 @@ export function askedLines(sight: RestoreSight, question: RestoreQuestion): read
   ];
 }
 
-/** What is typed to accept a risk, and what that does. */
+/** Each risk has a word that the user types to accept it, and a description of what that does. */
 export const riskConfirmations: Readonly<Record<RestoreRisk, readonly [word: string, purpose: string]>> = {
   'unseen members': ['lost', 'continue without the other members'],
   corrupt: ['corrupt', 'replace the data of all members'],
@@ -134,7 +134,7 @@ export const riskConfirmations: Readonly<Record<RestoreRisk, readonly [word: str
   'no checksum': ['unverified', 'continue with this snapshot'],
 };
 
-/** Why a control plane does not join the restored etcd, and what to do. */
+/** Explains why a control plane does not join the restored etcd, and what to do about it. */
 export function adviceLines(
   sight: RestoreSight,
   { plane, problem }: Of<'advise'>,
@@ -169,10 +169,9 @@ export function adviceLines(
   }
 }
 
-/** Up to this many kubelets are quickly confirmed one by one. */
+/** Confirming restarts one by one is quick up to this many. Above it, other tools are suggested. */
 const fewKubelets = 10;
 
-/** Why a kubelet is restarted, and how many are left. */
 export const kubeletLines = ({ left }: Of<'restart kubelet'>): readonly string[] => [
   `Each kubelet must restart to notice the restore: ${counted(left, 'worker')} left.`,
   ...(left > fewKubelets
@@ -182,13 +181,13 @@ export const kubeletLines = ({ left }: Of<'restart kubelet'>): readonly string[]
     : []),
 ];
 
-/** For a control plane whose etcd cannot give a snapshot. */
+/** Explains how to copy the database of a control plane whose etcd cannot provide a snapshot. */
 export const unsavedLines = (plane: NodeRecord): readonly SaidLine[] => [
   `Nothing could be saved on ${nodeName(plane)}. To keep its database file, copy it before the wipe:`,
   talosctlOn(plane, 'copy', '/var/lib/etcd/member/snap/db', `etcd-${nodeName(plane)}`),
 ];
 
-/** The error of each control plane on which a restore has failed, whoever gave the order. */
+/** Reports each control plane on which a restore has failed, no matter who started it. */
 export const failedRestores = (sight: RestoreSight): readonly string[] =>
   planesOf(sight.nodes)
     .responding.filter((node) => etcdOn(sight, node) === 'restore failed')
@@ -197,7 +196,7 @@ export const failedRestores = (sight: RestoreSight): readonly string[] =>
       'Fix that first. Part of the snapshot may be on its disk, so it must be wiped before the next try.',
     ]);
 
-/** Why these control planes are wiped again, and how urgent it is. */
+/** Explains why these control planes must be wiped again, and how urgent that is. */
 export function wipeReasons(sight: RestoreSight, { planes, hasLeader }: Of<'wipe'>): readonly string[] {
   const again = planes.filter((node) => etcdOn(sight, node) === 'reports' && isRestarting(sight, node));
   return [
@@ -211,7 +210,7 @@ export function wipeReasons(sight: RestoreSight, { planes, hasLeader }: Of<'wipe
   ];
 }
 
-/** Why a restore continues although etcd did not start on this control plane; null if it must stop. */
+/** Explains why a restore continues although etcd did not start on this node. Returns null if it must stop. */
 export function whyRetry(sight: RestoreSight, plane: NodeRecord, askedAt: number): string | null {
   const { restore } = sight.orders;
   const { responding } = planesOf(sight.nodes);

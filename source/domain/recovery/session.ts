@@ -10,7 +10,7 @@ import {
   recoveryPhases,
 } from './guide.ts';
 
-/** What the user has asked for on the screen. Paths are as typed. */
+/** The user makes this request on the screen. Paths are as typed. */
 export type RecoveryRequest =
   | {
       readonly task: 'backup';
@@ -22,9 +22,9 @@ export type RecoveryRequest =
   | { readonly task: 'replace'; readonly address: string; readonly name: string };
 
 export interface RecoveryQuestion {
-  /** Never used twice, so that a word typed for one question cannot confirm another. */
+  /** A ticket is never reused, so a word typed for one question cannot confirm another. */
   readonly ticket: number;
-  /** Any one of them answers it. */
+  /** Typing any one of these words answers the question. */
   readonly word: readonly string[];
   readonly purpose: string;
   readonly change: RecoveryChange | null;
@@ -41,23 +41,23 @@ export interface SessionPhase {
   readonly state: 'waiting' | 'running' | 'done' | 'failed';
   readonly startedAt: number | null;
   readonly endedAt: number | null;
-  /** The task has continued, although this phase did not do all of its work. */
+  /** This is set if the task continued although this phase did not finish all of its work. */
   readonly isIncomplete?: true;
 }
 
-/** A backup, restore or replacement as its page shows it. It is not stored: after an interruption, the cluster shows what is left to do. */
+/** This is the page state of a backup, restore or replacement. It is not stored, as the cluster shows what is left. */
 export interface RecoverySession {
   readonly request: RecoveryRequest;
   readonly phases: readonly SessionPhase[];
-  /** What is in progress. */
+  /** This text describes what is in progress. */
   readonly words: string;
   readonly notes: readonly RecoveryNote[];
-  /** How many notes came before the last answer. */
+  /** This many notes came before the last answer. */
   readonly answered: number;
   readonly question: RecoveryQuestion | null;
-  /** The confirmed change, until its result is known. */
+  /** This holds the confirmed change until its result is known. */
   readonly running: RecoveryChange | null;
-  /** The cluster may have been changed, so stopping now leaves the task half done. */
+  /** If true, the cluster may have been changed, so stopping now leaves the task half done. */
   readonly isHalfDone: boolean;
   readonly result: RecoveryResult | null;
 }
@@ -69,7 +69,7 @@ const waiting = (phase: RecoveryPhase): SessionPhase => ({
   endedAt: null,
 });
 
-/** Phases that were skipped disappear, and those after an earlier phase are to come again. */
+/** Skipped phases are dropped. When the task goes back to an earlier phase, later ones are reset to waiting. */
 export function inPhase(session: RecoverySession, phase: RecoveryPhase, now: number): RecoverySession {
   const order: readonly RecoveryPhase[] = recoveryPhases[session.request.task];
   const phases = order.flatMap((one, at): SessionPhase[] => {
@@ -80,12 +80,12 @@ export function inPhase(session: RecoverySession, phase: RecoveryPhase, now: num
       ? []
       : [{ ...known, state: known.isIncomplete ? 'failed' : 'done', endedAt: known.endedAt ?? now }];
   });
-  // An earlier attempt has wiped the control planes.
+  // By these phases the control planes have been wiped, possibly by an earlier attempt.
   const isHalfDone = session.isHalfDone || phase === 'restore' || phase === 'join';
   return { ...session, phases, isHalfDone };
 }
 
-/** A restore continues if a control plane cannot be saved, but that phase gets no tick. */
+/** A restore continues if a control plane cannot be saved, but the save phase is marked as incomplete. */
 export function withNote(session: RecoverySession, note: RecoveryNote): RecoverySession {
   const phases = session.phases.map(
     (one): SessionPhase =>
@@ -117,7 +117,7 @@ export const recoveryNouns = { backup: 'backup', restore: 'restore', replace: 'r
 export const keyOfTask = (task: RecoveryTask): string =>
   ({ backup: userKey('backup', 'b'), restore: userKey('restore', 'V'), replace: userKey('replace', 'P') })[task];
 
-/** The command that does the same. */
+/** Returns the command line that is equivalent to the request. */
 export function recoveryCommand(request: RecoveryRequest): string {
   if (request.task === 'replace') return talosTuiLine('replace', request.name);
   if (request.task === 'restore') {
@@ -134,7 +134,7 @@ export function recoveryCommand(request: RecoveryRequest): string {
   return talosTuiLine('etcd', 'snapshot', path, ...keeping, ...recipients.flatMap((key) => ['--age-recipient', key]));
 }
 
-/** What is left if the session ends now, and how to continue; nothing if the cluster is as before. */
+/** Says what is left if the session ends now, and how to continue. Returns nothing if the cluster is unchanged. */
 export function unfinishedSentences({ request, running, isHalfDone, result }: RecoverySession): readonly string[] {
   if (!isHalfDone || (result !== null && result.kind !== 'stopped')) return [];
   return [

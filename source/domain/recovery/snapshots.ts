@@ -8,9 +8,9 @@ import { ownershipOf, readSnapshotName, type SnapshotName, type SnapshotOwner } 
 import { type DatedSnapshot, inOrderOfAge, isInFuture } from '../snapshot-order.ts';
 import { joinFirst } from '../words.ts';
 
-/** A snapshot of this cluster, going by its name. */
+/** Judging by its name, this file is a snapshot of this cluster. */
 export interface Backup extends SnapshotName {
-  /** False if only the name of the cluster matches. Such a file is offered for a restore, but never deleted. */
+  /** This is false if only the cluster name matches. Such a file is offered for a restore but never deleted. */
   readonly isProven: boolean;
 }
 
@@ -23,24 +23,20 @@ function ownFiles(files: readonly string[], owner: SnapshotOwner): readonly Back
   });
 }
 
-/** The snapshots of this cluster among these files, the oldest first. */
+/** The backups are sorted oldest first. */
 export const backupsOf = (files: readonly string[], owner: SnapshotOwner): readonly Backup[] =>
   ownFiles(files, owner)
     .filter(({ kind }) => kind !== 'unfinished')
     .toSorted((one, other) => one.at - other.at);
 
-/** Whether the file looks like a snapshot, while its name does not say of which cluster. */
+/** Whether the file looks like a snapshot but its name does not identify a cluster. */
 export function mayBeSnapshot(file: string, owner: SnapshotOwner): boolean {
   const name = readSnapshotName(file);
   if (name) return name.kind !== 'unfinished' && ownershipOf(name, owner) === 'unknown';
   return /^etcd[-.]/.test(file) && !/\.(?:decrypted|unverified|part|log|sha256)$/.test(file);
 }
 
-/**
- * Why a snapshot may be of another cluster; null if nothing speaks for that.
- *
- * @param inSnapshot - the names of its nodes; none if they are unknown
- */
+/** Explains why a snapshot may be from another cluster, or returns null. `snapshotNodes` is empty if unknown. */
 export function whyForeign(inSnapshot: readonly string[], nodes: readonly NodeRecord[]): string | null {
   const own = nodes.flatMap((node) => kubernetesNameOf(node) ?? []).map(firstLabel);
   const isUnknown = inSnapshot.length === 0 || own.length === 0;
@@ -48,16 +44,14 @@ export function whyForeign(inSnapshot: readonly string[], nodes: readonly NodeRe
   return `This snapshot has no node of this cluster, but ${joinFirst(inSnapshot, 3)}: it is probably from another cluster.`;
 }
 
-/** One of several snapshots, and why it was chosen. */
 export interface ChosenBackup {
   readonly file: string;
   readonly why: string;
 }
 
 /**
- * The newest of the snapshots in a directory, with every reason to doubt that choice: only the user knows which data is wanted.
- *
- * @param unknown - the files for which `mayBeSnapshot` holds
+ * Picks the newest snapshot and lists every reason to doubt that choice, as only the user knows which is right.
+ * @param unknown - the files for which `isUnattributedSnapshot` is true
  */
 export function chooseBackup(
   own: readonly Backup[],
@@ -88,10 +82,8 @@ export function chooseBackup(
 }
 
 /**
- * The snapshot that was saved before the control planes were wiped, if it has more than the chosen one.
- *
- * @param chosen - its revision; null if that is unknown
- * @param since - when the first one was wiped, in ms since the epoch
+ * Returns the snapshot saved before the wipes, if its revision is higher than `chosen` (null if unknown).
+ * @param since - when the first control plane was wiped, in ms since the epoch
  */
 export function newerBackup(all: readonly Backup[], chosen: number | null, since: number): Backup | null {
   const saved = all.filter(({ at }) => at > since - day);
@@ -100,8 +92,8 @@ export function newerBackup(all: readonly Backup[], chosen: number | null, since
 }
 
 /**
- * What earlier restores have saved before their wipes, and is no longer needed once a restore has finished. The files of the
- * last day of saving stay. So does one with a higher revision: that restore took longer, or etcd went back and lacks its data.
+ * Lists the pre-wipe snapshots that can be deleted once a restore has finished. Those within a day of the last one
+ * stay, as does any with a higher revision, because the restore took longer or etcd went back and lacks its data.
  */
 export function supersededSaves(all: readonly Backup[], now: number): readonly string[] {
   const saves = all.filter((one) => one.before === 'wipe' && one.isProven && one.revision > 0 && !isInFuture(one, now));
@@ -110,26 +102,24 @@ export function supersededSaves(all: readonly Backup[], now: number): readonly s
   return saves.filter(({ at, revision }) => at <= since && revision <= highest).map(({ file }) => file);
 }
 
-/** No snapshot takes this long. */
 const longest = 60 * 60_000;
 
-/** What an earlier job has left that was killed. */
+/** Lists the unfinished files left behind by snapshot jobs that were killed. */
 export const abandoned = (files: readonly string[], owner: SnapshotOwner, now: number): readonly string[] =>
   ownFiles(files, owner)
     .filter(({ kind, at }) => kind === 'unfinished' && at < now - longest)
     .map(({ file }) => file);
 
-/** True once more than half of the voting members report what they have: the furthest of them has everything. */
+/** Once more than half of the voters report their position, the one furthest ahead has all the data. */
 export function hasWholeCopy(members: readonly MemberView[]): boolean {
   const voters = members.filter(({ id, role }) => id !== null && role !== 'learner');
   return voters.filter(({ lag }) => lag !== null).length > voters.length / 2;
 }
 
 /**
- * Whom to ask for a snapshot, the best first: a healthy member has the newest data, but without quorum each of the others can still
- * save what it has. A learner may lag far behind.
- *
- * @param configured - addresses of the talosconfig: its role may be allowed to save a snapshot, but not to read who the members are
+ * Lists the addresses to take a snapshot from, best first. A healthy member has the newest data, but without quorum any
+ * voter can still save what it has. Learners are excluded because they may lag far behind.
+ * @param configured - the talosconfig's addresses, used if its role may take snapshots but not list the members
  */
 export function snapshotSources(members: readonly MemberView[], configured: readonly string[]): readonly string[] {
   const rank = ({ standing, silentSince, lag }: MemberView): number => {

@@ -6,16 +6,14 @@ import type { Usage } from '../tabs/files.ts';
 import { detailsOf, isApartOn } from './planes.ts';
 import type { RestoreMemory, RestoreSight } from './restore-state.ts';
 
-/** Talos and Kubernetes create these again. */
+/** Talos and Kubernetes recreate these folders. */
 const ownFolders = /^(\.|lib|log|run|cache|tmp|mnt|lib\/(cni|containerd|etcd|kubelet))$/;
 
-/** Smaller directories are not worth mentioning. In bytes. */
 const leastBytes = 1_000_000;
 
 /**
- * What else a wipe of EPHEMERAL deletes for good, the largest first, e.g. "/var/lib/longhorn (80 GB)".
- *
- * @param usage - of /var. The user's volumes are mounted there, too; those with a partition of their own are not wiped.
+ * Lists what else a wipe of EPHEMERAL deletes, largest first, e.g. "/var/lib/longhorn (80 GB)". `Usage` covers /var,
+ * where user volumes are mounted too, but those on their own partition are not wiped.
  */
 export function lostWithEphemeral({ folders }: Usage, volumes: readonly VolumeStatus[]): readonly string[] {
   const apart = volumes.filter(({ type }) => type !== 'directory').map(({ name }) => name.replace(/^[a-z]-/, 'mnt/'));
@@ -48,7 +46,6 @@ function bootWarnings(sight: RestoreSight, planes: readonly NodeRecord[]): reado
     .map(({ reason, remedy }) => `The wipe includes a reboot: ${reason}${remedy === null ? '' : `; ${remedy}`}`);
 }
 
-/** What is lost or changed when these control planes are wiped, one sentence each. */
 export function lossWarnings(
   sight: RestoreSight,
   { measured }: Pick<RestoreMemory, 'measured'>,

@@ -3,34 +3,33 @@ import { isVersion, minorDistance, minorOf } from '../minors.ts';
 import { isWithdrawn, kubernetesPatchOf, latestStable, type ReleaseTable } from '../releases.ts';
 import { compareVersions } from '../versions.ts';
 
-/** How a running version compares with the known releases. It says nothing about security. */
+/** This compares a running version with the known releases. It says nothing about security. */
 export interface Behind {
   readonly product: 'Talos' | 'Kubernetes';
-  /** E.g. "v1.13.1". */
+  /** This is the running version, e.g. "v1.13.1". */
   readonly version: string;
-  /** E.g. "1.13". */
   readonly minor: string;
-  /** The latest known patch of its minor that was not withdrawn; null if none is known. */
+  /** This is the latest known patch of the same minor that was not withdrawn, if any. */
   readonly latest: string | null;
-  /** The number of newer patches of its minor, without withdrawn ones. */
+  /** This counts the newer patches of the same minor, excluding withdrawn ones. */
   readonly patches: number;
-  /** There may be more, because the list is the built-in one or is not recent. */
+  /** If true, there may be more patches, because the release list is built in or not recent. */
   readonly isAtLeast: boolean;
   readonly isWithdrawn: boolean;
-  /** Its minor is no longer supported. It may still get patches. */
+  /** An unsupported minor may still get patches. */
   readonly isUnsupported: boolean;
-  /** The newest known stable release of any minor; null if none is known. */
+  /** This is the newest known stable release of any minor. */
   readonly newest: string | null;
-  /** The date of the list, e.g. "2026-12-21". */
+  /** This is the date of the release list, e.g. "2026-12-21". */
   readonly listDate: string;
-  /** The host that the list came from; null for the built-in one. */
+  /** This is the host that the list came from, or null for the built-in list. */
   readonly listSource: string | null;
 }
 
-/** A kubelet's tag may have a variant after its version. */
+/** A kubelet's image tag may have a variant suffix after the version. */
 const versionInTag = (tag: string | null): string => tag?.replace(/-(?:fat|slim)$/, '') ?? '';
 
-/** A list has only its day, so this is one to two days. In ms. */
+/** A list has a date but no time, so in effect this is one to two days. */
 const recentFor = 2 * 86_400_000;
 
 function aboutList({ date, source }: Pick<ReleaseTable, 'date' | 'source'>, now: number) {
@@ -38,7 +37,7 @@ function aboutList({ date, source }: Pick<ReleaseTable, 'date' | 'source'>, now:
   return { isAtLeast, listDate: date, listSource: source ?? null };
 }
 
-/** The patches after a version, up to the latest one. Both projects number them without gaps. */
+/** Talos and Kubernetes both number their patches without gaps. */
 function patchesAfter(version: string, latest: string | null): readonly string[] {
   const length = latest === null ? 0 : (parse(latest)?.patch ?? 0) + 1;
   const all = Array.from({ length }, (_, patch) => `v${minorOf(version)}.${patch}`);
@@ -47,11 +46,7 @@ function patchesAfter(version: string, latest: string | null): readonly string[]
 
 const minorsUpTo = (minor: string, newest: string | null): number => minorDistance(minor, minorOf(newest ?? '') ?? '');
 
-/**
- * null if it is not a version. Community support of a Talos minor ends when the next one is released.
- *
- * @param now - in ms since the epoch
- */
+/** Returns null for an invalid version. Community support of a Talos minor ends when the next one is released. */
 export function talosBehind(version: string | null, table: ReleaseTable, now: number): Behind | null {
   const minor = minorOf(version ?? '');
   if (version === null || minor === null) return null;
@@ -66,10 +61,10 @@ export function talosBehind(version: string | null, table: ReleaseTable, now: nu
   };
 }
 
-/** Support lasts 14 months and a minor comes every four, so it has ended by the time that four newer ones exist. */
+/** Kubernetes supports a minor for 14 months and releases one every four months. */
 const minorsUntilEnd = 4;
 
-/** The same for a version of Kubernetes, or the tag of a kubelet. */
+/** `tag` is a Kubernetes version or the tag of a kubelet image. */
 export function kubernetesBehind(tag: string | null, table: ReleaseTable, now: number): Behind | null {
   const version = versionInTag(tag);
   const minor = minorOf(version);
@@ -88,11 +83,7 @@ export function kubernetesBehind(tag: string | null, table: ReleaseTable, now: n
   };
 }
 
-/**
- * One entry for each distinct version that runs: Talos first, oldest first.
- *
- * @param running - the version of each node; null if unknown
- */
+/** Returns one entry per distinct running version, with Talos before Kubernetes and the oldest first. */
 export function clusterBehind(
   running: Readonly<Record<'talos' | 'kubernetes', readonly (string | null)[]>>,
   table: ReleaseTable,
@@ -106,13 +97,13 @@ export function clusterBehind(
   ];
 }
 
-/** E.g. "at least 13 patches behind"; null if no newer patch is known. */
+/** Returns e.g. "at least 13 patches behind", or null if no newer patch is known. */
 export function patchesBehindText({ patches, isAtLeast }: Behind): string | null {
   if (patches === 0) return null;
   return `${isAtLeast ? 'at least ' : ''}${patches} ${patches === 1 ? 'patch' : 'patches'} behind`;
 }
 
-/** E.g. "Talos v1.13.1 was withdrawn and is at least 13 patches behind v1.13.14; 1.13 is no longer supported". */
+/** Returns e.g. "Talos v1.13.1 was withdrawn and is 13 patches behind v1.13.14; 1.13 is no longer supported". */
 export function behindText(behind: Behind): string {
   const { product, version, minor, latest, isWithdrawn, isUnsupported } = behind;
   const patches = patchesBehindText(behind);
@@ -121,6 +112,6 @@ export function behindText(behind: Behind): string {
   return `${product} ${version} ${facts.join(' and ') || 'has no known newer patch'}${support}`;
 }
 
-/** E.g. "built-in list of 2026-12-21", "list of 2026-12-26 from factory.talos.dev". */
+/** Returns e.g. "built-in list of 2026-12-21" or "list of 2026-12-26 from factory.talos.dev". */
 export const listDateText = ({ listDate, listSource }: Behind): string =>
   listSource === null ? `built-in list of ${listDate}` : `list of ${listDate} from ${listSource}`;

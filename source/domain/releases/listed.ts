@@ -3,34 +3,33 @@ import { compareMinors, minorAfter, minorDistance, minorOf } from '../minors.ts'
 import { extendReleases, type ReleaseTable } from '../releases.ts';
 import { compareVersions } from '../versions.ts';
 
-/** The latest patch of each minor from a list of versions, and where the list came from. */
 export interface ListedReleases {
-  /** The host that returned it, e.g. "factory.talos.dev". */
+  /** This is the host that returned the list, e.g. "factory.talos.dev". */
   readonly source: string;
-  /** The date of the request, e.g. "2026-12-19". */
+  /** This is the date of the request, e.g. "2026-12-19". */
   readonly date: string;
-  /** One version per minor, e.g. "v1.14.7". */
+  /** This holds the latest patch of each minor, e.g. "v1.14.7". */
   readonly latest: readonly string[];
 }
 
-/** Limit the number of digits, because longer numbers cannot be compared. */
+/** The number of digits is limited because longer numbers cannot be compared. */
 const stable = /^v[1-9]\d{0,2}(?:\.(?:0|[1-9]\d{0,3})){2}$/;
 
-/** The stable versions in a value from outside; empty if it is not a list of versions. */
+/** The input is untrusted. Anything other than a list of versions gives an empty result. */
 export function stableVersionsIn(list: unknown): readonly string[] {
   if (!Array.isArray(list)) return [];
   return [...new Set(list.filter((one): one is string => typeof one === 'string' && stable.test(one)))];
 }
 
-/** The latest stable patch of each minor, oldest first; empty if the value is not a list of versions. */
+/** Returns the latest stable patch of each minor, oldest first, or nothing if the value is not a version list. */
 export function latestOf(list: unknown): readonly string[] {
   const sorted = stableVersionsIn(list).toSorted(compareVersions);
   return [...new Map(sorted.map((version) => [minorOf(version), version])).values()];
 }
 
 /**
- * The withdrawn versions in an Image Factory's answer; null if it is something else. An older factory ignores the
- * question and lists its good versions again.
+ * Returns null if the Image Factory's response is not a list of withdrawn versions. An older factory ignores the query
+ * and lists its good versions again.
  */
 export function withdrawnIn(answer: unknown, offered: readonly string[]): readonly string[] | null {
   // Go writes an empty list as null.
@@ -40,7 +39,7 @@ export function withdrawnIn(answer: unknown, offered: readonly string[]): readon
   return versions.length > 1000 || versions.some((version) => good.has(version)) ? null : versions;
 }
 
-/** The listed patches of known minors, and of those that follow without a gap: a "v9.9.9" must not outdate every cluster. */
+/** Accepts only known minors and those that follow without a gap, so a "v9.9.9" cannot outdate every cluster. */
 function plausible(known: readonly { readonly minor: string }[], listed: readonly string[]) {
   const minors = new Set(known.map(({ minor }) => minor));
   return latestOf(listed).flatMap((latest) => {
@@ -52,8 +51,8 @@ function plausible(known: readonly { readonly minor: string }[], listed: readonl
 }
 
 /**
- * The table extended with a list of Talos releases. For a new minor only its latest patch is known; its Kubernetes range
- * is never guessed. A list older than the table changes nothing.
+ * For a new minor, only the latest patch is added; its Kubernetes range is never guessed. A list that is older than the
+ * table is ignored.
  */
 export function withListed(table: ReleaseTable, listed: ListedReleases | null): ReleaseTable {
   if (listed === null || listed.date < table.date) return table;
@@ -61,7 +60,7 @@ export function withListed(table: ReleaseTable, listed: ListedReleases | null): 
   return { ...extendReleases(table, newer), date: listed.date, source: listed.source };
 }
 
-/** The same for Kubernetes. The end of life of a new minor is unknown. */
+/** A list that is older than the known one is ignored. The end of life of a new minor is unknown. */
 export function withListedKubernetes(known: KubernetesReleases, listed: ListedReleases | null): KubernetesReleases {
   if (listed === null || listed.date < known.date) return known;
   const byMinor = new Map(known.releases.map((release) => [release.minor, release]));
@@ -74,15 +73,12 @@ export function withListedKubernetes(known: KubernetesReleases, listed: ListedRe
   return { date: listed.date, source: listed.source, releases };
 }
 
-/** Five years of Kubernetes. */
+/** This covers five years of Kubernetes releases. */
 const mostMinors = 15;
 
 /**
- * The Kubernetes minors that may have newer patches than the known ones. They do not depend on the cluster, so asking
- * for them reveals nothing about it.
- *
- * @param newest - the newest stable version
- * @returns null if that version is not plausible
+ * Lists the Kubernetes minors that may have newer patches. They do not depend on the cluster, so requesting them
+ * reveals nothing about it. Returns null if `newest`, the newest stable version, is not plausible.
  */
 export function minorsToAsk({ date, releases }: KubernetesReleases, newest: string): readonly string[] | null {
   const first = releases.find(({ endOfLife }) => endOfLife === null || endOfLife >= date) ?? releases.at(-1);

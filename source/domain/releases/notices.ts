@@ -1,15 +1,15 @@
 import { type Behind, behindText, listDateText } from './behind.ts';
 
-/** What there is to say about a running version, by the names for `doctor.muted`. */
+/** These are also the names that `doctor.muted` accepts. */
 export const releaseFacts = ['withdrawn', 'unsupported', 'behind'] as const;
 
 type ReleaseFact = (typeof releaseFacts)[number];
 
-/** A running version compared with the known releases. It changes neither health nor an exit code. */
+/** A notice is only informative. It affects neither the health status nor any exit code. */
 export interface ReleaseNotice extends Behind {
-  /** What applies and is not muted, the most important first. If empty, the notice is not shown. */
+  /** These kinds apply and are not muted, most important first. If there are none, the notice is hidden. */
   readonly notices: readonly ReleaseFact[];
-  /** What applies and is muted. */
+  /** These kinds apply but are muted. */
   readonly muted: readonly ReleaseFact[];
   readonly text: string;
 }
@@ -31,7 +31,7 @@ export function releaseNoticeOf(behind: Behind, muted: readonly string[]): Relea
 
 export const isDue = ({ notices }: ReleaseNotice): boolean => notices.length > 0;
 
-/** What may follow the version in one line, the longest first, e.g. "withdrawn ↑ v1.13.14" down to "↑". */
+/** Returns the texts that may follow the version, longest first, from "withdrawn ↑ v1.13.14" down to "↑". */
 export function releaseMarks({ notices, version, patches, latest, newest }: ReleaseNotice): readonly string[] {
   const [fact] = notices;
   if (fact === undefined) return [];

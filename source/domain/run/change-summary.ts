@@ -6,9 +6,8 @@ import type { RunTask } from './types.ts';
 const mostPlaces = 3;
 
 /**
- * What a new machine config changes, for the audit log: its command does not say. It names no value, because values can be secrets.
- *
- * @param places - e.g. "machine.sysctls"
+ * Lists the changed paths, e.g. "machine.sysctls", for the audit log, as the command does not show them. Values are
+ * never included because they can be secrets.
  */
 export function summaryOfChange(task: RunTask, places: readonly string[]): string | undefined {
   if (task.kind !== 'apply') return undefined;

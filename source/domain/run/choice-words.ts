@@ -35,11 +35,7 @@ function ofClient(name: string, told: ToldProgress): string {
   return `${isUpgrade ? 'Nothing is installed' : `${name} is not rebooted`}.${cordon}`;
 }
 
-/**
- * What ending talosctl now leaves behind.
- *
- * @param told - progress of that talosctl; null if unknown
- */
+/** Describes what stopping talosctl now would leave behind. `progress` is null if it is unknown. */
 export function endTalosctlWords(state: RunState, told: ToldProgress | null = null): string {
   const turn = turnOf(state);
   const { step } = state;
@@ -60,21 +56,17 @@ export function endTalosctlWords(state: RunState, told: ToldProgress | null = nu
     : `talosctl only watches: if ${name} has already accepted the upgrade, it continues on its own.`;
 }
 
-/** Which pods delay a drain, and what the user can do. */
 interface DrainWords {
-  /** One line per pod, the longest wait first. */
+  /** There is one line per pod, starting with the one that has waited longest. */
   readonly pods: readonly string[];
-  /** What the user can do, one sentence each; empty if no pod delays the drain. */
+  /** Each sentence is one thing that the user can do. The list is empty if no pod delays the drain. */
   readonly options: readonly string[];
 }
 
-/** Pods that are gone sooner are not reported, in ms. */
+/** Pods that stop within this time are not reported. */
 const longWaitMs = 30_000;
 
-/**
- * Pods that are taking long or could not be evicted.
- * @param now - in ms since the epoch
- */
+/** Returns the evictions that are taking long or have failed. `now` is in ms since the epoch. */
 export const lateEvictions = (evictions: readonly Eviction[], now: number): readonly Eviction[] =>
   evictions.filter(({ since, reason }) => reason !== null || now - since >= longWaitMs);
 
@@ -84,11 +76,7 @@ const options: readonly string[] = [
   'Stop talosctl and uncordon. The node keeps running the old system; its next boot starts the new one.',
 ];
 
-/**
- * @param evictions - from the talosctl that drains
- * @param blocked - disruption budgets that block pods, from the Kubernetes API
- * @param now - in ms since the epoch
- */
+/** `evictions` come from talosctl's output and `blocked` from the Kubernetes API. `now` is in ms since the epoch. */
 export function drainWords(
   evictions: readonly Eviction[],
   blocked: readonly BlockedEviction[],
@@ -116,9 +104,9 @@ export function drainWords(
 }
 
 interface ChoiceWords {
-  /** The entry in a list of choices, e.g. "try again". */
+  /** This is shown in the list of choices, e.g. "retry". */
   readonly label: string;
-  /** What it does and what it leaves behind; one or a few sentences. */
+  /** This explains what the choice does and what it leaves behind. */
   readonly does: string;
 }
 
@@ -157,7 +145,7 @@ function abort(state: RunState): string {
   const { task, step, nodes } = state.plan;
   const [isOne, unit] = [nodes.length === 1, unitOf(nodes)];
   const to = unit === 'step' ? null : (step?.to ?? null);
-  // One that is left cordoned runs the new version, too.
+  // A node that was left cordoned also counts if it runs the new version.
   const done = state.nodes.filter((own) => own.state === 'done' || (to !== null && own.seen?.version === to));
   const are =
     to === null
@@ -204,7 +192,7 @@ function labelOf(choice: Choice, { plan, phase }: RunState): string {
   return choice === 'override' && phase === 'failed' ? 'override the failed drain' : labels[choice];
 }
 
-/** @param told - progress of the running talosctl, to explain what ending it leaves behind; null if unknown */
+/** `progress` is that of the running talosctl, if known. It is used to explain what stopping it leaves behind. */
 export function choiceWords(choice: Choice, state: RunState, told: ToldProgress | null = null): ChoiceWords {
   const turn = turnOf(state);
   return { label: labelOf(choice, state), does: turn ? says[choice](turn, state, told) : 'The run is over.' };

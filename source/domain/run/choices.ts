@@ -32,7 +32,7 @@ import type {
   Step,
 } from './types.ts';
 
-/** The choices that make sense now, in display order. Any other choice is ignored. */
+/** Returns the choices that make sense now, in display order. Any other choice is ignored. */
 export function choicesOf(state: RunState): readonly Choice[] {
   const turn = turnOf(state);
   if (state.phase === 'ended' || !turn) return [];
@@ -59,7 +59,7 @@ const conditionsToRetry: readonly Condition[] = [
   'staged',
 ];
 
-/** Checking again would show the same. */
+/** In these conditions, checking the node again would give the same result. */
 const settled: readonly Condition[] = [
   'untouched',
   'rolled back',
@@ -76,10 +76,10 @@ const conditionsToRollBack: readonly Condition[] = ['not well', 'not as planned'
 function choicesOfFailure(state: RunState, turn: Turn): readonly Choice[] {
   const { condition, needsReboot } = turn.own;
   const { wanted, mayRetry, mayRollBack } = kinds[turn.task.kind];
-  // The node was late. Checking once more is enough.
+  // If the node reached its target late, checking it once more is enough.
   const isThere = condition === wanted;
   const isCordonLeft = state.step !== null && isCordonOurs(turn.own);
-  // Somebody else may remove the cordon.
+  // A leftover cordon is worth checking again, because somebody else may remove it.
   const isOpen = isThere || !settled.includes(condition) || (condition === 'untouched' && isCordonLeft);
   if (state.step?.end === null) return ['watch', 'end talosctl', 'abort'];
   const isOnTrial = condition === 'on trial' || condition === 'on trial, without an end' || isKeptBack(turn);
@@ -100,16 +100,16 @@ function choicesOfFailure(state: RunState, turn: Turn): readonly Choice[] {
 const isCordonOurs = ({ condition, before, seen }: NodeState): boolean =>
   condition === 'left cordoned' || isLeftCordoned(before, seen);
 
-/** The exact confirmation text: "y" only if the node is certainly a worker. */
+/** Returns the word that confirms the node. It is "y" only if the node is known to be a worker. */
 export function wordOf({ confirmation, role, name }: RunNode, { clusterName }: Pick<RunPlan, 'clusterName'>): string {
   if (confirmation === 'cluster') return clusterName;
   return confirmation === 'y' && role === 'worker' ? 'y' : name;
 }
 
-/** Handles the check before a confirmation: asks the user unless something blocks. */
+/** Asks the user to confirm the step, unless the check found a blocker. */
 export function checked(state: RunState, { blocked, found }: EventOf<'checked'>): Advance {
   const turn = turnOf(state);
-  // The trial goes on, and ends by itself: it is checked again until then.
+  // The trial continues and ends by itself, so the node is checked again until then.
   if (state.action === 'keep' && blocked.length > 0) return watchAgain(state, blocked);
   if (!turn || blocked.length > 0) return halt(state, blocked);
   const { node } = turn;
@@ -122,10 +122,10 @@ export function checked(state: RunState, { blocked, found }: EventOf<'checked'>)
   return { state: { ...state, phase: 'confirming', ticket, reasons: [], asked }, effects: [ask] };
 }
 
-/** What a node had before the run touched it: a cordon or a lost etcd member of a failed try is not its original state. */
+/** A cordon or a lost etcd member caused by a failed attempt is not part of the node's original state. */
 function originalOf(state: RunState, turn: Turn, { before }: Asked): Partial<Before> {
   const { node, own } = turn;
-  // Each action that follows is about the same configuration.
+  // Follow-up actions concern the same configuration, so it is carried over.
   const configuration = before.configuration ?? own.before?.configuration;
   const replacement = configuration && { configuration };
   if (own.before && (own.starts > 0 || isDrainedFor(upgradeIn(turn.task)))) {
@@ -135,7 +135,7 @@ function originalOf(state: RunState, turn: Turn, { before }: Asked): Partial<Bef
   return { ...(cordonsLeft(state).get(node.address) && { cordoned: false }), ...replacement };
 }
 
-/** Why we cannot ask for confirmation although no check blocks; null if we can. */
+/** Explains why the step cannot be confirmed although no check blocks it, or returns null. */
 function reasonAgainst({ action }: RunState, node: RunNode, found: Asked): string | null {
   const { name, address, toVersion } = node;
   if (found.command.node !== address && !found.isAimed) return `the command for ${name} targets ${found.command.node}`;
@@ -143,15 +143,13 @@ function reasonAgainst({ action }: RunState, node: RunNode, found: Asked): strin
   return isThere ? `${name} already runs ${toVersion}` : null;
 }
 
-/**
- * The node already runs the target, no matter who upgraded it. If only the image changes, the version proves nothing.
- */
+/** It does not matter who upgraded the node. If only the image changes, the version proves nothing. */
 function isDone(node: RunNode, before: Before): boolean {
   const isSameImage = node.schematic === null || before.schematic === node.schematic;
   return node.fromVersion !== node.toVersion && before.version === node.toVersion && isSameImage;
 }
 
-/** Whether the confirmation of the step before is also for this one: it does the same to the next node. */
+/** The previous step's confirmation also covers a step that does the same thing to the next node. */
 function isCovered(plan: RunPlan, at: number): boolean {
   const [before, upgrade] = [at - 1, at].map((index) => upgradeIn(taskAt(plan, index)));
   if (at === 0 || !upgrade?.part || before?.part !== upgrade.part) return false;
@@ -159,7 +157,7 @@ function isCovered(plan: RunPlan, at: number): boolean {
   return upgrade.part !== 'kubelet' || (upgrade.workersInRow === true && areWorkers);
 }
 
-/** The names of the nodes that follow the current one without another question, as long as all goes well. */
+/** Returns the names of the nodes that follow the current one without another prompt, as long as all goes well. */
 export function rowAfter({ plan, at }: RunState): readonly string[] {
   const after = plan.nodes.slice(at + 1);
   const end = after.findIndex((_, index) => !isCovered(plan, at + 1 + index));
@@ -169,25 +167,23 @@ export function rowAfter({ plan, at }: RunState): readonly string[] {
 const isInRow = ({ plan, nodes, at }: RunState): boolean => isCovered(plan, at) && nodes[at - 1]?.state === 'done';
 
 /**
- * The answer to a question that an earlier confirmation covers, unless its check has new warnings; null for any other. In an
- * upgrade of Kubernetes, what runs well is kept, and a part of the control plane is confirmed on its first node. So are the
- * kubelets of workers, if the user wants that.
- *
- * @param isPresent - whether the user has confirmed something since this program started
+ * Confirms a Kubernetes upgrade step automatically unless it has new warnings. A healthy trial is kept, and a control
+ * plane component (or, optionally, the workers' kubelet) is confirmed only on its first node.
+ * @param isUserPresent - whether the user has confirmed anything since this program started
  */
 export function coveredAnswer(state: RunState, isPresent: boolean): EventOf<'confirmed'> | null {
   const { plan, phase, action, asked, ticket } = state;
   const turn = turnOf(state);
   const upgrade = turn && upgradeIn(turn.task);
   if (phase !== 'confirming' || !turn || !upgrade?.part || !asked) return null;
-  // What speaks against the whole upgrade is found before each step again.
+  // Warnings about the whole upgrade recur before each step, so only new ones count.
   if (asked.warnings.some((warning) => !state.accepted?.includes(warning))) return null;
   const isNext = isPresent && action === 'apply' && turn.own.starts === 0 && isInRow(state);
   if (action !== 'keep' && !isNext) return null;
   return { type: 'confirmed', ticket, address: turn.node.address, typed: wordOf(turn.node, plan) };
 }
 
-/** From here on the step may have been started. After reading this in the journal, never start it again. */
+/** From here on, the step may have been started. A run that finds this in its journal must not start it again. */
 export function confirmed(state: RunState, { typed }: EventOf<'confirmed'>): Advance {
   const turn = turnOf(state);
   if (!turn || !state.asked || typed === '' || typed !== wordOf(turn.node, state.plan)) return stay(state);

@@ -4,18 +4,17 @@ import { actions, kinds } from './kinds.ts';
 import { taskAt } from './turn.ts';
 import type { Condition, RunNode, RunState, RunTask } from './types.ts';
 
-/** Text for a condition: a heading on its own line, and one or two sentences. */
 export interface ConditionWords {
   readonly heading: string;
-  /** What the condition means and what contradicts it; empty if the heading says it all. */
+  /** This explains the condition in a sentence or two. It is empty if the heading says everything. */
   readonly explanation: string;
 }
 
-/** How the node got into its condition. */
+/** This records how the node got into its condition. */
 interface ConditionContext extends Partial<Course> {
-  /** What its step is; defaults to an upgrade. */
+  /** This is the kind of the node's step. The default is an upgrade. */
   readonly task?: RunTask['kind'];
-  /** True if talosctl reported success. */
+  /** This is true if talosctl reported success. */
   readonly isPostCheckPassed?: boolean;
 }
 
@@ -25,13 +24,13 @@ const labels: Partial<Readonly<Record<Condition, string>>> = {
   'not well': 'degraded',
 };
 
-/** The condition as used within a sentence. Run journals store the value itself, so it cannot change. */
+/** Run journals store the condition values, so they cannot be renamed. Some get a different display label. */
 export const conditionLabel = (condition: Condition): string => labels[condition] ?? condition;
 
-/** @param noun - of the task, e.g. "reboot" */
+/** `noun` names the task, e.g. "reboot". */
 type Say = (node: RunNode, course: Course, noun: string) => Said;
 
-/** Only the boot loader's default shows whether Talos went back, or somebody chose the old entry for one boot. */
+/** Only the boot loader's default shows whether Talos rolled back or somebody chose the old entry for one boot. */
 function rolledBack({ fromVersion, toVersion }: RunNode, { action, installed, seen }: Course): Said {
   if (action === 'rollback') return [`Rolled back to ${fromVersion}, as chosen.`];
   if (otherDefault(seen) !== null) {
@@ -53,7 +52,7 @@ function rolledBack({ fromVersion, toVersion }: RunNode, { action, installed, se
   ];
 }
 
-/** Where no kind of step says something else. */
+/** These are the default texts. A kind of step can override them. */
 const says: Readonly<Record<Condition, Say>> = {
   untouched: ({ fromVersion }, _course, noun) => [
     `Untouched: runs ${fromVersion} as before.`,
@@ -117,11 +116,7 @@ export function conditionWords(
   return { heading, explanation: [...sentences, ...told].join(' ') };
 }
 
-/**
- * The same for the step of a run at this place.
- *
- * @param isPostCheckPassed - true if talosctl reported success
- */
+/** Describes the condition of the step at index `at`. `isPostCheckPassed` means that talosctl reported success. */
 export function conditionOf({ plan, nodes, step }: RunState, at: number, isPostCheckPassed = false): ConditionWords {
   const [node, own, { kind: task }] = [plan.nodes[at], nodes[at], taskAt(plan, at)];
   if (!node || !own) return { heading: '', explanation: '' };

@@ -6,11 +6,7 @@ import type { PlanInput } from '../preflight/plan.ts';
 import type { Survey } from '../preflight/survey.ts';
 import type { Before } from './types.ts';
 
-/**
- * State of the node right before a step; null if its version is unknown.
- *
- * @param bootId - as just read; null if reading failed
- */
+/** Returns null if the node's version is unknown. `bootId` has just been read, and is null if that failed. */
 export function beforeOf(input: PlanInput, node: NodeRecord, bootId: string | null): Before | null {
   const version = talosVersionOf(node);
   if (version === null) return null;
@@ -26,7 +22,7 @@ export function beforeOf(input: PlanInput, node: NodeRecord, bootId: string | nu
   };
 }
 
-/** Whether the node itself or Kubernetes reports a cordon; null: not registered there, undefined: unknown. */
+/** Whether the node or Kubernetes reports a cordon. Returns null if it is not registered, undefined if unknown. */
 export function cordonOf({ survey }: PlanInput, node: NodeRecord): boolean | null | undefined {
   const { contact, facts } = node;
   const { kubernetes } = survey.cluster;
@@ -40,8 +36,8 @@ export function cordonOf({ survey }: PlanInput, node: NodeRecord): boolean | nul
 }
 
 /**
- * The cluster without cordons left by an interrupted run of ours. These nodes are drained as usual and uncordoned
- * afterwards. `ownCordons` keeps only those that still exist.
+ * Hides the cordons left by an interrupted talos-tui run, so that those nodes are drained as usual and uncordoned
+ * afterwards. `ownCordons` is reduced to the cordons that still exist.
  */
 export function withoutOwnCordons(input: PlanInput): PlanInput {
   const { ownCordons } = input.survey;

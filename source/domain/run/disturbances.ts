@@ -3,11 +3,11 @@ import { bootMarkerOf, type NodeRecord, nodeName, triesUntilUnhealthy } from '..
 import { isOnTheWay } from '../on-the-way.ts';
 import { quorumOf } from '../quorum.ts';
 
-/** A node at one moment; null for values it did not report. */
+/** A field is null if the node did not report it. */
 interface NodeLook {
   readonly name: string;
   readonly isSilent: boolean;
-  /** It did not answer the last time. */
+  /** This is true if the last request to the node failed. */
   readonly isFailing?: boolean;
   readonly stage: string | null;
   readonly bootMarker: string | null;
@@ -16,17 +16,17 @@ interface NodeLook {
 
 interface VoterLook {
   readonly address: string | null;
-  /** `unclear`: it told nothing, or sees no leader; that may be the fault of another one. */
+  /** `unclear` means that the member reported nothing or sees no leader, which may be another member's fault. */
   readonly condition: 'healthy' | 'unsettled' | 'unclear' | 'lost';
 }
 
-/** The cluster at one moment, with everything that could disturb a run. */
+/** This captures everything about the cluster that could disturb a run. */
 export interface ClusterLook {
-  /** By address. */
+  /** The keys are node addresses. */
   readonly nodes: Readonly<Record<string, NodeLook>>;
-  /** null: unknown. */
+  /** This is null if the member list is unknown. */
   readonly voters: readonly VoterLook[] | null;
-  /** Set if etcd has its quorum, but too few members could be read from here. */
+  /** This is set if etcd has quorum but too few of its members could be read from here. */
   readonly tooFewRead?: string | null;
 }
 
@@ -47,7 +47,7 @@ function nodeLookOf(node: NodeRecord): NodeLook {
     name: nodeName(node),
     isSilent,
     isFailing: contact.failures > 0,
-    // Values from before the node went silent, or before a read failed, are outdated.
+    // Values from before the node went silent, or from before a failed read, are outdated.
     stage: !isSilent && machineStatus.status === 'ok' ? machineStatus.value.stage : null,
     bootMarker: bootMarkerOf(node),
     cordoned: !isSilent && kubernetes.status === 'ok' ? (kubernetes.value?.cordoned ?? null) : null,
@@ -62,10 +62,8 @@ function conditionOf({ healthy, problem }: MemberCondition): VoterLook['conditio
 }
 
 /**
- * Why a run should not continue on its own: what changed since the baseline on nodes other than the one in progress,
- * one sentence each. Unknown values, then or now, do not count; the preflight before each node checks them.
- *
- * @param atAddress - the node in progress; null if there is none
+ * Lists the changes since the baseline that should pause the run, ignoring the node in progress (`activeAddress`).
+ * Unknown values do not count, because the preflight before each node checks them.
  */
 export function disturbancesOf(baseline: ClusterLook, now: ClusterLook, atAddress: string | null): readonly string[] {
   const nodes = Object.entries(now.nodes).flatMap(([address, node]) => {
@@ -81,10 +79,10 @@ export function disturbancesOf(baseline: ClusterLook, now: ClusterLook, atAddres
   return [...ofEtcd, ...nodes];
 }
 
-/** Only between nodes: with one member lost, starting the next node would break quorum. */
+/** This applies only between nodes. With one member lost, starting the next node would break quorum. */
 function lostMembers(baseline: ClusterLook, now: ClusterLook, atAddress: string | null): readonly string[] {
   if (atAddress !== null) return [];
-  // A node that is cut off may keep the others' answers away, too: they are not to blame.
+  // A node that is cut off may also block the responses of other members, so those are not counted as lost.
   const isAnyFailing = Object.values(now.nodes).some(({ isFailing }) => isFailing);
   const isLost = (voters: ClusterLook['voters'], address: string): boolean => {
     const condition = voters?.find((voter) => voter.address === address)?.condition;
@@ -100,7 +98,7 @@ function lostMembers(baseline: ClusterLook, now: ClusterLook, atAddress: string 
     .map((address) => `the etcd member of ${now.nodes[address]?.name ?? address} is no longer healthy`);
 }
 
-/** Only the most severe change: a rebooting node was also cordoned before, and has a new boot marker afterwards. */
+/** Reports only the most severe change, since one reboot causes a cordon, a new stage and a new boot marker. */
 function disturbanceOf(before: NodeLook, { name, ...now }: NodeLook): string | null {
   if (now.isSilent) return before.isSilent ? null : `${name} stopped responding`;
   const wasOnTheWay = before.stage !== null && isOnTheWay(before.stage);

@@ -9,15 +9,15 @@ import type { Action, Asked, RunState, Step } from './types.ts';
 type Command = Pick<Step, 'action' | 'command'>;
 
 /**
- * True if the node drains itself for this command. Talos leaves pods without a controller in place, and goes down even
- * if a pod cannot be evicted (pkg/kubernetes/kubernetes.go). Our drain before it leaves the same pods in place.
+ * Whether the node drains itself for this command. Talos skips pods without a controller and goes down even if a pod
+ * cannot be evicted (pkg/kubernetes/kubernetes.go). The earlier drain by talos-tui skips the same pods.
  */
 export function isDrainedByTalos({ action, command }: Command): boolean {
   const { generation, isDrained } = followedCommandOf(action, command.command);
   return generation === 'legacy' && (isDrained || action === 'upgrade');
 }
 
-/** Talos removes only a cordon that it has set. Ours would still be there when somebody starts the machine again. */
+/** Talos removes only its own cordon. One set by talos-tui would remain when the machine is started again. */
 export const leavesCordonToTalos = ({ action }: Command): boolean => action === 'shutdown' || action === 'reset';
 
 function isWorthDraining({ plan, at }: RunState, step: Command, { nodes }: KubernetesReport): boolean {
@@ -28,25 +28,23 @@ function isWorthDraining({ plan, at }: RunState, step: Command, { nodes }: Kuber
   return nodes.length > (staysAway(task) ? plan.nodes.length : 1);
 }
 
-/** Only a drain of our own can stop at a disruption budget. Without a kubelet, no pod would ever leave. */
+/** Only a drain by talos-tui can stop at a disruption budget. It needs a ready kubelet, or no pod would leave. */
 function budgetWaits(step: Command, report: KubernetesReport, node: string | null): readonly string[] {
   const own = report.nodes.find(({ name }) => name === node);
   const isGuarded = own?.ready === true && (report.evictable[own.name] ?? 0) > 0 && isDrainedByTalos(step);
   return isGuarded ? ['Before talosctl starts, talos-tui drains the node, and asks if a pod cannot leave.'] : [];
 }
 
-/** What the user accepts by going on after a failed drain. */
+/** Describes what the user accepts by continuing after a failed drain. */
 function failedDrainWarning({ action }: Command, reason: string): string {
   const wipe = action === 'reset' ? ', and the data that they keep on this node is wiped' : '';
   return `${reason}; the pods that are left stop with the node${wipe}`;
 }
 
 /**
- * Adds our own drain to a step. talosctl and Talos reboot as soon as the pods are gone, and a volume that is still attached
- * then keeps its pod from starting elsewhere (siderolabs/talos#13643). Talos also ignores a refused eviction.
- *
- * @param report - null if the Kubernetes API cannot be read
- * @param node - its name in Kubernetes
+ * Adds a drain by talos-tui before a step. talosctl and Talos reboot as soon as the pods are gone, and a volume that is
+ * still attached then keeps its pod from starting elsewhere (siderolabs/talos#13643). Talos also ignores refused
+ * evictions. `report` is null if Kubernetes cannot be read, and `node` is the Kubernetes name.
  */
 export function withDrainFirst(
   run: RunState,
@@ -63,13 +61,13 @@ export function withDrainFirst(
   const ofStorage = drainWaits(report, node);
   const waits = ofStorage.length > 0 ? ofStorage : budgetWaits(step, report, node);
   if (waits.length === 0) return found;
-  // An earlier try may have left the cordon; one of an administrator stays as it is.
+  // On a retry, the original cordon state counts, because the earlier attempt may have left a cordon.
   const { starts = 0, before } = run.nodes[run.at] ?? {};
   const { cordoned } = starts > 0 && before ? before : found.before;
   // Talos drains a cordoned node too, so its budgets need the same protection.
   const isDrained = cordoned === false || (cordoned === true && isDrainedByTalos(step));
   if (!isDrained || !isWorthDraining(run, step, report)) return found;
-  // The plan of a reboot has them already.
+  // The plan of a reboot already includes these sentences, so duplicates are removed.
   const does = [...new Set([...waits, ...found.does])];
   return { ...found, before: { ...found.before, isDrainedFirst: true }, does };
 }

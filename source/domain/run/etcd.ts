@@ -12,14 +12,14 @@ import { taskAt } from './turn.ts';
 import type { RunNode, RunState, RunTask } from './types.ts';
 
 /**
- * Whether ending talosctl now keeps the node up. `now`: yes. `later`: wait until the installer is done; the drain after
- * it leaves enough time. `no`: the node continues without talosctl, or was already told to reboot.
+ * This says when talosctl can be stopped so that the node stays up. `later` means after the installer, during the
+ * drain. `no` means that the node continues without talosctl or has already been told to reboot.
  */
 type Stoppable = 'now' | 'later' | 'no';
 
 /**
- * @param told - progress reported by the running talosctl; null if unknown
- * @param isEmpty - the run has drained the node, so talosctl's drain takes no time
+ * @param progress - as reported by the running talosctl, or null if it is unknown
+ * @param isEmpty - true if the run has already drained the node, so talosctl's drain takes no time
  */
 export function stoppable(told: ToldProgress | null, isEmpty = false): Stoppable {
   if (told === null) return 'later';
@@ -30,19 +30,17 @@ export function stoppable(told: ToldProgress | null, isEmpty = false): Stoppable
   return stateOf('install') === 'running' && isDrained ? 'later' : 'now';
 }
 
-/** How a task takes its node down. For etcd, an upgrade is the same as a reboot. */
+/** For etcd, an upgrade is the same as a reboot. */
 const powerOf = (task: RunTask): PowerTask => (isPower(task) ? task : { kind: 'reboot', mode: 'default', drain: true });
 
-/** The blockers that the user has overridden for this step. */
 const overridesOf = (task: RunTask): readonly PowerOverride[] => (isPower(task) ? task.overrides : []);
 
-/** True if the user has confirmed that quorum may be lost. */
 export const mayBreakQuorum = ({ plan, at }: RunState): boolean =>
   plan.nodes.some(
     (_, index) => index <= at && overridesOf(taskAt(plan, index)).some(({ check }) => check === 'quorum'),
   );
 
-/** Other nodes that the run powered off or wiped, and whose etcd member has not recovered since. */
+/** Lists the other nodes that the run powered off or wiped and whose etcd member has not recovered. */
 export function goneOf({ plan, nodes, at }: RunState, etcd: EtcdSummary): readonly Gone[] {
   const gone = plan.nodes.flatMap(({ address }, index): readonly Gone[] => {
     const own = nodes[index];
@@ -56,13 +54,13 @@ export function goneOf({ plan, nodes, at }: RunState, etcd: EtcdSummary): readon
   return gone.filter((one, index) => gone.findIndex(({ address }) => address === one.address) === index);
 }
 
-/** An accepted unhealthy member is no reason to skip asking the others. */
+/** Overriding one unhealthy member is no reason to skip reading the others. */
 const acceptsUnknown = ({ check, key = etcdUnknownKey }: PowerOverride): boolean =>
   check === 'etcd' && key === etcdUnknownKey;
 
 /**
- * Whether the etcd member list must be read right before a node. Not if the user overrode the quorum check for this
- * node or for one the run took down: without quorum, nobody can return the list.
+ * The etcd member list is read right before each node, unless the user overrode the quorum check for this node or one
+ * that the run took down. Without quorum, no member can return the list.
  */
 export function isListNeeded(run: RunState, { address }: RunNode, etcd: EtcdSummary): boolean {
   const gone = goneOf(run, etcd).map((one) => one.address);
@@ -73,11 +71,7 @@ export function isListNeeded(run: RunState, { address }: RunNode, etcd: EtcdSumm
   );
 }
 
-/**
- * Why etcd would lose quorum without this node; null if it would not.
- *
- * @param input - with etcd members that were just read
- */
+/** Explains why etcd would lose quorum without this node, or returns null. `input` must have fresh members. */
 export function quorumAgainst(run: RunState, { address, name }: RunNode, input: PlanInput): string | null {
   const record = input.nodes.find((node) => node.address === address);
   if (!record) return `${name} is not a node of this cluster anymore`;
@@ -88,17 +82,17 @@ export function quorumAgainst(run: RunState, { address, name }: RunNode, input: 
   const silent = (input.etcd.members ?? []).filter((member) => !member.healthy && member.address !== address);
   const who = silent.map((member) => `${member.name} ${member.reason ?? 'is not healthy'}`).join(', ');
   if (breaks !== null && who !== '') return `${who}, so ${breaks}`;
-  // For any other task this is a warning, shown before the confirmation.
+  // An unknown state blocks only an upgrade. Other tasks show it as a warning before the confirmation.
   return breaks ?? (task.kind === 'upgrade' && going.loss.role !== 'worker' ? unknown : null);
 }
 
-/** True if the current action stops the node's API server. A Kubernetes upgrade has its own rule. */
+/** A Kubernetes upgrade is not covered here because it has its own rule. */
 export function stopsApiServerNow({ action, nodes, at }: RunState, { role }: RunNode): boolean {
   const isRestarted = action === 'apply' && nodes[at]?.before?.configuration?.pods?.includes('control plane');
   return role !== 'worker' && (actions[action].takesDown || isRestarted === true);
 }
 
-/** Why Kubernetes would have no API without this node; null if it would, or if the user has accepted that. */
+/** Explains why the Kubernetes API would stop with this node. Returns null if the user has accepted that. */
 export function apiServerAgainst(
   run: RunState,
   node: RunNode,
@@ -108,7 +102,7 @@ export function apiServerAgainst(
   const isOverridden = overridesIn(run.plan).some(
     ({ check, address }) => check === 'api-servers' && address === node.address,
   );
-  // Whoever gives up quorum gives up the API with it.
+  // A user who accepts losing quorum also accepts losing the API.
   if (isOverridden || !isListNeeded(run, node, etcd)) return null;
   return lastApiServerText(servers, { ...node, gone: goneOf(run, etcd).map(({ address }) => address) });
 }

@@ -7,9 +7,9 @@ import { lastValue } from '../loaded.ts';
 import { bootedAt } from '../on-the-way.ts';
 import type { NotedFaults, WorkloadReport } from './types.ts';
 
-/** What the doctor's rules need to find the kinds that stop a run. */
+/** The doctor's rules need these node details to find the faults that stop a run. */
 export const faultParts = ['kernelLog', 'volumes', 'links', 'wantedLinks', 'diskHealth'] as const;
-/** These tell a disk from a pod's volume. They are only read if the kernel names a disk. */
+/** These distinguish a real disk from a pod's volume. They are read only if the kernel log names a disk. */
 export const diskDetailParts = ['disks', 'systemDisk', 'mounts'] as const;
 
 const commands = ['dmesg', 'get volumestatus', 'get links', 'get smartstatuses'];
@@ -36,9 +36,9 @@ function isBootError({ name, since, cannotBeMuted }: DoctorFinding, patient: Pat
   return isLoggedOnce && since != null && bootEnd != null && since <= bootEnd;
 }
 
-/** What is wrong with a machine before it goes down, and so is not the result of the step. */
+/** Records a machine's faults before it goes down, so that they are not blamed on the step. */
 export function noteFaults(patient: Patient): NotedFaults {
-  // Judged as of its boot, nothing in its log is too old: the next boot will probably log it again.
+  // Checking as of the boot time also catches old log entries, which the next boot will probably repeat.
   const checks = [patient, { ...patient, now: bootedAt(patient.node) ?? patient.now }].flatMap(checksOf);
   return {
     read: [...new Set(checks.filter(({ state }) => state === 'read').map(({ command }) => command))],
@@ -48,9 +48,8 @@ export function noteFaults(patient: Patient): NotedFaults {
 }
 
 /**
- * The report on a rebooted machine whose workloads are steady: it is not done if it has a fault that it did not have before.
- *
- * @param isLate - the time for a volume or a link to come up is over
+ * A rebooted machine with steady workloads is still not done if it has a fault that it did not have before.
+ * @param isLate - true once the time allowed for a volume or link to come up has passed
  */
 export function judgeFaults(noted: NotedFaults, patient: Patient, isLate: boolean): WorkloadReport {
   const checks = checksOf(patient).filter(({ command }) => noted.read.includes(command));
@@ -64,7 +63,7 @@ export function judgeFaults(noted: NotedFaults, patient: Patient, isLate: boolea
   );
   const problems = [...faults.map(({ text }) => `new since its reboot: ${text}`), ...new Set(unread)];
   if (problems.length === 0) return { state: 'steady', problems };
-  // What the kernel has logged does not go away.
+  // A fault in the kernel log does not go away, so there is no point in waiting.
   const isFinal = isLate || faults.some(({ opens }) => 'log' in opens);
   return { state: isFinal ? 'broken' : 'starting', problems };
 }

@@ -9,16 +9,15 @@ import { finalObstacles, type StorageAnswer } from './storage-wait.ts';
 import { taskAt } from './turn.ts';
 import type { RunPlan, RunState } from './types.ts';
 
-/** Something in the cluster that does not work. */
 interface ClusterProblem {
-  /** Stays the same while the problem lasts. */
+  /** The key stays the same while the problem lasts. */
   readonly key: string;
-  /** Its node; null if it has none, or that is unknown. */
+  /** This is null if the problem concerns no node or the node is unknown. */
   readonly address: string | null;
   readonly text: string;
 }
 
-/** Stands in the baseline if the plan did not wait for the API servers: nobody knows then which of them were down. */
+/** The baseline has this key if the API servers were not read, so it is unknown which were already down. */
 const unreadServersKey = 'api-servers-unread';
 
 function nodeProblems({ nodes }: PlanInput): readonly ClusterProblem[] {
@@ -54,13 +53,13 @@ const problemsOf = (input: PlanInput): readonly ClusterProblem[] => [
   ...serverProblems(input),
 ];
 
-/** What is wrong before the run, and so is not its result. */
+/** Lists the problems that exist before the run, so that they are not blamed on it. */
 export function baselineOf(input: PlanInput): NonNullable<RunPlan['baseline']> {
   const isUnread = lastValue(input.survey.cluster.apiServers) === null;
   return [...problemsOf(input).map(({ key }) => key), ...(isUnread ? [unreadServersKey] : [])];
 }
 
-/** The run has taken these nodes away, or has already reported them as failed. */
+/** The run has taken these nodes down on purpose or has already reported them as failed. */
 function explainedAddresses({ plan, nodes }: RunState): readonly string[] {
   return plan.nodes.flatMap(({ address }, index) => {
     const own = nodes[index];
@@ -69,7 +68,7 @@ function explainedAddresses({ plan, nodes }: RunState): readonly string[] {
   });
 }
 
-/** What has broken on the nodes, in etcd and in the API servers since the run began; one sentence each. */
+/** Describes what has broken on the nodes, in etcd and in the API servers since the run started. */
 export function newProblems(run: RunState, input: PlanInput): readonly string[] {
   const known = new Set(run.plan.baseline);
   const explained = new Set<string | null>(explainedAddresses(run));
@@ -77,22 +76,24 @@ export function newProblems(run: RunState, input: PlanInput): readonly string[] 
   const found = [...nodeProblems(input), ...etcdProblems(input), ...servers].filter(
     ({ key, address }) => !known.has(key) && !explained.has(address),
   );
-  // A node that is down takes its etcd member and its API server with it, so its first problem says it all.
+  // A node that is down takes its etcd member and API server with it, so only its first problem is reported.
   return [...Map.groupBy(found, ({ address, key }) => address ?? key).values()].flatMap(([first]) => first?.text ?? []);
 }
 
-/** How long problems may last before the run ends with them, in ms. */
+/** If problems last this long, the run ends and reports them. */
 const patienceMs = {
-  /** A node, etcd, an API server or a pod has failed, or data cannot be read. */
+  /** This applies if a node, etcd, an API server or a pod has failed, or data cannot be read. */
   failure: 30_000,
-  /** Counted since the last progress. Ceph refreshes its status once a minute, and Longhorn pauses before it reuses a replica. */
+  /**
+   * This counts from the last progress. Ceph refreshes its status once a minute, and Longhorn pauses before it reuses a
+   * replica.
+   */
   recovery: 180_000,
 };
 
-/** The final check after one of its rounds. */
 export interface FinalRound {
   readonly problems: readonly string[];
-  /** Unlike the problems, they do not change with the progress of a rebuild. */
+  /** Unlike the problem texts, the keys do not change as a rebuild progresses. */
   readonly keys: readonly string[];
   readonly kind: keyof typeof patienceMs;
   readonly waitedMs: number;
@@ -101,15 +102,15 @@ export interface FinalRound {
 }
 
 interface FinalReading {
-  /** Of the nodes, etcd, the API servers and the verified workloads. */
+  /** These are the failures of nodes, etcd, API servers and verified workloads. */
   readonly failures: readonly string[];
-  /** null if no node with storage went down. */
+  /** This is null if no node with storage went down. */
   readonly storage: StorageAnswer | null;
-  /** Since the last round. */
+  /** This is the time since the last round. */
   readonly pauseMs: number;
 }
 
-/** Waits while the cluster recovers, and gives up on what does not. */
+/** The check keeps waiting while the cluster is recovering, and gives up once it stops making progress. */
 export function nextFinalRound(
   run: RunState,
   { failures, storage, pauseMs }: FinalReading,

@@ -2,21 +2,21 @@ import { isDown } from '../health.ts';
 import type { Extensions, KubernetesNode, MachineStatus, Service, VersionInfo } from '../node.ts';
 import type { Before, Observation, StepEnd, StepVerdict, WorkloadKind } from './types.ts';
 
-/** The values read from a node in one look; undefined or missing if it did not report them. */
+/** These values are read from a node in one pass. A value that it did not report is undefined. */
 export interface LookedAt {
   readonly machineStatus?: MachineStatus | undefined;
   readonly version?: VersionInfo | undefined;
   readonly bootId?: string | undefined;
   readonly extensions?: Extensions | undefined;
   readonly services?: readonly Service[] | undefined;
-  /** null: not registered in Kubernetes. */
+  /** This is null if the node is not registered in Kubernetes. */
   readonly kubernetes?: KubernetesNode | null | undefined;
-  /** As the other members see it, so it does not prove that the node is alive; null for workers. */
+  /** This is the other members' view, so it does not prove that the node is alive. It is null for workers. */
   readonly member: Observation['member'];
   readonly configuration?: Observation['configuration'];
 }
 
-/** The observation for a look. A node that reported nothing itself counts as not responding. */
+/** A node that reported nothing itself counts as not responding. */
 export function observationOf(facts: LookedAt): Observation {
   const { machineStatus, version, bootId, extensions, services, kubernetes, member, configuration } = facts;
   const told = [machineStatus, version, bootId, extensions, services, kubernetes];
@@ -39,33 +39,32 @@ export function observationOf(facts: LookedAt): Observation {
   };
 }
 
-/** Whether the node has rebooted since; null if boot id, boot marker and version do not show it. */
+/** Returns null if neither the boot id, the boot marker nor the version shows whether the node has rebooted. */
 export function hasRebooted(before: Before, now: Observation): boolean | null {
   if (before.bootId !== null && now.bootId !== null) return before.bootId !== now.bootId;
   if (before.bootMarker !== null && now.bootMarker !== null) return before.bootMarker !== now.bootMarker;
   return now.version !== null && now.version !== before.version ? true : null;
 }
 
-/** The version that the next boot starts, if that is known to be another one than the node runs. */
+/** Returns the version that the next boot starts, if it is known to differ from the running one. */
 export function otherDefault(seen: Observation | null): string | null {
   return seen?.defaultVersion !== undefined && seen.defaultVersion !== seen.version ? seen.defaultVersion : null;
 }
 
-/** Whether talosctl has ended, and says that it succeeded. */
 export const isCodeZero = (end: StepEnd | null): boolean => end?.kind === 'code' && end.code === 0;
 
-/** True if the node is cordoned now but was not before. */
+/** Whether the node is cordoned now but was not before. */
 export function isLeftCordoned(before: Before | null, now: Observation | null): boolean {
   return before?.cordoned === false && now?.cordoned === true;
 }
 
-/** The condition of Talos that a broken workload of this kind keeps unmet (its machine_status.go). */
+/** A broken workload of each kind keeps this Talos readiness condition unmet (machine_status.go in Talos). */
 const conditionsByKind: Partial<Record<WorkloadKind, string>> = {
   service: 'services',
   'static pod': 'staticPods',
 };
 
-/** What is not healthy yet, except the cordon and what was broken before. Unknown counts as unhealthy. */
+/** Ignores the cordon and anything that was already broken. An unknown state counts as unhealthy. */
 export function ailmentsOf(
   before: Pick<Before, 'cordoned' | 'workloads'>,
   expected: { readonly isMember: boolean },
@@ -107,13 +106,13 @@ export function cordonReasons(before: Before, { cordoned }: Observation): readon
   return [before.cordoned === false ? 'cordoned, but was not before' : 'cordoned; unknown whether it was before'];
 }
 
-/** Only the way through the endpoint may fail, so it is named. */
+/** The endpoint is named because the route through it may be all that is failing. */
 export const notResponding = ({ through }: Observation): StepVerdict =>
   waiting('does not answer', [
     through === undefined ? 'not responding' : `not responding through the endpoint ${through}`,
   ]);
 
-/** A verdict that may still change. */
+/** Creates a verdict that may still change. */
 export const waiting = (condition: StepVerdict['condition'], reasons: readonly string[]): StepVerdict => ({
   condition,
   reasons,

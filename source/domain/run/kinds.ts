@@ -18,36 +18,35 @@ export const kinds: Readonly<Record<RunTask['kind'], Kind>> = {
 
 export const actions: Readonly<Record<Action, ActionWords>> = { ...kinds, keep: keepWords };
 
-/** True if `domain/power` plans the task, with blockers that the user can override. */
+/** These tasks are planned by `domain/power`, and the user can override their blockers. */
 export const isPower = (task: RunTask): task is PowerStepTask => 'overrides' in task;
 
-/** True if the machine stays down after this task: powered off or wiped. */
+/** Whether the machine stays powered off or wiped after this task. */
 export const staysAway = (task: RunTask): boolean => kinds[task.kind].staysAway?.(task) ?? false;
 
-/** Whether the run goes back to an older version. */
 const isBack = ({ step }: Pick<RunPlan, 'step'>): boolean => step !== null && isDowngrade(step);
 
-/** An upgrade of Kubernetes changes configurations, which is not what the user asked for. */
+/** A Kubernetes upgrade runs as configuration changes, but is shown under the name that the user asked for. */
 const isOfKubernetes = (action: Action, { task }: Pick<RunPlan, 'task'>): boolean =>
   (action === 'apply' || action === 'keep') && task.kind === 'apply' && task.upgrade !== undefined;
 
-/** E.g. "upgrade", or "downgrade" where the run goes back to an older version. */
+/** Returns e.g. "upgrade", or "downgrade" if the run goes back to an older version. */
 export function nounFor(action: Action, plan: Pick<RunPlan, 'step' | 'task'>): string {
   if (isOfKubernetes(action, plan)) return 'Kubernetes upgrade';
   return action === 'upgrade' && isBack(plan) ? 'downgrade' : actions[action].noun;
 }
 
-/** E.g. "upgraded", or "downgraded". */
+/** Returns e.g. "upgraded" or "downgraded". */
 export function participleFor(action: Action, plan: Pick<RunPlan, 'step' | 'task'>): string {
   if (isOfKubernetes(action, plan)) return 'upgraded';
   return action === 'upgrade' && isBack(plan) ? 'downgraded' : actions[action].participle;
 }
 
-/** What a step is called among the others: "kubelet", "reboot". */
+/** Returns the name of a step in a list of steps, e.g. "kubelet" or "reboot". */
 export const stepName = (task: RunTask, plan: Pick<RunPlan, 'step' | 'task'>): string =>
   task.kind === 'apply' && task.upgrade?.part ? partNames[task.upgrade.part] : nounFor(task.kind, plan);
 
-/** What a run does, and to what. Only an upgrade names the cluster alone: "Reset homelab" would read as all its nodes. */
+/** Only an upgrade names just the cluster as its target, because "Reset homelab" would suggest all of its nodes. */
 function subjectOf({ task, step, clusterName, nodes }: Task) {
   const noun = nounFor(task.kind, { task, step });
   if (task.kind === 'upgrade') return { noun, target: clusterName };
@@ -64,25 +63,25 @@ const capital = (noun: string): string => `${noun.charAt(0).toUpperCase()}${noun
 const versionsText = ({ from, to }: { readonly from: string; readonly to: string }): string =>
   from === to ? `${to}, new image` : `${from} → ${to}`;
 
-/** E.g. "Upgrade of homelab: v1.13.1 → v1.13.3", or "Reboot of intel in homelab". */
+/** Returns e.g. "Upgrade of homelab: v1.13.1 → v1.13.3" or "Reboot of intel in homelab". */
 export function taskTitle(task: Task): string {
   const { noun, target } = subjectOf(task);
   return `${capital(noun)} of ${target}${task.step ? `: ${versionsText(task.step)}` : ''}`;
 }
 
-/** The title, shortened for an upgrade of Talos: "Upgrade homelab v1.13.1 → v1.13.3". */
+/** Returns the title, which is shortened for a Talos upgrade, e.g. "Upgrade homelab v1.13.1 → v1.13.3". */
 export function taskHeading(task: Task): string {
   const { noun, target } = subjectOf(task);
   return task.step ? `${capital(noun)} ${target} ${versionsText(task.step)}` : taskTitle(task);
 }
 
-/** E.g. "an upgrade of homelab to v1.13.3", or "a reboot of 2 nodes in homelab". */
+/** Returns e.g. "an upgrade of homelab to v1.13.3" or "a reboot of 2 nodes in homelab". */
 export function taskInWords(task: Task): string {
   const { noun, target } = subjectOf(task);
   return `${noun === 'upgrade' ? 'an' : 'a'} ${noun} of ${target}${task.step ? ` to ${task.step.to}` : ''}`;
 }
 
-/** What a run is counted in: in steps if a node has several, or if they differ. */
+/** A run is counted in steps if a node has several or the tasks differ. Otherwise it is counted in nodes. */
 export const unitOf = (nodes: readonly { readonly address: string; readonly task?: unknown }[]): 'node' | 'step' => {
   const isEachOnce = new Set(nodes.map(({ address }) => address)).size === nodes.length;
   return isEachOnce && nodes.every(({ task }) => task === nodes[0]?.task) ? 'node' : 'step';

@@ -3,12 +3,12 @@ import { hasRebooted, isLeftCordoned, otherDefault } from './health.ts';
 import { turnOf } from './turn.ts';
 import type { NodeState, RunNode, RunState } from './types.ts';
 
-/** True if our run cordoned the node and nobody has seen it uncordoned since. */
+/** Whether the run cordoned the node and has not observed it uncordoned since. */
 function isOwnCordonLeft({ starts, state, before, seen }: NodeState): boolean {
   return starts > 0 && state !== 'done' && before?.cordoned === false && seen?.cordoned !== false;
 }
 
-/** Whether the run has left each node that it touched cordoned, by address. */
+/** Maps the address of each node that the run touched to whether the run left it cordoned. */
 export function cordonsLeft({ plan, nodes }: Pick<RunState, 'plan' | 'nodes'>): ReadonlyMap<string, boolean> {
   const left = new Map<string, boolean>();
   for (const [index, { address }] of plan.nodes.entries()) {
@@ -20,11 +20,11 @@ export function cordonsLeft({ plan, nodes }: Pick<RunState, 'plan' | 'nodes'>): 
   return left;
 }
 
-/** True while the run itself drains the current node. If it is aborted now, it removes its cordon before the report. */
+/** If the run is aborted during its own drain, it removes its cordon before writing the report. */
 export const isInOwnDrain = (state: RunState): boolean =>
   state.step?.isStarted === false && turnOf(state)?.own.before?.isDrainedFirst === true;
 
-/** What continues, or stays in a bad state, if the program quits or the run is aborted now; one sentence each. */
+/** Describes what would keep running or stay in a bad state if the program quit or the run were aborted now. */
 export function leftRunningOf(state: RunState): readonly string[] {
   return [...ofStep(state), ...state.plan.nodes.flatMap((_, index) => leftByStep(state, index))];
 }
@@ -43,12 +43,12 @@ function ofStep(state: RunState): readonly string[] {
   return turn.own.state === 'working' ? [`${name} is still in progress, but no longer watched`] : [];
 }
 
-/** True if the run last saw the node cordoned, no matter by whom. */
+/** Whether the node was cordoned when last observed, no matter by whom. */
 function isCordonedNow({ condition, before, seen }: NodeState): boolean {
   return condition === 'left cordoned' || seen?.cordoned === true || isLeftCordoned(before, seen);
 }
 
-/** What changes with the next boot, or by itself. */
+/** Describes what will change on the node at its next boot or on its own. */
 function untilBoot({ name, address }: RunNode, { condition, seen }: NodeState): readonly string[] {
   const broken = otherDefault(seen);
   if (broken !== null) {
@@ -71,7 +71,7 @@ function untilBoot({ name, address }: RunNode, { condition, seen }: NodeState): 
   }
 }
 
-/** The same for the step at this place, ignoring a running talosctl. Later steps of its node may have changed that. */
+/** Describes what the step at index `at` left behind, apart from a running talosctl and what later steps undid. */
 export function leftByStep(state: RunState, at: number): readonly string[] {
   const { plan, nodes } = state;
   const [node, own] = [plan.nodes[at], nodes[at]];
@@ -80,7 +80,7 @@ export function leftByStep(state: RunState, at: number): readonly string[] {
   const later = nodes.filter((_, index) => index > at && plan.nodes[index]?.address === address);
   const isBooted = later.some(({ before, seen }) => before && seen && hasRebooted(before, seen) === true);
   const isCordonKnown = later.some(({ seen }) => typeof seen?.cordoned === 'boolean');
-  // Before its own turn, but perhaps after the run began.
+  // The node was cordoned before its own step, though perhaps after the run started.
   const who = own.before?.cordoned === true ? ', not by this run' : '';
   return [
     ...(own.isTalosctlLeft ? [`talosctl of ${name} was left running and may still run`] : []),
@@ -91,17 +91,16 @@ export function leftByStep(state: RunState, at: number): readonly string[] {
   ];
 }
 
-/** A node that is cordoned at the end of a run. */
+/** This is a node that is cordoned at the end of a run. */
 export interface CordonedNode {
   readonly address: string;
-  /** Its name in Kubernetes. */
+  /** This is the node's Kubernetes name. */
   readonly name: string;
 }
 
 /**
- * Cordons that the run does not report itself, one sentence each: who set them and how to remove them.
- *
- * @param ours - addresses of nodes that our runs left cordoned
+ * For each cordon that the run does not already report, says who set it and how to remove it.
+ * @param ownCordons - the addresses of nodes that talos-tui runs left cordoned
  */
 export function otherCordons(
   state: RunState,

@@ -22,7 +22,7 @@ import {
 } from './turn.ts';
 import type { Advance, Choice, EventOf, NodeState, RunEvent, RunPlan, RunState, StorageWait } from './types.ts';
 
-/** Applies a choice of the user. Choices that are not offered are ignored. */
+/** A choice that is not currently offered is ignored. */
 function choose(state: RunState, { address, choice }: EventOf<'chosen'>): Advance {
   const turn = turnOf(state);
   if (!turn || turn.node.address !== address || !choicesOf(state).includes(choice)) return stay(state);
@@ -56,7 +56,7 @@ function choose(state: RunState, { address, choice }: EventOf<'chosen'>): Advanc
   }
 }
 
-/** Choices about an existing step; none of them starts talosctl. */
+/** These choices concern an existing step. None of them starts talosctl. */
 function withStep(state: RunState, choice: Extract<Choice, 'watch' | 'uncordon' | 'end talosctl'>): Advance {
   const [turn, { step }] = [turnOf(state), state];
   if (!turn || !step) return stay(state);
@@ -82,7 +82,7 @@ const untouched: NodeState = {
 
 const noWait: StorageWait = { awaited: [], overridden: [], wasNodeDown: false, isRepair: false };
 
-/** The run before its first event. */
+/** Returns the state and effects of a run before its first event. */
 export function begin(plan: RunPlan): Advance {
   const isPrepared = plan.nodes.every((node, at) => {
     const task = taskAt(plan, at);
@@ -109,8 +109,8 @@ export function begin(plan: RunPlan): Advance {
 }
 
 /**
- * The next state and effects after an event. Write the event to the journal before running the effects. After
- * `confirmed`, the command may be running even if `started` was never written, so `resumed` never starts it again.
+ * Returns the next state and effects. Write the event to the journal before running the effects. After `confirmed`, the
+ * command may be running even if `started` was never written, so a resumed run never starts it again.
  */
 export function advance(state: RunState, event: RunEvent): Advance {
   if (state.phase === 'ended') return event.type === 'resumed' ? report(state) : stay(state);
@@ -151,7 +151,7 @@ export function advance(state: RunState, event: RunEvent): Advance {
   }
 }
 
-/** True if the event answers the last question and is about the current node. */
+/** Whether the event responds to the latest request and concerns the current node. */
 function isAnswer(
   state: RunState,
   phase: RunState['phase'],
@@ -164,7 +164,7 @@ function isAnswer(
 function storageRead(state: RunState, event: EventOf<'storage awaited' | 'storage whole'>): Advance {
   if (!isAwaitingStorage(state) || event.ticket !== state.ticket) return stay(state);
   if (event.type === 'storage awaited') return stay(withStorage(state, { awaited: event.awaited }));
-  // The wait before a repair takes any status.
+  // The wait before a repair accepts any storage status, so it does not clear `wasNodeDown`.
   return proceed(state.storage?.isRepair ? state : withStorage(state, { wasNodeDown: false }), true);
 }
 
@@ -173,7 +173,7 @@ function clusterChecked(state: RunState, { problems, isFinal, ticket }: EventOf<
   return (isFinal ? finish : stay)({ ...state, finalProblems: problems });
 }
 
-/** If Kubernetes could not be read for the plan, the run learns of its storage here, and has to wait for it first. */
+/** If Kubernetes was unreadable during planning, the run discovers storage here and must wait for it first. */
 function afterCheck(before: RunState, event: EventOf<'checked'>): Advance {
   const state = { ...before, plan: withoutOverrides(before.plan, event.endedOverrides ?? []) };
   if (!event.isStorageFound || state.storage) return checked(state, event);
@@ -181,13 +181,13 @@ function afterCheck(before: RunState, event: EventOf<'checked'>): Advance {
   return proceed({ ...state, storage: { ...noWait, wasNodeDown } });
 }
 
-/** Keep a snapshot that was already taken: when the images are pulled again, there may be no new one. */
+/** An earlier snapshot is kept, because pulling the images again may not produce a new one. */
 function prepared(state: RunState, { problems, snapshot }: EventOf<'prepared'>): Advance {
   const next = { ...state, snapshot: snapshot ?? state.snapshot };
   return problems.length > 0 ? halt(next, problems) : proceed({ ...next, isPrepared: true });
 }
 
-/** Nobody has kept it in time: the question ends, and a look shows what the node has now. */
+/** The trial was not kept in time, so the prompt is withdrawn and the node is observed again. */
 function trialOver(state: RunState, { ticket }: EventOf<'trial over'>): Advance {
   const { step, phase } = state;
   if (step?.ticket !== ticket || step.action !== 'apply' || step.isTrialOver) return stay(state);
@@ -196,16 +196,16 @@ function trialOver(state: RunState, { ticket }: EventOf<'trial over'>): Advance 
   return watchAgain(phase === 'paused' ? { ...next, pauseWanted: state.reasons } : next);
 }
 
-/** The question is no longer about what the node has: a new look shows what that is. */
+/** The node's configuration no longer matches the prompt, so the node is observed again. */
 function trialChanged(state: RunState, { ticket }: EventOf<'trial changed'>): Advance {
   if (state.step?.ticket !== ticket) return stay(state);
   if (state.phase === 'paused') return watchAgain({ ...state, pauseWanted: state.reasons });
   return state.phase === 'confirming' ? watchAgain(state) : stay(state);
 }
 
-/** @param disturbances - those of the reasons that the user did not ask for */
+/** `disturbances` is the subset of `reasons` that the user did not request. */
 function pause(state: RunState, reasons: readonly string[], disturbances: readonly string[]): Advance {
-  // Nothing is left to hold back, and the final check reports what is wrong.
+  // There is no step left to hold back, and the final check reports any problems.
   if (isInFinalCheck(state)) return stay(state);
   switch (state.phase) {
     case 'failed':
@@ -237,7 +237,7 @@ function continued(state: RunState): Advance {
   return state.phase === 'paused' ? proceed(state) : stay(state);
 }
 
-/** Repeats open questions, watches a step that may have been started, and leaves a waiting run waiting. */
+/** Repeats open requests, watches a step that may have been started, and leaves a waiting run waiting. */
 function resumed(state: RunState): Advance {
   const [turn, { step, phase }] = [turnOf(state), state];
   if (phase === 'paused' || !turn) return stay(state);

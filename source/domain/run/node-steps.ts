@@ -12,22 +12,22 @@ import {
 import { turnOf, upgradeIn } from './turn.ts';
 import type { RunState, Step } from './types.ts';
 
-/** `verify` is our own step, because talosctl's report alone is not enough. */
+/** talos-tui adds the `verify` step because talosctl's report alone is not enough. */
 type RowName = StepName | 'verify';
 
-/** A row in the progress of a node. */
+/** This is one row in a node's progress list. */
 export type StepRow = Omit<ProgressStep, 'name'> & { readonly name: RowName };
 
-/** What was seen of the node in progress; in ms since the epoch, null if it has not happened yet. */
+/** Each time is in ms since the epoch, or null if the node has not reached that point yet. */
 export interface StepSight {
   readonly address: string;
-  /** When it was first seen down after the step began. */
+  /** This is when the node was first observed to be down after the step started. */
   readonly downAt: number | null;
-  /** When it first responded after its boot. */
+  /** This is when the node first responded after booting. */
   readonly bootedAt: number | null;
-  /** When its stage was first `running` after its boot. */
+  /** This is when the node first reached the stage `running` after booting. */
   readonly runningAt: number | null;
-  /** When its verdict became final. */
+  /** This is when the node's verdict became final. */
   readonly verifiedAt: number | null;
 }
 
@@ -38,7 +38,7 @@ interface Watched {
   readonly seen: StepSight | null;
 }
 
-/** The node's progress as we observed it. */
+/** This is the node's progress as observed by talos-tui rather than reported by talosctl. */
 interface OwnWatch {
   readonly isDown: boolean;
   readonly isBooted: boolean;
@@ -47,7 +47,7 @@ interface OwnWatch {
   readonly isUncordoned: boolean;
 }
 
-/** Only after this point does silence mean that the node is going down. Before it, suspect the network. */
+/** Before this point, a silent node suggests a network problem rather than a reboot. */
 function mayGoDown({ step, told }: Watched): boolean {
   if (told === null || step.end !== null) return true;
   const hasBegun = (name: StepName) => told.steps.some((one) => one.name === name && one.state !== 'waiting');
@@ -79,7 +79,7 @@ const stateFrom = (isDone: boolean, isOn: boolean): OwnState | null => {
   return isOn ? 'running' : null;
 };
 
-/** The state of a row according to the node itself; null if unknown. */
+/** Returns null if the observations say nothing about this row. */
 function ownState(name: RowName, watch: OwnWatch): OwnState | null {
   const { isDown, isBooted, isRunning, areServicesUp, isUncordoned } = watch;
   if (name === 'down') return stateFrom(isBooted, isDown);
@@ -95,7 +95,7 @@ function ownTimes(name: RowName, seen: StepSight | null): Pick<StepRow, 'started
   return { startedAt: name === 'services' ? runningAt : null, endedAt: null };
 }
 
-/** Keeps rows that talosctl reports as done. For the others, the node itself is the better source. */
+/** A row that talosctl reports as done is kept. For other rows, the node itself is the better source. */
 function overlaid(row: StepRow, watch: OwnWatch, seen: StepSight | null): StepRow {
   const own = ownState(row.name, watch);
   if (own === null || row.state === 'done' || row.state === own) return row;
@@ -110,10 +110,10 @@ function overlaid(row: StepRow, watch: OwnWatch, seen: StepSight | null): StepRo
   };
 }
 
-/** These are over once the node goes down or comes back. For the other steps nobody knows. */
+/** These steps are over once the node goes down or comes back. That cannot be inferred for the others. */
 const endedByBoot: readonly RowName[] = ['stop', 'reboot', 'down'];
 
-/** Steps that the node has already passed cannot be running. */
+/** A step that the node has already passed cannot still be running. */
 function passed(row: StepRow, seen: StepSight | null): StepRow {
   const endedAt = row.endedAt ?? seen?.downAt ?? seen?.bootedAt ?? null;
   if (row.state === 'waiting') return { ...row, state: 'not seen' };
@@ -144,7 +144,6 @@ function isNeverDrained({ told }: Watched, { isBooted }: OwnWatch): boolean {
   return isBooted && drain !== undefined && ['waiting', 'not seen'].includes(drain.state) && !drain.startedAt;
 }
 
-/** talosctl's rows, updated with what we observed. */
 function withOwnWatch(all: readonly StepRow[], watched: Watched): readonly StepRow[] {
   const watch = ownWatchOf(watched);
   const isSkipped = ({ name, state }: StepRow): boolean =>
@@ -164,7 +163,7 @@ interface Work {
   readonly step: Step;
 }
 
-/** These follow automatically once the node is back, so the next of them counts as running. */
+/** These steps follow automatically once the node is back, so the next one counts as running. */
 const followsBoot: readonly RowName[] = ['boot', 'services', 'uncordon', 'verify'];
 
 const ended = (row: StepRow): StepRow => (row.state === 'running' ? { ...row, state: 'not seen' } : row);
@@ -174,7 +173,7 @@ function isRollbackOn({ name, state }: StepRow, { action, end }: Step): boolean 
   return action === 'rollback' && isCodeZero(end) && name === 'reboot' && state !== 'done';
 }
 
-/** Index of the running row; -1 if none. */
+/** Returns -1 if no row is running. */
 function runningIndex(rows: readonly StepRow[], step: Step): number {
   const running = rows.findIndex(({ state }) => state === 'running');
   if (running >= 0) return running;
@@ -186,7 +185,7 @@ function runningIndex(rows: readonly StepRow[], step: Step): number {
   return isBack && followsBoot.includes(rows[next]?.name ?? 'pull') ? next : -1;
 }
 
-/** While the node is in progress exactly one row runs: the first one that talosctl or the node shows as running. */
+/** While the node is in progress, only the first row that talosctl or the node shows as running stays running. */
 function oneRunning(rows: readonly StepRow[], { isAtWork, step }: Work): readonly StepRow[] {
   if (!isAtWork) return rows.map(ended);
   const at = runningIndex(rows, step);
@@ -197,15 +196,14 @@ function oneRunning(rows: readonly StepRow[], { isAtWork, step }: Work): readonl
   });
 }
 
-/** What the rows depend on; null for unknown values. */
 interface NodeStepsInput {
   readonly state: RunState;
-  /** Progress of the last talosctl that was followed. */
+  /** This is the progress of the last talosctl process that was followed. */
   readonly step: { readonly ticket: number; readonly told: ToldProgress } | null;
   readonly sightings: StepSight | null;
 }
 
-/** The steps that its talosctl would report, before it has reported any. */
+/** Returns the steps that talosctl is expected to report, for use before it has printed any. */
 const namesOf = ({ action, command: { command } }: Step): readonly StepName[] =>
   stepNamesOf(followedCommandOf(action, command));
 
@@ -219,10 +217,10 @@ const waiting = (name: StepRow['name']): StepRow => ({
 
 function toldRows({ node, own }: Turn, step: Step, told: ToldProgress | null): readonly StepRow[] {
   const all: readonly StepRow[] = told?.steps ?? namesOf(step).map(waiting);
-  // Same command, but a worker has no etcd to leave.
+  // The command is the same for all nodes, but a worker has no etcd to leave.
   const rows = all.filter(({ name }) => name !== 'leave' || node.role !== 'worker');
   const names = rows.map(({ name }) => name);
-  // An old Talos drains and uncordons itself without reporting the uncordon, so only our own watch sees it.
+  // An old Talos drains and uncordons itself without reporting the uncordon, so that row is added here.
   const isUncordonOwn =
     step.action === 'upgrade' &&
     names.includes('drain') &&
@@ -232,8 +230,8 @@ function toldRows({ node, own }: Turn, step: Step, told: ToldProgress | null): r
 }
 
 /**
- * Progress of the current node, in the order of its generation: from talosctl, plus what we observed ourselves. At most
- * one row is running, and none after the step is over. Empty if nothing was started on the node.
+ * Combines talosctl's report with the observations of the current node. At most one row is running, and none once the
+ * step is over. The list is empty if nothing was started on the node.
  */
 export function nodeSteps({ state, step: followed, sightings }: NodeStepsInput): readonly StepRow[] {
   const [turn, { step }] = [turnOf(state), state];
@@ -244,7 +242,7 @@ export function nodeSteps({ state, step: followed, sightings }: NodeStepsInput):
   return oneRunning(watched, { isAtWork: turn.own.state === 'working', step });
 }
 
-/** What decides how long the current step usually takes. */
+/** Classifies the current step by what determines its typical duration. */
 export function workOf({ action, plan }: RunState): 'reboot' | 'image' | 'setting' {
   if (actions[action].takesDown) return 'reboot';
   return upgradeIn(plan.task) === null ? 'setting' : 'image';

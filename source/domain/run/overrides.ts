@@ -2,14 +2,14 @@ import type { Tolerated } from '../storage/obstacles.ts';
 import { isPower } from './kinds.ts';
 import type { ReducedObstacle, RunOverride, RunPlan, RunState, RunTask } from './types.ts';
 
-/** The overrides that are still in force. All steps of a run share them. */
+/** All steps of a run share the same overrides. */
 export const overridesIn = ({ task, choices }: RunPlan): readonly RunOverride[] =>
   isPower(task) ? task.overrides : choices.overrides;
 
 const isSame = (a: RunOverride, b: RunOverride): boolean =>
   a.check === b.check && a.address === b.address && a.key === b.key;
 
-/** The plan without overrides whose blocker has gone. If that blocker returns, the user has not accepted it. */
+/** Drops overrides whose blocker is gone, so that the blocker counts again if it returns. */
 export function withoutOverrides(plan: RunPlan, ended: readonly RunOverride[]): RunPlan {
   if (ended.length === 0) return plan;
   const kept = <T extends RunOverride>(all: readonly T[]): readonly T[] =>
@@ -23,7 +23,7 @@ export function withoutOverrides(plan: RunPlan, ended: readonly RunOverride[]): 
   };
 }
 
-/** The same for the storage: what has healed, wholly or in part, is no longer accepted. */
+/** A storage problem that has healed, wholly or partly, is no longer accepted at its earlier extent. */
 export function withReducedObstacles(state: RunState, reduced: readonly ReducedObstacle[]): RunState {
   const extents = new Map(reduced.map(({ key, extent }) => [key, extent]));
   const kept = <T extends Tolerated>(all: readonly T[]): readonly T[] =>

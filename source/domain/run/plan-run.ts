@@ -17,10 +17,10 @@ import { isPower, staysAway } from './kinds.ts';
 import { plannedStorage } from './storage-wait.ts';
 import type { PowerStepTask, RunNode, RunPlan, RunState, RunTask } from './types.ts';
 
-/** Settings that are not part of the plan; see RunPlan. */
+/** These settings of a `RunPlan` do not come from the preflight plan. */
 type RunOptions = Pick<RunPlan, 'soak' | 'gateCommand' | 'gateRetries'>;
 
-/** The plan, frozen for a run; null if it is not ready or lacks something that a run needs. */
+/** Freezes the plan for a run. Returns null if it is not ready or lacks something that a run needs. */
 export function runPlanOf(plan: Plan, input: PlanInput, options: RunOptions): RunPlan | null {
   const clusterId = lastValue(input.survey.cluster.clusterId);
   const { step } = plan;
@@ -68,19 +68,17 @@ function runNodeOf({ image, command, from, to, ...node }: NodePlan, input: PlanI
   };
 }
 
-/** The node id of the machine at this address; null if unknown. */
 function identityAt(address: string, { nodes }: PlanInput): string | null {
   const node = nodes.find((one) => one.address === address);
   return node ? identityOf(node) : null;
 }
 
-/** Without their versions, because a new Talos brings other ones. */
+/** Versions are left out because a new Talos brings different ones. */
 function extensionNames(address: string, { nodes }: PlanInput): readonly string[] {
   const node = nodes.find((one) => one.address === address);
   return (node && lastValue(node.facts.extensions))?.list.map(({ name }) => name) ?? [];
 }
 
-/** The reasons of all overridden blockers. */
 function overriddenOf({ checks }: Pick<Plan, 'checks'>): readonly string[] {
   const findings = checks.flatMap((check) => check.findings);
   return findings.filter(({ isOverridden }) => isOverridden).map(({ reason }) => reason);
@@ -92,15 +90,15 @@ function etcdMinorOf({ etcd, from, to }: TalosStep, releases: ReleaseTable): Run
   return isKnown ? 'same' : 'not known';
 }
 
-/** A control plane that is not part of the run and certainly keeps the old etcd. */
+/** Whether the node is a control plane that is left out of the run and is sure to keep the old etcd. */
 function staysBehind({ part, role, from }: NodePlan, step: TalosStep): boolean {
   if (part !== 'left out' || role !== 'controlplane' || from === null) return false;
   return compareVersions(from, step.to) < 0 && hasOldEtcd(from, step);
 }
 
 /**
- * An upgrade of Kubernetes: each part on all its nodes, before the next part. On the way back to an older patch the API servers come
- * last, because nothing may be newer than they are. An API server that is down comes before all else, because most steps wait for it.
+ * Each component is upgraded on all nodes before the next. In a downgrade the API servers come last, because nothing
+ * may be newer than they are. An API server that is down always comes first, because most steps wait for it.
  */
 export function kubernetesSteps<Node extends { readonly address: string }>(
   nodes: readonly Node[],
@@ -118,7 +116,7 @@ export function kubernetesSteps<Node extends { readonly address: string }>(
   return [...repairs, ...steps.filter((step) => !repairs.includes(step))];
 }
 
-/** The patch that most nodes are to leave: the newest older one of the same minor. */
+/** Returns the patch being upgraded from: the newest running one that is older than `to` and of the same minor. */
 function patchBefore(to: string, nodes: readonly NodeRecord[]): string | undefined {
   const running = nodes.map((node) => withoutVariant(kubernetesVersionOf(node) ?? ''));
   return running
@@ -127,7 +125,7 @@ function patchBefore(to: string, nodes: readonly NodeRecord[]): string | undefin
     .at(-1);
 }
 
-/** True if no working cluster is meant to remain: every control plane stays down, or too many for quorum. */
+/** Whether every control plane stays down, or so many that quorum is lost. */
 function endsService(task: PowerStepTask, nodes: readonly RunNode[], input: PlanInput): boolean {
   const addresses = new Set(nodes.map(({ address }) => address));
   const planes = input.nodes.filter(isControlPlane);
@@ -136,7 +134,7 @@ function endsService(task: PowerStepTask, nodes: readonly RunNode[], input: Plan
   return staysAway(task) && (isEveryPlane || task.overrides.some(({ check }) => check === 'quorum'));
 }
 
-/** The plan, frozen for a run; null if it is not ready or the cluster has not been identified. */
+/** Freezes the plan for a run. Returns null if it is not ready or the cluster has not been identified. */
 export function powerRunPlan(plan: PowerPlan, input: PlanInput, options: RunOptions): RunPlan | null {
   const clusterId = lastValue(input.survey.cluster.clusterId);
   const { task, overrides } = plan.request;
@@ -154,7 +152,7 @@ export function powerRunPlan(plan: PowerPlan, input: PlanInput, options: RunOpti
   const from = upgrade && patchBefore(upgrade.to, input.nodes);
   const whole = task.kind === 'apply' && upgrade && from ? { ...task, upgrade: { ...upgrade, from } } : task;
   const shared = { task: { ...whole, overrides }, step: null };
-  // If the machine stays down, there is nothing to settle.
+  // If the machine stays down, there is no need for a soak time or a gate.
   const { soak, gateCommand, gateRetries } = staysAway(shared.task)
     ? { soak: 0, gateCommand: null, gateRetries: 0 }
     : options;
@@ -182,7 +180,7 @@ export function powerRunPlan(plan: PowerPlan, input: PlanInput, options: RunOpti
   };
 }
 
-/** The machine's current address: it may have come back with another one (DHCP). */
+/** The machine may have come back with another address from DHCP. */
 function addressNow({ address, identity }: RunNode, nodes: readonly NodeRecord[]): string {
   const isIt = (node: NodeRecord): boolean => identityOf(node) === identity;
   const there = nodes.find((node) => node.address === address);
@@ -190,16 +188,12 @@ function addressNow({ address, identity }: RunNode, nodes: readonly NodeRecord[]
   return nodes.find(isIt)?.address ?? address;
 }
 
-/** A node of a run, with its machine's current address. */
 export function nodeNow(node: RunNode, nodes: readonly NodeRecord[]): RunNode {
   const address = addressNow(node, nodes);
   return address === node.address ? node : { ...node, address };
 }
 
-/**
- * A run with the current addresses of its nodes. The run itself keeps the planned addresses, because they are the keys
- * of its journal.
- */
+/** Returns a copy. The run itself keeps the planned addresses, because they are the keys of its journal. */
 export function runNow(run: RunState, nodes: readonly NodeRecord[]): RunState {
   const { plan } = run;
   const now = plan.nodes.map((node) => nodeNow(node, nodes));

@@ -1,16 +1,16 @@
 import type { Action, Installed, StepEnd } from './types.ts';
 
-/** Who drives an upgrade: talosctl 1.13 and newer, or before that (and with `--legacy`) the node's own machined. */
+/** talosctl 1.13 and newer drives an upgrade itself. Before that, and with `--legacy`, the node's machined does. */
 export type Generation = 'client-driven' | 'legacy';
 
-/** Not in order. Which steps exist, and their order, depends on the generation. */
+/** Which of these steps exist, and in what order, depends on the `UpgradeDriver`. */
 export type StepName =
   | 'pull'
   | 'install'
   | 'drain'
-  /** The etcd member leaves. */
+  /** The node's member leaves etcd. */
   | 'leave'
-  /** Stops services and unmounts volumes; in the new generation this is part of the reboot. */
+  /** Services stop and volumes are unmounted. In a client-driven upgrade, this is part of the reboot. */
   | 'stop'
   | 'wipe'
   | 'reboot'
@@ -20,26 +20,26 @@ export type StepName =
   | 'services'
   | 'uncordon';
 
-/** `not seen`: later steps started without it, or talosctl exited during it. Only the node knows. */
+/** `not seen` means that later steps started without this one, or talosctl exited during it. */
 export type ProgressState = 'waiting' | 'running' | 'done' | 'failed' | 'not seen';
 
 export interface ProgressStep {
   readonly name: StepName;
   readonly state: ProgressState;
-  /** talosctl's last message about it, one short line. */
+  /** This is talosctl's last message about the step, as one short line. */
   readonly words: string | null;
-  /** In ms, by the clock of the reader; null if the start was missed. */
+  /** The time is in ms, by the local clock. It is null if the start was missed. */
   readonly startedAt: number | null;
   readonly endedAt: number | null;
 }
 
-/** A pod that is being evicted but is still there. */
+/** This pod is being evicted but has not gone yet. */
 export interface Eviction {
   readonly namespace: string;
   readonly name: string;
-  /** Time of the first eviction attempt, in ms. */
+  /** This is the time of the first eviction attempt, in ms. */
   readonly since: number;
-  /** Why it was not evicted; null while talosctl is still trying. */
+  /** This explains why the eviction failed. It is null while talosctl is still trying. */
   readonly reason: string | null;
 }
 
@@ -62,48 +62,45 @@ export interface ToldProblem {
   readonly kind: ToldProblemKind;
   readonly message: string;
   readonly hint: string | null;
-  /** True if it was refused before anything started on the node. */
+  /** This is true if the command was refused before anything started on the node. */
   readonly isRefusal: boolean;
 }
 
-/** What talosctl reports about an upgrade or reboot. Not verified. */
+/** This is what talosctl reports about an upgrade or reboot. None of it is verified. */
 export interface ToldProgress {
   readonly generation: Generation;
   readonly steps: readonly ProgressStep[];
-  /** Pods that delay the drain, longest first. The node's own drain (legacy) does not name them. */
+  /** These pods delay the drain, longest first. A legacy drain by the node itself does not name them. */
   readonly evictions: readonly Eviction[];
   readonly problems: readonly ToldProblem[];
-  /** "post check passed": the boot id changed and the machine is ready. Also printed after a rollback. */
+  /** talosctl prints "post check passed" once the boot id has changed and the node is ready, even after a rollback. */
   readonly isPostCheckPassed: boolean;
-  /** "events check condition met": the node completed the shutdown or reset. */
+  /** talosctl prints "events check condition met" once the node has completed the shutdown or reset. */
   readonly isSequenceDone: boolean;
 }
 
-/** The command that produced the output. */
+/** These traits of a talosctl command determine how its output is parsed. */
 export interface FollowedCommand {
   readonly action: 'upgrade' | 'reboot' | 'shutdown' | 'reset' | 'apply';
   readonly generation: Generation;
-  /**
-   * Whether talosctl drains; for a shutdown or reset, whether the node does. The node's own drain (legacy) is always
-   * part of an upgrade.
-   */
+  /** This is true if talosctl drains, or the node does for a shutdown or reset. A legacy upgrade drains regardless. */
   readonly isDrained: boolean;
 }
 
 const comingBack: readonly StepName[] = ['reboot', 'down', 'boot', 'services'];
 
-/** For a machine that is powered off or wiped. What is wiped decides whether it boots afterwards. */
+/** This also covers a reset. Whether the machine boots afterwards depends on what is wiped. */
 function namesOfEnd({ action, isDrained }: FollowedCommand): readonly StepName[] {
   const drain: readonly StepName[] = isDrained ? ['drain'] : [];
   if (action === 'shutdown') return [...drain, 'stop', 'down'];
   return [...drain, ...(isDrained ? (['leave'] as const) : []), 'stop', 'wipe', 'down'];
 }
 
-/** The steps of a command, in the order of its generation. */
+/** Returns the steps of a command in the order in which they happen. */
 export function stepNamesOf(command: FollowedCommand): readonly StepName[] {
   const { action, generation, isDrained } = command;
   if (action === 'shutdown' || action === 'reset') return namesOfEnd(command);
-  // It takes a moment.
+  // An apply takes only a moment, so it has no steps.
   if (action === 'apply') return [];
   if (generation === 'legacy') {
     return action === 'reboot' ? comingBack : ['pull', 'drain', 'stop', 'install', ...comingBack];
@@ -113,10 +110,8 @@ export function stepNamesOf(command: FollowedCommand): readonly StepName[] {
 }
 
 /**
- * How to parse the output of one of our commands. Only a talosctl that drives the upgrade itself gets a drain flag
- * (domain/upgrade/command.ts). Without that flag the node drives the upgrade, whatever this talosctl can do.
- *
- * @param command - without the program, as in a PlannedCommand
+ * Only a talosctl that drives the upgrade itself is given a drain flag (preflight/planned-commands.ts), so without one
+ * the node drives it. `command` excludes the program, as in a `PlannedCommand`.
  */
 export function followedCommandOf(action: Action, command: readonly string[]): FollowedCommand {
   if (action === 'shutdown' || action === 'reset') {
@@ -136,10 +131,9 @@ export function followedCommandOf(action: Action, command: readonly string[]): F
 }
 
 /**
- * Whether the new system is on the disk, judging by the full output of a talosctl that has exited.
- *
- * For other commands it is `no` only if the server refused: their output says nothing about an installation. A rollback
- * returns before the node goes down, so its success proves nothing.
+ * Infers from the full output of a finished talosctl whether the new system is on the disk. For commands other than an
+ * upgrade, the result is `no` if the server refused and unknown otherwise. A rollback returns before the node goes
+ * down, so its success proves nothing.
  */
 export function installedOf(told: ToldProgress, action: Action, end: StepEnd): Installed {
   const isRefused = told.problems.some((problem) => problem.isRefusal);
@@ -150,7 +144,7 @@ export function installedOf(told: ToldProgress, action: Action, end: StepEnd): I
   return told.generation === 'legacy' ? byNode(told) : byTalosctl(told, install, end);
 }
 
-/** True if talosctl disappeared while it drained the node: it has not asked for the reboot, and nobody else does. */
+/** Whether talosctl disappeared during the drain. It has not requested the reboot, and nothing else will. */
 export function isLostInDrain({ generation, steps }: ToldProgress, end: StepEnd): boolean {
   const [drain, reboot] = [steps.find(({ name }) => name === 'drain'), steps.find(({ name }) => name === 'reboot')];
   const isBegun = drain !== undefined && drain.startedAt !== null && drain.state !== 'done';
@@ -160,7 +154,7 @@ export function isLostInDrain({ generation, steps }: ToldProgress, end: StepEnd)
 const stateOf = ({ steps }: ToldProgress, name: StepName): ProgressState | null =>
   steps.find((step) => step.name === name)?.state ?? null;
 
-/** The node continues without its talosctl. Only if it reported an earlier failure, nothing was installed. */
+/** The node continues without talosctl, so only a failure in an earlier step proves that nothing was installed. */
 function byNode(told: ToldProgress): Installed {
   const before: readonly StepName[] = ['pull', 'drain', 'stop'];
   return before.some((name) => stateOf(told, name) === 'failed') ? 'no' : 'not known';
@@ -172,8 +166,7 @@ function byTalosctl({ steps }: ToldProgress, install: ProgressState | null, end:
   // An uncordon also follows a failure.
   const later = steps.slice(at + 1).filter(({ name }) => name !== 'uncordon');
   if (later.some(hasBegun)) return 'yes';
-  // talosctl reports the failure before it requests the installation. If its exit code is unknown, its last output may
-  // be lost.
+  // talosctl reported the failure before requesting the installation. With an unknown exit code, output may be lost.
   const hasFailedBefore = install === 'waiting' && end.kind === 'code' && end.code !== 0;
   return hasFailedBefore ? 'no' : 'not known';
 }

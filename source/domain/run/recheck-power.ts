@@ -27,10 +27,8 @@ import type { Action, Asked, PowerStepTask, RunNode, RunState, RunTask } from '.
 /** Overridden blockers count as warnings. */
 export const isWarning = ({ status, isOverridden }: Finding): boolean => status === 'warning' || isOverridden;
 
-/** With its remedy. */
 export const sentence = ({ reason, remedy }: Finding): string => (remedy === null ? reason : `${reason}; ${remedy}`);
 
-/** Which configuration a reboot brings, where one was applied. */
 function configurationAfter({ nodes, at }: RunState, task: RunTask, action: Action): readonly string[] {
   if (task.kind !== 'apply' || action !== 'reboot') return [];
   return nodes[at]?.condition === 'staged'
@@ -38,7 +36,7 @@ function configurationAfter({ nodes, at }: RunState, task: RunTask, action: Acti
     : ['This reboot brings back its previous configuration.'];
 }
 
-/** Nodes that stay down degrade the data on purpose, and the plan has judged their loss as a whole. */
+/** Nodes that stay down degrade the storage on purpose, and the plan has already assessed their combined loss. */
 const isJudgedWhole = ({ plan }: RunState, task: RunTask, { id }: PowerCheck): boolean =>
   id === 'storage' && staysAway(task) && plan.nodes.length > 1;
 
@@ -51,29 +49,27 @@ const asWarning = (check: PowerCheck): PowerCheck => ({
 export interface RecheckQuestion extends Turn {
   readonly run: RunState;
   readonly input: PlanInput;
-  /** For this node only. */
+  /** This plan covers only the current node. */
   readonly plan: Plan;
   readonly bootId: string | null;
 }
 
-/** A preflight check of any task. */
+/** This is a preflight check of any kind of task. */
 export type RunCheck = Check | PowerCheck;
 
-/** The result of a check; see the event `checked`. */
+/** This result is passed on in the `checked` event. */
 export interface Rechecked {
-  /** Why it must not start, one sentence each. */
+  /** Each sentence is one reason why the step must not start. */
   readonly blocked: readonly string[];
   readonly found: Asked | null;
-  /** Empty for a reboot or rollback that repairs an upgrade, because these have no plan. */
+  /** This is empty for a reboot or rollback that repairs an upgrade, because those have no plan. */
   readonly checks: readonly RunCheck[];
 }
 
 /**
- * The check before rebooting, shutting down, rolling back or resetting one node: a new plan for this node alone, from
- * the current cluster, where earlier nodes may be down. Data that is not read yet blocks. Kubernetes is the exception,
- * because it may never respond: it only gets a warning.
- *
- * @param bootId - the node's, as just read; null if reading failed
+ * Plans this one node again from the current cluster, in which earlier nodes may be down. Unread data blocks the step,
+ * except for Kubernetes, which may never respond and only causes a warning.
+ * @param bootId - the node's boot id as just read, or null if reading failed
  */
 export function recheckPower(
   run: RunState,
@@ -122,13 +118,12 @@ export function recheckPower(
 
 type Restart = Extract<Action, 'reboot' | 'rollback'>;
 
-/** A node to restart, with its record. */
 interface Restarted extends RecheckQuestion {
   readonly record: NodeRecord;
   readonly role: Role | null;
 }
 
-/** The check before a reboot or rollback. The node itself may be unhealthy, but the other members must keep quorum. */
+/** Checks a node before a reboot or rollback. It may be unhealthy itself, but the other members must keep quorum. */
 export function recheckRestart(question: RecheckQuestion, action: Restart): Rechecked {
   const { node, input } = question;
   const record = input.nodes.find(({ address }) => address === node.address);
@@ -182,20 +177,17 @@ function nodeAgainst(restarted: Restarted, action: Restart): readonly string[] {
   ];
 }
 
-/** Only this node goes down. */
+/** Only this one node goes down, so no earlier losses are counted. */
 function etcdOf({ input, record, node, role }: Restarted): EtcdAgainst {
   const memberId = role === 'worker' ? null : memberOn(record, input.etcd);
   return etcdAgainst(input.etcd, { name: node.name, role, memberId, leaves: false, down: [], left: [] });
 }
 
-/**
- * Talos returns to the previous installation. On a control plane that includes the old etcd, which newer members may
- * not accept.
- */
+/** On a control plane, a rollback also brings back the old etcd, which newer members may not accept. */
 function rollbackAgainst({ run, node, record, role, input }: Restarted): readonly string[] {
   const { name, address, fromVersion, toVersion } = node;
   const version = talosVersionOf(record);
-  // It boots what it runs now, so nothing changes for its configuration and etcd.
+  // The node boots the version that it already runs, so its configuration and etcd are unaffected.
   if (version === fromVersion && defaultVersionOf(input.survey, address) === toVersion) return [];
   const elsewhere =
     version === null || version === toVersion
@@ -224,7 +216,7 @@ const kubernetesAfterRollback = ({ input, node, record }: Restarted) =>
     ? []
     : defaultChanges(input, [{ address: record.address, to: node.fromVersion }]);
 
-/** As with etcd, an API server may return to its old minor only while another control plane still runs that. */
+/** As with etcd, an API server may return to its old minor only while another control plane still runs that minor. */
 function downgradeAgainst(restarted: Restarted): readonly string[] {
   const { input, node, record } = restarted;
   const isOldAround = input.nodes.some(
@@ -270,7 +262,7 @@ function commandFor({ input, record }: Restarted, action: Restart): readonly str
   return ['reboot', '--wait', '--timeout', '30m', ...(isNewProgram ? ['--progress', 'plain'] : [])];
 }
 
-/** The reboot that finishes an upgrade also starts the new etcd, so show the etcd version warnings. A rollback may change Kubernetes. */
+/** The reboot that finishes an upgrade also starts the new etcd, and a rollback may change the Kubernetes version. */
 function wayBackWarnings(restarted: Restarted, action: Restart): readonly string[] {
   if (action === 'rollback') return kubernetesAfterRollback(restarted).map(({ message }) => message);
   const check = restarted.plan.checks.find(({ id }) => id === 'etcd-version');

@@ -24,23 +24,22 @@ import { withoutAwaited } from './storage-wait.ts';
 import { turnOf } from './turn.ts';
 import type { Action, RunNode, RunState } from './types.ts';
 
-/** Problems of a node under repair that do not block another try. */
+/** A node under repair may fail these checks without blocking another attempt. */
 const repairable: readonly CheckId[] = ['stages', 'cordons', 'health', 'kubernetes', 'drain'];
 
-/** Blockers that do not count when this node is tried again. The user did not override them. */
+/** These overrides are implied by a retry. They do not come from the user. */
 function repairOverrides({ address }: RunNode): readonly Override[] {
   return repairable.map((check) => ({ check, address }));
 }
 
-/** True if an earlier try or step cordoned the node, not an administrator. */
+/** Whether an earlier attempt or step cordoned the node, rather than an administrator. */
 function isOwnCordon(run: RunState, { node, own }: Turn): boolean {
   return (own.starts > 0 && own.before?.cordoned === false) || cordonsLeft(run).get(node.address) === true;
 }
 
 /**
- * The current cluster, narrowed to plan this one node: all others are excluded, and the path ends with this run's step,
- * even if some nodes already took it. It also hides what the run itself changed: recent boots, pulled images, and a
- * cordon left by an earlier try.
+ * Leaves out all other nodes and ends the path at this run's step, even if some nodes have already taken it. It also
+ * hides what the run itself changed: recent boots, pulled images and a cordon from an earlier attempt.
  */
 function narrowed(run: RunState, turn: Turn, input: PlanInput): PlanInput {
   const { node, own } = turn;
@@ -68,7 +67,7 @@ function narrowed(run: RunState, turn: Turn, input: PlanInput): PlanInput {
   };
 }
 
-/** A boot that has lasted for long is no longer hidden: it tells whether the machine is stuck. */
+/** An older boot is no longer hidden, because its age shows whether the machine is stuck. */
 function hasOwnBoot({ plan, nodes }: RunState, record: NodeRecord, now: number): boolean {
   const at = bootedAt(record);
   if (at !== null && now - at >= freshBoot) return false;
@@ -93,16 +92,14 @@ function surveyFor(run: RunState, node: RunNode, input: PlanInput, isCordonLeft:
 function withoutBoot(record: NodeRecord): NodeRecord {
   const strip = (status: MachineStatus) => ({ ...status, bootMarker: null });
   const machineStatus = mapped(record.facts.machineStatus, strip);
-  // Its services tell the boot, too.
+  // The services' timestamps would reveal the boot too.
   const services = mapped(record.facts.services, (all) => all.map((one) => ({ ...one, changedAt: null })));
   return { ...record, facts: { ...record.facts, machineStatus, services } };
 }
 
 /**
- * The preflight before the current step, from the current state of the cluster.
- *
- * @param cluster - its choices are ignored; the run's choices apply
- * @param bootId - the node's, as just read; null if reading failed
+ * Repeats the preflight for the current step. The run's choices replace those in `cluster`.
+ * @param bootId - the node's boot id as just read, or null if reading failed
  * @throws RangeError if every step is over
  */
 export function recheck(run: RunState, action: Action, cluster: PlanInput, bootId: string | null): Rechecked {
@@ -118,7 +115,7 @@ export function recheck(run: RunState, action: Action, cluster: PlanInput, bootI
   throw new RangeError(`${action} is not part of an upgrade`);
 }
 
-/** The checks of a new plan for all nodes that the run has still to do. */
+/** Returns the checks of a new plan for all nodes that the run has not finished yet. */
 function checksOfRest(run: RunState, input: PlanInput): readonly RunCheck[] {
   const { nodes, choices, step, task } = run.plan;
   const rest = [...new Set(nodes.slice(run.at).map(({ address }) => address))];
@@ -130,12 +127,12 @@ function checksOfRest(run: RunState, input: PlanInput): readonly RunCheck[] {
   return makePlan({ ...input, choices: { ...choices, target, sequence: rest, leftOut } }).checks;
 }
 
-/** For each override of the run, whether its blocker has gone. The wait keeps its own account of the storage. */
+/** Returns, for each override, whether its blocker is gone. Storage overrides are tracked by the storage wait. */
 export function areOverridesOver(run: RunState, input: PlanInput): readonly boolean[] {
   const overrides = overridesIn(run.plan);
   const checks = overrides.length === 0 ? [] : checksOfRest(run, input);
   const isRead = checks.every(({ status }) => status !== 'reading');
-  // The quorum that was given up for a node that stays down also counts for the later ones.
+  // A quorum override for a node that stays down remains in force for the later nodes.
   const gone = goneOf(run, input.etcd).map(({ address }) => address);
   return overrides.map(({ check, address, key }) => {
     const findings = checks.find(({ id }) => id === check)?.findings ?? [];
@@ -173,7 +170,7 @@ function recheckUpgrade(question: RecheckQuestion): Rechecked {
   };
 }
 
-/** Reasons with their remedies. Nothing can be overridden during a run; that belongs in the plan. */
+/** Nothing can be overridden during a run, so the remedies leave out that offer. */
 function blockedOf(findings: readonly Finding[]): readonly string[] {
   const blocked = findings.filter((one) => !isWarning(one));
   const sentences = blocked.map((one) => sentence({ ...one, remedy: one.fix ?? one.remedy }));
@@ -183,7 +180,7 @@ function blockedOf(findings: readonly Finding[]): readonly string[] {
     : sentences;
 }
 
-/** Blockers that only count as warnings because this node is being repaired, not because the user overrode them. */
+/** Shows blockers that are waived for the retry as plain warnings, since the user did not override them. */
 function checksOfRepair({ run, node, plan }: RecheckQuestion): readonly Check[] {
   const repairs = repairOverrides(node);
   const { overrides } = run.plan.choices;
@@ -201,12 +198,12 @@ function checksOfRepair({ run, node, plan }: RecheckQuestion): readonly Check[] 
 
 const planAnew = 'abort the run and make a new plan';
 
-/** What differs from the plan the run started with. */
+/** Lists what differs from the plan that the run started with. */
 function againstPlan({ node, own }: RecheckQuestion, planned: NodePlan): readonly string[] {
   const { name, fromVersion, toVersion } = node;
   const { part, from, to, image } = planned;
   if (part === 'at target') return [`${name} is already at the target`];
-  // Planned alone, it would look like a downgrade of the cluster to an older patch release.
+  // Planned on its own, a newer node would look like a downgrade of the cluster to an older patch.
   const wasNewer = compareVersions(fromVersion, toVersion) > 0;
   const isNewer = !wasNewer && from !== null && compareVersions(from, toVersion) > 0;
   if (isNewer) return [`${name} runs ${from}, newer than ${toVersion}`];

@@ -6,44 +6,43 @@ import { advance, begin } from './machine.ts';
 import { turnOf } from './turn.ts';
 import type { Action, Asked, Installed, RunEvent, RunPlan, RunState, StepEnd } from './types.ts';
 
-/** A journal event with its time in ms since the epoch. */
+/** This is a journal event with its time in ms since the epoch. */
 export interface TimedEvent {
   readonly at: number;
   readonly event: RunEvent;
 }
 
-/** A confirmed command and its result; times in ms since the epoch. */
+/** This records a confirmed command and its result. Times are in ms since the epoch. */
 export interface CommandRecord {
   readonly ticket: number;
-  /** Of its step in the plan. */
+  /** This is the index of the command's step in the plan. */
   readonly at: number;
   readonly action: Action;
   readonly command: PlannedCommand;
   readonly confirmedAt: number;
-  /** The confirmation text the user typed. */
+  /** This is the word that the user typed to confirm the command. */
   readonly typed: string;
-  /** Warnings shown at the confirmation. */
+  /** These effects and warnings were shown at the confirmation. */
   readonly does: readonly string[];
   readonly warnings: readonly string[];
-  /** null if the start was not recorded. It may have been started anyway. */
+  /** This is null if the start was not recorded. The command may have been started anyway. */
   readonly startedAt: number | null;
   readonly endedAt: number | null;
-  /** null while talosctl may be running, and if it never ran. */
+  /** This is null while talosctl may be running, and if it never ran. */
   readonly end: StepEnd | null;
   readonly installed: Installed | null;
-  /** Why it certainly never ran; null if it did or may have. */
+  /** If the command is known never to have run, this says why. */
   readonly neverStarted: string | null;
 }
 
-/** When a step was processed. */
 export interface TurnRecord {
-  /** Its first confirmation. */
+  /** This is the time of the step's first confirmation. */
   readonly startedAt: number | null;
-  /** When it was last done, failed or skipped. */
+  /** This is when the step was last done, failed or skipped. */
   readonly endedAt: number | null;
 }
 
-/** A decision or a disturbance; one sentence. */
+/** An incident is a decision or a disturbance, described in one sentence. */
 export interface Incident {
   readonly at: number;
   readonly words: string;
@@ -51,20 +50,19 @@ export interface Incident {
 
 export interface RunHistory {
   readonly commands: readonly CommandRecord[];
-  /** By the place of the step in the plan. */
+  /** The index is that of the step in the plan. */
   readonly turns: readonly TurnRecord[];
   readonly incidents: readonly Incident[];
-  /** What the user chose not to wait for, one sentence each. */
+  /** Each sentence names something that the user chose not to wait for. */
   readonly overrides: readonly string[];
 }
 
-/** An event with the run's state before and after it. */
 interface Passage extends TimedEvent {
   readonly before: RunState;
   readonly after: RunState;
 }
 
-/** Events that had an effect. Late answers and unexpected confirmations are left out. */
+/** Returns only the events that had an effect, which excludes late responses and unexpected confirmations. */
 function passagesOf(plan: RunPlan, entries: readonly TimedEvent[]): readonly Passage[] {
   let before = begin(plan).state;
   return entries.flatMap(({ at, event }) => {
@@ -96,7 +94,6 @@ function confirmedCommand(passage: Passage, asked: Asked | null): CommandRecord 
   };
 }
 
-/** What an event changes in the command with its ticket. */
 function changeOf({ at, event }: Passage): Partial<CommandRecord> {
   if (event.type === 'started') return { startedAt: at };
   if (event.type === 'step ended') return { endedAt: at, end: event.end, installed: event.installed };
@@ -122,7 +119,7 @@ function turnRecord(passages: readonly Passage[], index: number): TurnRecord {
   return { startedAt: first?.at ?? null, endedAt: last?.at ?? null };
 }
 
-/** null if the event is covered by the commands or reflects no decision. */
+/** Returns null if the event is already covered by the command records or reflects no decision. */
 function incidentWords({ event, before, after }: Passage): string | null {
   const name = turnOf(before)?.node.name ?? 'the run';
   switch (event.type) {
@@ -166,7 +163,7 @@ function overridesIn({ event, before }: Passage): readonly string[] {
   return before.storage?.awaited.map(({ message }) => `the wait before ${name}: ${message}`) ?? [];
 }
 
-/** What was done, when, and with what result, from the journal alone. */
+/** Reconstructs what was done, when, and with what result, from the journal alone. */
 export function historyOf(plan: RunPlan, entries: readonly TimedEvent[]): RunHistory {
   const passages = passagesOf(plan, entries);
   return {

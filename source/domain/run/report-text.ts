@@ -6,20 +6,19 @@ import { conditionLabel } from './condition-words.ts';
 import { actions, unitOf } from './kinds.ts';
 import type { ReportCommand, ReportNode, RunReport } from './report.ts';
 
-/** Helpers for Markdown with content from outside, which must never become markup, a link or a line of its own. */
+/** The report includes untrusted content, which must never become markup, a link or a line of its own. */
 
-/** Control, bidirectional and invisible characters, and all line breaks. */
+/** This matches control, bidirectional and invisible characters, and all line breaks. */
 const unprintable = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]+/gu;
 
 const oneLine = (value: string): string => value.replace(unprintable, ' ').trim();
 
-/** Inline markup; ":" and "@" turn addresses into links. */
+/** "://" and "@" are included because they turn addresses into links. */
 const special = /[\\`*_[\]<>|~&!#$@]|:(?=\/\/)/g;
 
-/** At the start of a line, these begin a heading, list or quote. */
+/** At the start of a line, these characters begin a heading or a list. */
 const leading = /^(?=[-+=])|^\d+(?=[.)](?: |$))/;
 
-/** Plain text on one line. */
 function text(value: string): string {
   return oneLine(value)
     .replace(special, '\\$&')
@@ -27,13 +26,13 @@ function text(value: string): string {
     .replace(leading, '$&\\');
 }
 
-/** More backticks than the longest run inside the value. */
+/** The fence must be longer than any run of backticks inside the value. */
 function backticks(value: string, least: number): string {
   const longest = Math.max(0, ...(value.match(/`+/g) ?? []).map((run) => run.length));
   return '`'.repeat(Math.max(least, longest + 1));
 }
 
-/** Inline code. Tables cannot contain a `|` in it. */
+/** The result must not be used in a table if it may contain a `|`. */
 function code(value: string): string {
   const content = oneLine(value);
   const fence = backticks(content, 1);
@@ -42,7 +41,6 @@ function code(value: string): string {
   return needsSpace ? `${fence} ${content} ${fence}` : `${fence}${content}${fence}`;
 }
 
-/** A code block. */
 function fenced(value: string, language: string): readonly string[] {
   const content = value.split('\n').map((line) => line.replace(unprintable, ' '));
   const fence = backticks(value, 3);
@@ -56,12 +54,12 @@ const titles: Readonly<Record<RunReport['outcome'], string>> = {
   'not ended': 'unfinished',
 };
 
-/** ISO 8601 in readable form: "2026-11-23 04:20:11 UTC". */
+/** Formats an ISO 8601 time as e.g. "2026-11-23 04:20:11 UTC". */
 const time = (iso: string): string => `${iso.slice(0, 10)} ${iso.slice(11, 19)} UTC`;
 
 const bullets = (items: readonly string[]): readonly string[] => items.map((item) => `- ${item}`);
 
-/** A section; nothing if it would be empty. */
+/** An empty section is left out, including its title. */
 function section(title: string, lines: readonly string[]): readonly string[] {
   return lines.length === 0 ? [] : ['', `## ${title}`, '', ...lines];
 }
@@ -87,21 +85,20 @@ function head(report: RunReport): readonly string[] {
   ];
 }
 
-/** Names the step where a node has several, or where they differ. */
+/** The step is named as well if a node has several steps or the steps differ. */
 const nameOf = ({ name, task, part }: ReportNode, nodes: readonly ReportNode[]): string =>
   text(part || unitOf(nodes) === 'step' ? `${name}, ${part ? partNames[part] : actions[task].noun}` : name);
 
 const tableRow = (cells: readonly string[]): string => `| ${cells.join(' | ')} |`;
 
-/** A step that the run has not reached. */
 const isUnreached = ({ state, commands, reasons }: ReportNode): boolean =>
   state === 'waiting' && commands.length === 0 && reasons.length === 0;
 
-/** More unreached steps than this would bury the others, so one sentence replaces their rows. */
+/** More rows of unreached steps would bury the others, so one sentence replaces them. */
 const mostUnreached = 5;
 
 function table(nodes: readonly ReportNode[]): readonly string[] {
-  // The versions are those of Talos, which an upgrade of Kubernetes does not change.
+  // The version columns show Talos versions, which a Kubernetes upgrade does not change.
   const hasVersions = nodes.some(({ part }) => !part);
   const row = (node: ReportNode): string => {
     const took = node.seconds === null ? '–' : durationText(node.seconds * 1000);
@@ -164,7 +161,7 @@ function versionsText({ versionBefore, versionPlanned }: ReportNode): string {
 }
 
 function nodeLines(node: ReportNode, _: number, nodes: readonly ReportNode[]): readonly string[] {
-  // Its row in the table says it all.
+  // The node's row in the table already says everything.
   if (node.commands.length === 0 && node.reasons.length === 0) return [];
   const turn = [
     ...(node.startedAt === null ? [] : [`started ${time(node.startedAt)}`]),
@@ -205,9 +202,8 @@ function imageLines({ stale, notRead }: RunReport['installImages']): readonly st
 }
 
 /**
- * The report as Markdown. Content from outside is escaped. All times are in UTC.
- *
- * @param waysBack - the sentences of `report.left` that need no attention, because they say how to undo the run
+ * Untrusted content is escaped, and all times are in UTC.
+ * @param undoHints - the sentences of `report.left` that only say how to undo the run and need no attention
  */
 export function reportMarkdown(report: RunReport, waysBack: readonly string[] = []): string {
   const left = report.left.filter((sentence) => !waysBack.includes(sentence));

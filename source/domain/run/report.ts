@@ -7,30 +7,30 @@ import { type CommandRecord, historyOf, type TimedEvent, type TurnRecord } from 
 import { isComplete, taskAt, upgradeIn } from './turn.ts';
 import type { Action, Condition, Installed, NodeState, RunNode, RunSnapshot, RunState } from './types.ts';
 
-/** The installer image in a node's configuration, and where it is set. */
+/** This is the installer image in a node's configuration, with the document that sets it. */
 export interface InstallImage {
   readonly image: string;
   readonly document: '.machine.install' | 'UnattendedInstallConfig';
-  /** From an UnattendedInstallConfig; missing if it has none. */
+  /** This comes from the UnattendedInstallConfig, if it has a selector. */
   readonly diskSelector?: string | undefined;
 }
 
-/** A node whose configuration names a different installer image than its last upgrade. */
+/** This node's configuration names a different installer image than its last upgrade used. */
 interface StaleImage {
   readonly name: string;
   readonly address: string;
-  /** The image in its configuration. */
+  /** This is the image that the configuration names. */
   readonly image: string;
   readonly planned: string;
-  /** A strategic merge patch, as YAML. */
+  /** This is a strategic merge patch in YAML. */
   readonly patch: string;
-  /** Where to save the patch for the command. */
+  /** The command expects the patch in this file. */
   readonly patchFile: string;
-  /** The command that applies it, starting with the program. */
+  /** This command applies the patch. Its first word is the program. */
   readonly command: readonly string[];
 }
 
-/** True if the node runs the planned image, or will after its next boot. */
+/** Whether the node runs the planned image, or will after its next boot. */
 function hasNewImage({ condition, seen, installed }: NodeState, node: RunNode): boolean {
   if (condition === 'upgraded' || condition === 'installed, not rebooted') return true;
   return installed === 'yes' && condition !== 'rolled back' && seen?.version === node.toVersion;
@@ -66,7 +66,7 @@ function staleImage({ name, address, command }: RunNode, planned: string, named:
   };
 }
 
-/** The nodes that the run has given a new image. Of several upgrades of a node, the last one counts. */
+/** If the run upgraded a node several times, only the last upgrade counts. */
 export function upgradedNodes({ plan, nodes }: RunState): readonly RunNode[] {
   const steps = plan.nodes.filter((node, index) => {
     const own = nodes[index];
@@ -76,10 +76,8 @@ export function upgradedNodes({ plan, nodes }: RunState): readonly RunNode[] {
 }
 
 /**
- * Nodes with an outdated installer image in their configuration. An upgrade does not change it, so reinstalling the
- * node, or generating configuration from files, would use the old image. A configuration without an image is fine.
- *
- * @param images - the current images by address; nodes that were not read are missing
+ * An upgrade does not update the installer image in a node's configuration, so a reinstall would use the old one. A
+ * configuration without an image is fine. `images` is keyed by address and omits unread nodes.
  */
 function staleImages(
   state: RunState,
@@ -98,78 +96,74 @@ function staleImages(
 
 interface ReportInput {
   readonly state: RunState;
-  /** Path of the journal. */
+  /** This is the path of the journal file. */
   readonly journal: string;
-  /** In ms since the epoch, like all times here. */
+  /** All times in this input are in ms since the epoch. */
   readonly startedAt: number;
   readonly endedAt: number;
-  /** All entries of the journal, oldest first. */
+  /** These are all entries of the journal, oldest first. */
   readonly entries: readonly TimedEvent[];
-  /**
-   * The installer image in each node's current configuration, by address; null: it has none. Nodes that were not read
-   * are missing.
-   */
+  /** The keys are addresses. An entry is null if no image is configured, and missing if the node was not read. */
   readonly installImages: Readonly<Record<string, InstallImage | null>>;
-  /** What else is left to do, e.g. cordons that the run did not leave itself, one sentence each. */
+  /** Each sentence names something else that is left to do, e.g. a cordon that the run did not set. */
   readonly alsoLeft: readonly string[];
 }
 
-/** A confirmed command. In the whole report, times are ISO 8601 in UTC and durations in seconds. */
+/** Throughout the report, times are ISO 8601 in UTC and durations are in seconds. */
 export interface ReportCommand {
   readonly action: Action;
-  /** The command with the program, but without talosconfig and context. */
+  /** The command includes the program but not the talosconfig or context. */
   readonly words: readonly string[];
   readonly confirmedAt: string;
   readonly confirmedBy: string;
-  /** What happens, as shown before the confirmation, one sentence each; empty for an upgrade. */
+  /** These effects were shown before the confirmation. The list is empty for an upgrade. */
   readonly does: readonly string[];
-  /** Warnings shown before the confirmation, including overridden blockers. */
+  /** These warnings, including overridden blockers, were shown before the confirmation. */
   readonly warnings: readonly string[];
   readonly startedAt: string | null;
   readonly endedAt: string | null;
-  /** `never started`: certain. `not ended`: its end was never seen. */
+  /** `never started` means that it certainly did not run. `not ended` means that its end was never observed. */
   readonly end: 'exit code' | 'not known' | 'not ended' | 'never started';
-  /** Only set for `exit code`. */
+  /** This is set only if `end` is `exit code`. */
   readonly exitCode: number | null;
-  /** Whether the new system is on the disk, according to talosctl's output; null if talosctl has not exited. */
+  /** This says whether talosctl's output shows the new system on disk. It is null until talosctl has exited. */
   readonly installed: Installed | null;
 }
 
 export interface ReportNode {
   readonly name: string;
   readonly address: string;
-  /** What this step did to the node. */
+  /** This is what the step did to the node. */
   readonly task: Action;
-  /** The part of Kubernetes that got a new version; missing for any other step. */
+  /** This is the Kubernetes component that the step upgraded, if any. */
   readonly part?: KubernetesPart | undefined;
   readonly role: RunNode['role'];
   readonly versionBefore: string;
   readonly versionPlanned: string;
-  /** The last version seen; for a node that was not touched, the old one. null: unknown. */
+  /** This is the last observed version, or the old one if the node was not touched. It is null if unknown. */
   readonly versionAfter: string | null;
-  /** null if it is not an upgrade. */
+  /** This is null unless the step is an upgrade. */
   readonly image: string | null;
   readonly schematic: string | null;
   readonly state: NodeState['state'];
   readonly condition: Condition;
   readonly reasons: readonly string[];
-  /** Time of the first confirmation; `endedAt`: when it was done, failed or skipped. */
+  /** A step starts at its first confirmation and ends when it is done, failed or skipped. */
   readonly startedAt: string | null;
   readonly endedAt: string | null;
   readonly seconds: number | null;
   readonly commands: readonly ReportCommand[];
 }
 
-/** A finished run. Also defines its JSON. */
+/** This type also defines the JSON format of the report. */
 export interface RunReport {
   readonly version: 1;
   readonly outcome: 'complete' | 'ended with problems' | 'aborted' | 'not ended';
   readonly cluster: { readonly id: string; readonly name: string };
-  /** The task: "upgrade", "reboot", "shutdown", "rollback" or "reset". */
   readonly task: Action;
-  /** E.g. "Upgrade of homelab: v1.13.1 → v1.13.3". */
+  /** The title reads like "Upgrade of homelab: v1.13.1 → v1.13.3". */
   readonly title: string;
-  /** null if it is not an upgrade. */
+  /** The versions are null unless the run is an upgrade. */
   readonly from: string | null;
   readonly to: string | null;
   readonly startedAt: string;
@@ -177,23 +171,23 @@ export interface RunReport {
   readonly seconds: number;
   readonly journal: string;
   readonly snapshot: RunSnapshot | null;
-  /** Why it ended early, and what state that left. */
+  /** These explain why the run ended early and what state it left. */
   readonly reasons: readonly string[];
-  /** What the final check found wrong with the cluster. */
+  /** The final check found these problems in the cluster. */
   readonly problems: readonly string[];
   readonly nodes: readonly ReportNode[];
-  /** Overridden blockers of the plan, and overridden waits for the storage. */
+  /** These are the overridden blockers of the plan and the overridden storage waits. */
   readonly overrides: readonly string[];
-  /** Decisions and disturbances, oldest first. */
+  /** These are the decisions and disturbances, oldest first. */
   readonly incidents: readonly { readonly at: string; readonly words: string }[];
-  /** What is still running, or was left in a bad state. */
+  /** These describe what is still running or was left in a bad state. */
   readonly left: readonly string[];
   readonly installImages: {
     readonly stale: readonly StaleImage[];
-    /** Names of upgraded nodes whose configuration was not read. */
+    /** These are the names of upgraded nodes whose configuration was not read. */
     readonly notRead: readonly string[];
   };
-  /** The next step of the upgrade path; null if this was the last. */
+  /** This describes the next step of the upgrade path, or is null if this was the last. */
   readonly next: string | null;
 }
 
@@ -223,7 +217,7 @@ function reportCommand(record: CommandRecord): ReportCommand {
   };
 }
 
-/** If something was started on it and it was not seen since, its version is unknown. */
+/** The version is unknown if a command was started on the node and it has not been observed since. */
 function versionAfter(node: RunNode, own: NodeState): string | null {
   return own.starts === 0 ? node.fromVersion : (own.seen?.version ?? null);
 }
@@ -256,12 +250,12 @@ function reportNode(
   };
 }
 
-/** What to run after this run, if it was only one step on a longer path. */
+/** Says what to run next if this run was only one step of a longer upgrade path. */
 export function nextOf(state: RunState): string | null {
   const { plan } = state;
   const way = upgradeIn(plan.task)?.way;
   if (way) {
-    // Talos may come next, but not before all nodes have this Kubernetes.
+    // A Talos upgrade may come next, but not before all nodes have this Kubernetes version.
     const next = isComplete(state) ? way.next : commandsFor([{ kind: 'kubernetes', to: way.to }], way.to);
     return `This was one step on the path to Kubernetes ${way.to}. For the next one, run: ${next.join(', then ')}`;
   }
@@ -271,7 +265,7 @@ export function nextOf(state: RunState): string | null {
     : `This was one step on the path to ${version}. For the next one, run: ${talosTuiLine('upgrade', '--to', version)}`;
 }
 
-/** How to leave a new patch of Kubernetes that turns out bad after its trial; empty if there is no older one to go back to. */
+/** Says how to undo a Kubernetes patch that turns out bad after its trial, if there is an older one to return to. */
 export function wayBackOf({ plan, nodes }: Pick<RunState, 'plan' | 'nodes'>): readonly string[] {
   const { from, to } = upgradeIn(plan.task) ?? {};
   const isUsed = nodes.some(({ state }) => state === 'done');
@@ -280,13 +274,10 @@ export function wayBackOf({ plan, nodes }: Pick<RunState, 'plan' | 'nodes'>): re
     : [];
 }
 
-/**
- * Manual steps for nodes that were touched. For others they would be wrong, e.g. removing the etcd member of a live
- * node.
- */
+/** Only touched nodes get manual steps. For others they would be harmful, e.g. removing a live node's etcd member. */
 function afterwardsOf(state: RunState): readonly string[] {
   const { plan, nodes } = state;
-  // The manifests are only due once all nodes have the new Kubernetes.
+  // The manifests need updating only once all nodes have the new Kubernetes version.
   if (upgradeIn(plan.task) && !isComplete(state)) return [];
   const touched = plan.nodes.flatMap(({ address }, index) => {
     const own = nodes[index];
@@ -296,7 +287,6 @@ function afterwardsOf(state: RunState): readonly string[] {
   return plan.afterwards.flatMap(({ address, words }) => (isLeft(address) ? [words] : []));
 }
 
-/** The full report of a run, from its journal and last state. */
 export function reportOf(input: ReportInput): RunReport {
   const { state, journal, startedAt, endedAt, entries, installImages, alsoLeft } = input;
   const { plan, finalProblems: problems = [] } = state;

@@ -15,7 +15,7 @@ import type {
   StepVerdict,
 } from './types.ts';
 
-/** The step an event is about, if the event is valid: the last step of the current node. */
+/** This is the last step of the current node, which is the only one whose events count. */
 interface Current extends Turn {
   readonly step: Step;
 }
@@ -24,7 +24,7 @@ export type StepEvent = EventOf<
   'started' | 'not started' | 'step ended' | 'sequence done' | 'observed' | 'time is up' | 'cordon failed'
 >;
 
-/** Handles events of a step. Late events and those of other steps are ignored. */
+/** Late events and events of other steps are ignored. */
 export function advanceStep(state: RunState, event: StepEvent): Advance {
   const { step, phase } = state;
   const turn = turnOf(state);
@@ -45,12 +45,12 @@ export function advanceStep(state: RunState, event: StepEvent): Advance {
     case 'time is up':
       return phase === 'working' ? timeIsUp(state, current) : stay(state);
     case 'cordon failed':
-      // Too late: the cordon has already been restored.
+      // If the node has reached its goal, the cordon has already been restored and the failure is obsolete.
       return stay(isWanted(current) ? state : fail(state, [event.reason]));
   }
 }
 
-/** Restores the state before the step, except that the confirmation counts: the next start needs a new one. */
+/** Restores the state from before the step. The confirmation is used up, so the next start needs a new one. */
 function notStarted(
   state: RunState,
   { reason, isDrainFailed }: EventOf<'not started'>,
@@ -59,16 +59,16 @@ function notStarted(
   if (step.isStarted || step.end !== null) return stay(state);
   const { confirmations } = own;
   const { step: last, node: prior } = step.prior;
-  // Its drain may have begun: then the cordon is ours.
+  // The step's drain may have started, in which case the cordon belongs to the run.
   const before = isDrainedFor(upgradeIn(task)) ? own.before : prior.before;
   const restored = withOwn({ ...state, step: last }, { ...prior, confirmations, before });
-  // What an earlier step has left, e.g. a trial, may change meanwhile.
+  // Whatever an earlier step left behind, e.g. a trial, may still change, so it is watched again.
   const effects: readonly RunEffect[] = last ? [{ type: 'watch', address: node.address, ticket: last.ticket }] : [];
   const failedDrain = isDrainFailed && { failedDrain: { reason, isOverridden: false } };
   return { state: fail({ ...restored, ...failedDrain }, [reason]), effects };
 }
 
-/** The verdict needs a new look at the node, because earlier data may be older than its last change. */
+/** The verdict needs a new observation, because earlier data may predate the node's last change. */
 function ended(
   state: RunState,
   { end, installed, isLostInDrain }: EventOf<'step ended'>,
@@ -88,7 +88,7 @@ function ended(
   };
 }
 
-/** The next look judges the earlier data again. */
+/** The node is watched again so that its state is reassessed. */
 function sequenceDone(state: RunState, { node, step }: Current): Advance {
   if (step.isSequenceDone) return stay(state);
   return {
@@ -102,7 +102,7 @@ function observed(state: RunState, observation: Observation, current: Current): 
   const verdict = verdictNow(current, observation);
   const { condition, reasons, needsReboot } = verdict;
   const isDone = condition === kinds[task.kind].wanted;
-  // Whatever somebody else applies ends the timer of a trial.
+  // Any configuration that somebody else applies stops the trial's timer.
   const isEndless = own.before?.configuration && condition === 'not as planned' && step.end !== null;
   const noted = withWhyNotKept(current, observation);
   const judged = { ...state, step: isEndless ? { ...noted, isTrialOver: true } : noted };
@@ -112,7 +112,7 @@ function observed(state: RunState, observation: Observation, current: Current): 
   const follows = kinds[task.kind].follows?.(condition, step) ?? null;
   if (follows !== null) return proceed({ ...next, action: follows });
   if (condition === 'reverted' && step.isRevertChosen) return toNext(next, { state: 'skipped' });
-  // The failure waits for the uncordon, because a command ends with it.
+  // The step fails only after the uncordon, because a CLI command exits as soon as the step has failed.
   const isInVain = isDrainedInVain(current, verdict, observation);
   if (!isDone && verdict.isFinal && !isInVain) return stay(fail(next));
   return { state: next, effects: effectsOfLook(current, verdict, observation) };
@@ -133,7 +133,7 @@ function effectsOfLook(current: Current, verdict: StepVerdict, now: Observation)
 const isLeftByOurDrain = ({ task, own }: Current, condition: Condition): boolean =>
   condition === 'left cordoned' && (isDrainedFor(upgradeIn(task)) || own.before?.isDrainedFirst === true);
 
-/** The node has our cordon, but talosctl has failed before the reboot, e.g. during the installation. */
+/** Whether the run cordoned the node but talosctl failed before the reboot, e.g. during the installation. */
 function isDrainedInVain(current: Current, verdict: StepVerdict, now: Observation): boolean {
   const { own, step } = current;
   const hasFailed = step.isLostInDrain === true || (step.end?.kind === 'code' && !isCodeZero(step.end));
@@ -141,14 +141,14 @@ function isDrainedInVain(current: Current, verdict: StepVerdict, now: Observatio
   return hasFailed && isCordonLeft && now.stage === 'running' && isNotTaken(current, verdict, now);
 }
 
-/** Once a trial has reverted, the node no longer shows what was wrong with it. */
+/** The reasons are saved because, once a trial has reverted, the node no longer shows what was wrong. */
 function withWhyNotKept({ own, step }: Current, { configuration, lacks, causes = [] }: Observation): Step {
   const isActive = configuration && configuration.active === own.before?.configuration?.to;
   if (!isActive || lacks === undefined) return step;
   return { ...step, whyNotKept: lacks.length === 0 ? [] : [...causes, ...lacks] };
 }
 
-/** The user stops waiting for the node in progress. Judge it by what was seen so far. */
+/** The node is assessed on what has been observed so far. */
 export function stopWaiting(state: RunState): Advance {
   const [turn, { step }] = [turnOf(state), state];
   return turn && step ? timeIsUp(state, { ...turn, step }) : stay(state);
@@ -168,7 +168,7 @@ const done = ({ end }: Step): Partial<NodeState> => ({ state: 'done', isTalosctl
 
 const notTaken: readonly Condition[] = ['untouched', 'installed, not rebooted', 'perhaps installed', 'staged'];
 
-/** The node runs as before, well or not: what a talosctl that is gone has asked for takes effect soon, or never. */
+/** Whether the node still runs as before although talosctl is gone. The request then takes effect soon or never. */
 function isNotTaken({ task, own, step }: Current, { condition }: StepVerdict, now: Observation): boolean {
   if (step.end === null) return false;
   if (notTaken.includes(condition)) return true;
@@ -185,10 +185,10 @@ function grace(current: Current, verdict: StepVerdict, now: Observation): readon
   return [{ type: 'grace', address: node.address, ticket: step.ticket }];
 }
 
-/** talosctl's uncordon also removed an administrator's cordon, so set it again: once each time it is seen missing. */
+/** talosctl's uncordon also removes an administrator's cordon, so it is set again each time it goes missing. */
 function cordon(current: Current, now: Observation): readonly RunEffect[] {
   const { node, own, step } = current;
-  /** Only the cordon of before is missing. */
+  /** Whether the earlier cordon is the only thing still missing. */
   const isLost = (then: Observation): boolean =>
     own.before?.cordoned === true &&
     then.cordoned === false &&
@@ -198,14 +198,14 @@ function cordon(current: Current, now: Observation): readonly RunEffect[] {
   return [{ type: 'cordon', address: node.address, ticket: step.ticket }];
 }
 
-/** If talosctl disappeared before it asked for the reboot, the node stays as it is. Its cordon can still be removed. */
+/** If talosctl disappeared before requesting the reboot, the node stays as it is, so the verdict is final. */
 function verdictNow(current: Current, now: Observation): StepVerdict {
   const verdict = withWorkloads(current, judge(current, now), now);
   const isLeft = current.step.isLostInDrain === true && isNotTaken(current, verdict, now);
   return isLeft ? { ...verdict, isFinal: true } : verdict;
 }
 
-/** A node that is well by every other rule is not done until its workloads are ready again, and stay so. */
+/** An otherwise healthy node is not done until its workloads are ready again and stay ready. */
 function withWorkloads({ task, own, step }: Current, verdict: StepVerdict, now: Observation): StepVerdict {
   if (!own.before?.workloads || hasRebooted(own.before, now) !== true) return verdict;
   const isRepaired = step.action === 'rollback' && verdict.condition === 'rolled back';
@@ -214,7 +214,7 @@ function withWorkloads({ task, own, step }: Current, verdict: StepVerdict, now: 
   const { state, problems } = now.workloads ?? { state: 'starting', problems: ['its pods are unknown'] };
   if (state === 'steady') return verdict;
   if (state === 'settling') return isWell ? waiting('on its way', problems) : verdict;
-  // While the node itself is not well, its pods mostly follow from that.
+  // While the node itself is unhealthy, pod problems mostly follow from that, so only the first is shown.
   const reasons = isWell ? problems : [...verdict.reasons, ...problems.slice(0, 1)];
   return { condition: 'not well', reasons, isFinal: state === 'broken' };
 }

@@ -19,17 +19,17 @@ import { staysAway } from './kinds.ts';
 import { isAwaitingStorage, isStorageWatched, taskAt, turnOf } from './turn.ts';
 import type { ReducedObstacle, RunPlan, RunState } from './types.ts';
 
-/** The storage systems as just read, and the name of the next node in Kubernetes. `problem`: the API cannot be reached. */
+/** `node` is the Kubernetes name of the next node. `problem` is set if the Kubernetes API cannot be reached. */
 export type StorageAnswer =
   | { readonly readings: readonly StorageReading[]; readonly node: string }
   | { readonly problem: string };
 
-/** The storage systems according to the last read, if that succeeded. */
+/** Returns nothing if the last read failed. */
 export function storageIn({ cluster: { kubernetes } }: PlanInput['survey']): readonly StorageReading[] {
   return (kubernetes.status === 'ok' && kubernetes.value.storage) || [];
 }
 
-/** The part of a run's plan about storage. The user accepts, with the plan, whatever is wrong now. */
+/** By confirming the plan, the user accepts every storage problem that exists now. */
 export function plannedStorage({ survey }: Pick<PlanInput, 'survey'>): Pick<RunPlan, 'storage'> {
   const readings = storageIn(survey);
   if (readings.length === 0) return {};
@@ -78,13 +78,13 @@ function obstaclesWithin(run: RunState, answer: StorageAnswer, scope: ObstacleSc
 const statesIn = (answer: StorageAnswer): readonly StorageState[] =>
   'problem' in answer ? [] : answer.readings.flatMap((one) => ('state' in one ? [one.state] : []));
 
-/** Machines that are shut down degrade the data on purpose, and it cannot heal while they are off. */
+/** Shutting machines down degrades the data on purpose, and it cannot heal while they are off. */
 const isDegradedOnPurpose = ({ plan, at, nodes }: RunState): boolean =>
   taskAt(plan, at).kind === 'shutdown' && nodes.slice(0, at).some(({ starts }) => starts > 0);
 
 /**
- * Why the current node must not go down yet; empty if it may. A failed node may be the reason why data is degraded or the API is
- * down, so its repair waits for neither.
+ * Lists the reasons why the current node must not go down yet. A failed node may itself be why data is degraded or the
+ * API is down, so its repair waits for neither.
  */
 export function obstaclesFor(run: RunState, answer: StorageAnswer): readonly Obstacle[] {
   const isRepair = run.storage?.isRepair === true;
@@ -96,7 +96,7 @@ export function obstaclesFor(run: RunState, answer: StorageAnswer): readonly Obs
   });
 }
 
-/** The data that has no good copy outside this node, by its name in Kubernetes. */
+/** Lists the data that has no good copy outside the node. */
 export function onlyCopiesOn(answer: StorageAnswer): readonly string[] {
   if ('problem' in answer) return [];
   const subjects = statesIn(answer).flatMap(({ copies, hazards }) => [
@@ -108,7 +108,7 @@ export function onlyCopiesOn(answer: StorageAnswer): readonly string[] {
 
 const confirmedCopies = (run: RunState): readonly string[] => turnOf(run)?.own.before?.onlyCopies ?? [];
 
-/** Data that would stop or be wiped with the current node, and that the user has not accepted. A drain never causes that. */
+/** Finds unaccepted data that would become unavailable or be wiped with the node. A drain never causes this. */
 export function lastCopyObstacles(run: RunState, answer: StorageAnswer): readonly Obstacle[] {
   if ('problem' in answer) return [];
   const { node } = answer;
@@ -131,18 +131,18 @@ const damagesIn = (answer: StorageAnswer): readonly Damage[] => statesIn(answer)
 
 const nothing: ObstacleScope = { hazards: () => false, damages: false, absentNodes: false };
 
-/** The part of a damage that the drain of this node does not explain. It degrades data, and stops data without another copy. */
+/** The drain itself degrades data and stops data that has no other copy. This returns the damage beyond that. */
 function beyondDrain(damage: Damage, node: string, onlyCopies: readonly string[]): readonly Damage[] {
   const { gravity, subject, problem, extent = 0, lostOn = [] } = damage;
   if (gravity === 'notice' || onlyCopies.includes(subject)) return [];
   if (gravity === 'unavailable' || problem !== undefined) return [damage];
-  // Longhorn keeps a failed replica for a while after it has built another, so only the surplus is certain.
+  // Longhorn keeps a failed replica for a while after building a new one, so only the surplus is certain.
   const own = lostOn.filter((one) => one === node).length;
   const elsewhere = Math.min(lostOn.length - own, extent === 0 ? 1 : extent - own);
   return elsewhere > 0 ? [{ ...damage, extent: Math.min(extent, elsewhere) }] : [];
 }
 
-/** The other reasons to keep a drained node up. */
+/** Finds the reasons to keep a drained node up, other than last copies. */
 export function obstaclesAfterDrain(run: RunState, answer: StorageAnswer): readonly Obstacle[] {
   if (run.storage?.isRepair) return [];
   const unread = obstaclesWithin(run, answer, nothing);
@@ -153,7 +153,7 @@ export function obstaclesAfterDrain(run: RunState, answer: StorageAnswer): reado
   return [...unread, ...unaccepted(run, damages.map(damageObstacle))];
 }
 
-/** What is wrong with the data after the last node. If machines stay down, only unavailable data counts. */
+/** Finds storage problems after the last node. If machines stay down, only unavailable data counts. */
 export function finalObstacles(run: RunState, answer: StorageAnswer, before: StatusMarks) {
   const unavailable = unaccepted(
     run,
@@ -169,12 +169,12 @@ export function finalObstacles(run: RunState, answer: StorageAnswer, before: Sta
   return {
     obstacles: [...found, ...outdated.obstacles],
     marks: outdated.marks,
-    // An old status may still describe the time while the node was down.
+    // An outdated status may still describe the time when the node was down.
     isUnavailable: unavailable.length > 0 && outdated.obstacles.length === 0,
   };
 }
 
-/** The accepted obstacles that have gone or become smaller. A system that cannot be read keeps its own. */
+/** Lists the accepted blockers that have gone or shrunk. Those of an unreadable system are left as they are. */
 export function reducedObstacles(run: RunState, answer: StorageAnswer): readonly ReducedObstacle[] {
   if ('problem' in answer) return [];
   const readings = withMissing(run, answer.readings);
@@ -188,7 +188,7 @@ export function reducedObstacles(run: RunState, answer: StorageAnswer): readonly
   });
 }
 
-/** One round of the wait: the same, and no status from before the last node was back counts. */
+/** Runs one round of the wait. A status from before the last node came back also counts as a blocker. */
 export function awaitedFor(
   run: RunState,
   answer: StorageAnswer,
@@ -203,11 +203,11 @@ export function awaitedFor(
   };
 }
 
-/** What the run is waiting for; empty in any other phase. */
+/** Returns nothing unless the run is waiting for the storage. */
 export const awaitedNow = (run: RunState): readonly Obstacle[] =>
   (isAwaitingStorage(run) && run.storage?.awaited) || [];
 
-/** Many volumes share one remedy. */
+/** Many volumes may share one remedy. */
 export const remediesOf = (obstacles: readonly Obstacle[]): readonly string[] => [
   ...new Set(obstacles.flatMap(({ remedy }) => remedy ?? [])),
 ];
@@ -232,8 +232,8 @@ function asWarnings(state: StorageState, run: RunState): StorageState {
 }
 
 /**
- * The cluster for the check before a node. The wait and the last read before the start decide on storage, from newer data than the
- * check may have. What the user has accepted stays as a warning.
+ * Hides storage blockers from the check before a node, because the wait and the last read before the start decide on
+ * them with newer data. Problems that the user has accepted remain as warnings.
  */
 export function withoutAwaited(run: RunState, input: PlanInput): PlanInput {
   if (!isStorageWatched(run)) return input;

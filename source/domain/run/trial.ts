@@ -3,10 +3,10 @@ import { isCodeZero } from './health.ts';
 import { turnOf, upgradeIn } from './turn.ts';
 import type { Action, Condition, Observation, Replacement, RunState } from './types.ts';
 
-/** Nothing reverts by itself any more. */
+/** In these conditions, nothing reverts on its own any more. */
 const decided: readonly Condition[] = ['configured', 'not as planned', 'reverted', 'on trial, without an end'];
 
-/** Whether the node may have taken the configuration: what cuts it off may also cut off talosctl. */
+/** A configuration that cuts the node off may also cut off talosctl, so an error does not rule out a trial. */
 function mayBeOn({ step, nodes, at }: RunState): boolean {
   if (!step || step.end === null || step.isTrialOver) return false;
   const { condition } = nodes[at] ?? {};
@@ -15,9 +15,8 @@ function mayBeOn({ step, nodes, at }: RunState): boolean {
 }
 
 /**
- * When the configuration on trial reverts at the latest, in ms; null if none is on trial.
- *
- * @param appliedAt - when talosctl had applied it, or was found gone, in ms; null if unknown
+ * Returns the latest time at which the trial reverts, in ms, or null if no trial is active.
+ * @param appliedAt - when talosctl applied the configuration or was found to be gone, in ms, or null if unknown
  */
 export function trialEndOf(state: RunState, appliedAt: number | null): number | null {
   const { task, own } = turnOf(state) ?? {};
@@ -26,7 +25,6 @@ export function trialEndOf(state: RunState, appliedAt: number | null): number | 
   return mayBeOn(state) ? appliedAt + trialWith(task.trial, own.before.configuration.pods) * 1000 : null;
 }
 
-/** @param left - until it reverts, in ms */
 export function trialWords(state: RunState, left: number): string {
   const { node, own, task } = turnOf(state) ?? {};
   const name = node?.name ?? 'the node';
@@ -43,9 +41,8 @@ export function trialWords(state: RunState, left: number): string {
 }
 
 /**
- * Whether somebody else has ended a trial, which then no longer reverts: by another configuration, or by writing this one to the disk.
- *
- * @returns null if that cannot be read
+ * Whether somebody else has ended the trial, by applying another configuration or writing this one to the disk, so that
+ * it no longer reverts. Returns null if the configuration cannot be read.
  */
 export function isTrialChanged({ from, to }: Replacement, now: Observation['configuration']): boolean | null {
   if (!now || now.active === null) return null;
@@ -53,10 +50,8 @@ export function isTrialChanged({ from, to }: Replacement, now: Observation['conf
 }
 
 /**
- * Why a command about a configuration must not start: somebody else has changed the node since it was checked, and would lose that. null:
- * nobody has.
- *
- * @param now - undefined: it cannot be read
+ * Blocks a command that would overwrite a change made by somebody else since the node was checked. `now` is undefined
+ * if the configuration cannot be read, which also blocks.
  */
 export function whyOtherConfiguration(
   action: Action,

@@ -3,44 +3,43 @@ import type { Turn } from './kinds/kind.ts';
 import { actions, staysAway } from './kinds.ts';
 import type { Advance, Condition, NodeState, RunEffect, RunPlan, RunState, RunTask, StorageWait } from './types.ts';
 
-/** null if all steps are over. */
+/** Returns null once all steps are over. */
 export function turnOf({ plan, nodes, at }: Pick<RunState, 'plan' | 'nodes' | 'at'>): Turn | null {
   const [node, own] = [plan.nodes[at], nodes[at]];
   return node && own ? { task: taskAt(plan, at), node, own } : null;
 }
 
-/** True if the run did everything planned. A run that skipped a step has only ended. */
+/** A run that skipped a step has ended but is not complete. */
 export function isComplete({ outcome, nodes }: Pick<RunState, 'outcome' | 'nodes'>): boolean {
   return outcome === 'complete' && nodes.every(({ state }) => state === 'done');
 }
 
-/** True if it also left the cluster as well as it found it. */
+/** Whether the run is complete and left the cluster as healthy as it found it. */
 export const hasSucceeded = (state: Pick<RunState, 'outcome' | 'nodes' | 'finalProblems'>): boolean =>
   isComplete(state) && !state.finalProblems?.length;
 
-/** True after the last step, until the run has ended. */
+/** The final check lasts from the end of the last step until the run has ended. */
 export const isInFinalCheck = ({ phase, finalProblems }: RunState): boolean =>
   finalProblems !== undefined && phase !== 'ended';
 
-/** What the step at this place does. */
 export const taskAt = ({ task, nodes }: Pick<RunPlan, 'task' | 'nodes'>, at: number): RunTask =>
   nodes[at]?.task ?? task;
 
-/** The upgrade of Kubernetes that a task is part of; null for any other task. */
+/** Returns the Kubernetes upgrade that the task is part of, or null for any other task. */
 export const upgradeIn = (task: RunTask): KubernetesUpgrade | null => (task.kind === 'apply' && task.upgrade) || null;
 
-/** Whether the node is drained for its step. Whoever has cordoned it before has drained it, or does not want that. */
+/** A node that was already cordoned is not drained. Whoever cordoned it has drained it or does not want that. */
 export const isDrainedNow = ({ plan, nodes, at }: Pick<RunState, 'plan' | 'nodes' | 'at'>): boolean =>
   isDrainedFor(upgradeIn(taskAt(plan, at))) && nodes[at]?.before?.cordoned === false;
 
-/** No data can stay available if the run takes the whole cluster down. Older journals did not watch any shutdown. */
+/** No data can stay available if the run takes the whole cluster down. Runs in older journals never watched a shutdown. */
 export function isStorageWatched({ plan, at, storage }: RunState): boolean {
   const task = taskAt(plan, at);
   const isLastRun = staysAway(task) && plan.nodes.some(({ confirmation }) => confirmation === 'cluster');
   return storage !== undefined && (task.kind !== 'shutdown' || plan.baseline !== undefined) && !isLastRun;
 }
 
-/** Whether the current action stops the node's pods, and so has to wait for the storage. */
+/** An action that stops the node's pods has to wait for the storage first. */
 export function needsWholeData(state: RunState): boolean {
   const { plan, at, action } = state;
   const isDrain = action === 'apply' && isDrainedFor(upgradeIn(taskAt(plan, at)));
@@ -53,7 +52,7 @@ export const isAwaitingStorage = ({ phase, isGatePassed, finalProblems }: RunSta
 export const withStorage = (state: RunState, patch: Partial<StorageWait>): RunState =>
   state.storage ? { ...state, storage: { ...state.storage, ...patch } } : state;
 
-/** A node that failed like this never went down. */
+/** A node that failed in one of these conditions never went down. */
 const stillUp: readonly Condition[] = ['untouched', 'installed, not rebooted', 'perhaps installed', 'staged'];
 
 export const stay = (state: RunState): Advance => ({ state, effects: [] });
@@ -66,9 +65,8 @@ export function withOwn(state: RunState, patch: Partial<NodeState>): RunState {
 }
 
 /**
- * Starts what comes before the node's confirmation: preparation, soak and gate, the wait for the storage, then its check.
- *
- * @param isWaitOver - the wait has just ended; after a pause or a restart it is repeated
+ * Starts the next phase before a node's confirmation: preparation, soak and gate, storage wait, and then the check.
+ * @param isWaitOver - true if the storage wait has just ended; after a pause or a restart, the wait is repeated
  */
 export function proceed(state: RunState, isWaitOver = false): Advance {
   const turn = turnOf(state);
@@ -88,13 +86,13 @@ export function proceed(state: RunState, isWaitOver = false): Advance {
   return { state: { ...next, phase: 'checking' }, effects: [check] };
 }
 
-/** Waits for the user: with the choices for a failure if the node has failed, otherwise paused. */
+/** Waits for the user, in the phase `failed` if the node has failed and `paused` otherwise. */
 export function halt(state: RunState, reasons: readonly string[], disturbances = reasons): Advance {
   const hasFailed = turnOf(state)?.own.state === 'failed';
   return stay({ ...state, phase: hasFailed ? 'failed' : 'paused', asked: null, reasons, disturbances });
 }
 
-/** Goes back to the node in progress, and judges it by a new look. Nothing is started. */
+/** Returns to the node in progress and reassesses it from a new observation. No command is started. */
 export function watchAgain(state: RunState, reasons: readonly string[] = []): Advance {
   const [turn, { step }] = [turnOf(state), state];
   if (!turn || !step) return stay(state);
@@ -110,16 +108,16 @@ export function watchAgain(state: RunState, reasons: readonly string[] = []): Ad
   };
 }
 
-/** What has disturbed the step in progress. A pause by the user does not explain why a node failed. */
+/** Only disturbances are returned, because a pause by the user does not explain why a node failed. */
 export const disturbancesOfStep = ({ pauseWanted, disturbances }: RunState): readonly string[] =>
   pauseWanted ? disturbances : [];
 
-/** Marks the current node as failed, in its present condition. A disturbance may be the reason. */
+/** The node keeps its present condition. By default, the step's disturbances are given as the reasons. */
 export function fail(state: RunState, reasons: readonly string[] = disturbancesOfStep(state)): RunState {
   return { ...withOwn(state, { state: 'failed' }), phase: 'failed', pauseWanted: null, reasons };
 }
 
-/** Moves on to the next step. A paused run stays paused. */
+/** A paused run stays paused. */
 export function toNext(state: RunState, patch: Partial<NodeState>): Advance {
   const wasTouched = (turnOf(state)?.own.starts ?? 0) > 0;
   const next: RunState = {
@@ -142,7 +140,7 @@ export function toNext(state: RunState, patch: Partial<NodeState>): Advance {
   return state.phase === 'paused' ? stay(next) : proceed(next);
 }
 
-/** The step may need an earlier one of its node that was skipped, so the user decides. */
+/** A step may depend on an earlier step of its node. If that was skipped, the user decides how to continue. */
 function skippedBefore({ plan, nodes, at }: RunState): readonly string[] {
   const node = plan.nodes[at];
   const last = plan.nodes.findLastIndex(({ address }, index) => index < at && address === node?.address);
@@ -150,7 +148,7 @@ function skippedBefore({ plan, nodes, at }: RunState): readonly string[] {
   return [`the ${actions[taskAt(plan, last).kind].noun} of ${node?.name} was skipped`];
 }
 
-/** Ends the run with what the final check has found. */
+/** Ends the run with the results of the final check. */
 export const finish = (state: RunState): Advance => end({ ...state, at: state.nodes.length }, 'complete', []);
 
 export function end(state: RunState, outcome: NonNullable<RunState['outcome']>, reasons: readonly string[]): Advance {

@@ -5,99 +5,96 @@ import type { Afterwards, PowerCheckId, PowerOverride, PowerTask } from '../powe
 import type { CheckId, Choices, OverrideOf, PlannedCommand, TalosStep } from '../preflight/plan.ts';
 import type { Obstacle, Tolerated } from '../storage/obstacles.ts';
 
-/** What `domain/power` plans. */
+/** This is a task planned by `domain/power`, with the user's overrides. */
 export type PowerStepTask = PowerTask & { readonly overrides: readonly PowerOverride[] };
 
-/** An override of any plan. */
+/** This can be an override from an upgrade plan or a power plan. */
 export type RunOverride = OverrideOf<CheckId | PowerCheckId, string | null>;
 
-/** What a step does to its node. */
+/** This says what a step does to its node. */
 export type RunTask = { readonly kind: 'upgrade' } | PowerStepTask;
 
-/** A step of a run: one node, and the expected result, frozen when the run begins. */
+/** This is one step of a run: a node and its expected result, frozen when the run starts. */
 export interface RunNode {
   readonly address: string;
-  /** The host name, otherwise the address: the text to type to confirm a control plane. */
+  /** This is the host name, or the address if that is unknown. The user types it to confirm a control plane. */
   readonly name: string;
-  /** Its node id. A step does not start if another machine responds. null: it was unknown. */
+  /** This is the node id, or null if it was unknown. A step does not start if another machine responds. */
   readonly identity: string | null;
   readonly role: Role | null;
   readonly fromVersion: string;
-  /** Equal to `fromVersion` if it is not an upgrade. */
+  /** This equals `fromVersion` unless the step is an upgrade. */
   readonly toVersion: string;
-  /** null if it is not an upgrade. */
+  /** This is null unless the step is an upgrade. */
   readonly image: string | null;
-  /** null: the image has none, or it is unknown. */
+  /** This is null if the image has no schematic or its schematic is unknown. */
   readonly schematic: string | null;
-  /** Names of the extensions that must be installed afterwards. */
+  /** These extensions must be installed after the step. */
   readonly extensions: readonly string[];
-  /**
-   * As planned. The command that actually runs comes from the last check and was shown to the user: by then the
-   * endpoint may be different.
-   */
+  /** This is the planned command. The one that runs comes from the last check and may use another endpoint. */
   readonly command: PlannedCommand;
-  /** `cluster`: type the name of the cluster, because the cluster is gone afterwards. */
+  /** With `cluster`, the user must type the cluster's name, because the task destroys the cluster. */
   readonly confirmation: 'y' | 'name' | 'cluster';
-  /** Only if this step does something else than the run's task. */
+  /** This is set only if the step's task differs from the run's. */
   readonly task?: RunTask | undefined;
 }
 
-/** Everything that was decided before the first node. It is the first line of the journal. */
+/** This holds everything that was decided before the first node. It is the first line of the journal. */
 export interface RunPlan {
   readonly clusterId: string;
   readonly clusterName: string;
-  /** Of every step that has none of its own. */
+  /** This task applies to every step that has none of its own. */
   readonly task: RunTask;
-  /** The step of the upgrade path; null for any other task. */
+  /** This is the step of the upgrade path, or null if the run is not a Talos upgrade. */
   readonly step: TalosStep | null;
-  /** The choices behind the plan. The preflight before each node uses them to plan again. */
+  /** The preflight before each node uses these choices to plan again. */
   readonly choices: Choices;
-  /** The steps, in order. A node may have several. */
+  /** These are the steps, in order. A node may appear several times. */
   readonly nodes: readonly RunNode[];
-  /** Seconds to wait between two nodes. */
+  /** The run waits this many seconds between two nodes. */
   readonly soak: number;
-  /** A program with arguments that must exit with 0 between two nodes; null if there is none. */
+  /** If set, this command must exit with 0 between two nodes. */
   readonly gateCommand: readonly string[] | null;
-  /** How often to retry the gate command before it counts as failed. */
+  /** The gate command is retried this many times before it counts as failed. */
   readonly gateRetries: number;
-  /** Overridden blockers, one sentence each, for the report. */
+  /** These sentences describe the overridden blockers for the report. */
   readonly overridden: readonly string[];
-  /** Whether the etcd minor changes: once all members run the new one, the old one no longer starts. */
+  /** If the etcd minor changes, the old one no longer starts once all members run the new one. */
   readonly etcdMinor: 'same' | 'changes' | 'not known';
-  /** Number of control planes outside the run that certainly keep the old etcd. */
+  /** This many control planes outside the run are sure to keep the old etcd. */
   readonly controlPlanesStaying: number;
-  /** Manual steps that remain after the last node. */
+  /** These manual steps remain after the last node. */
   readonly afterwards: readonly Afterwards[];
-  /** Missing if no storage system was found. */
+  /** This is omitted if no storage system was found. */
   readonly storage?: PlannedStorage | undefined;
   /**
-   * Keys of the problems that the cluster had before the run; the final check reports all others. Missing if the run takes
-   * the cluster down on purpose, and in journals before version 5. Such a run has no final check.
+   * These are the keys of the problems that predate the run; the final check reports all others. There is no baseline,
+   * and so no final check, if the run takes the cluster down on purpose or its journal is older than version 5.
    */
   readonly baseline?: readonly string[] | undefined;
 }
 
 interface PlannedStorage {
   readonly systems: readonly { readonly id: string; readonly title: string }[];
-  /** What was wrong when the user accepted the plan. It is not waited for, unless it gets worse. */
+  /** These problems existed when the user accepted the plan. The run waits for them only if they get worse. */
   readonly accepted: readonly Tolerated[];
-  /** The disruption budgets that the operators lift, in case a system cannot be read later. */
+  /** The operators lift these disruption budgets. They are saved in case a system cannot be read later. */
   readonly budgets: readonly string[];
 }
 
-/** The wait until the data is whole, before a node goes down. */
+/** Before a node goes down, the run waits until the storage is healthy. */
 export interface StorageWait {
-  /** What the run is waiting for now. */
+  /** The run is currently waiting for these blockers to clear. */
   readonly awaited: readonly Obstacle[];
-  /** What the user chose not to wait for, for the current step only. */
+  /** The user chose not to wait for these blockers. That applies to the current step only. */
   readonly overridden: readonly Obstacle[];
-  /** True if a node went down since the last wait ended, so a status may be outdated. */
+  /** If true, a node went down since the last wait ended, so a status may be outdated. */
   readonly wasNodeDown: boolean;
-  /** True if the current node has failed, and may be the reason why data is degraded. */
+  /** If true, the current node has failed and may itself be why data is degraded. */
   readonly isRepair: boolean;
 }
 
-/** An accepted obstacle that has become smaller. `extent` is null if it has gone. */
+/** This is an accepted blocker that has shrunk. `extent` is null if it is gone. */
 export interface ReducedObstacle {
   readonly key: string;
   readonly extent: number | null;
@@ -112,95 +109,94 @@ interface WorkloadId {
   readonly id: string;
 }
 
-/** What ran on a node before it went down. */
+/** This records what ran on a node before it went down. */
 export interface NotedWorkloads {
-  /** null if it was not registered. */
+  /** This is null if the node was not registered in Kubernetes. */
   readonly kubernetesName: string | null;
-  /** null if they were unknown. */
+  /** This is null if the extensions were unknown. */
   readonly extensions: readonly string[] | null;
-  /** These must be ready again. */
+  /** These workloads must become ready again. */
   readonly ready: readonly (WorkloadId & { readonly restarts: number })[];
-  /** These did not work before either, so they do not count. */
+  /** These workloads were already broken, so they do not count. */
   readonly broken: readonly WorkloadId[];
-  /** Missing in the journals of older versions. */
+  /** Journals of older versions lack this field. */
   readonly faults?: NotedFaults | undefined;
 }
 
-/** What the doctor saw on a node before it went down. */
+/** This records what the doctor found on a node before it went down. */
 export interface NotedFaults {
-  /** The commands of the checks that could be read. Only these are compared. */
+  /** These are the commands of the checks that could be read. Only those checks are compared. */
   readonly read: readonly string[];
-  /** The keys of their findings. */
+  /** These are the keys of the findings of those checks. */
   readonly found: readonly string[];
   /** The kernel log no longer had the boot, so the errors of the next boot cannot be compared. */
   readonly isLogWrapped?: boolean | undefined;
 }
 
-/** The same workloads after the reboot. */
+/** This compares a node's workloads after the reboot with its `WorkloadBaseline`. */
 export interface WorkloadReport {
-  /** `settling`: all are ready, but not for long enough. `broken`: waiting no longer helps. */
+  /** `settling` means that all are ready but not yet for long enough. `broken` means that waiting will not help. */
   readonly state: 'starting' | 'settling' | 'steady' | 'broken';
   readonly problems: readonly string[];
 }
 
-/** The state of a node right before its own upgrade. */
 export interface Before {
   readonly version: string;
   readonly bootId: string | null;
   readonly bootMarker: string | null;
   readonly schematic: string | null;
-  /** null: not registered in Kubernetes. If this cannot be read, the check blocks. */
+  /** This is null if the node is not registered in Kubernetes. If it cannot be read, the check blocks. */
   readonly cordoned: boolean | null;
-  /** null for workers. */
+  /** This is null for workers. */
   readonly memberId: string | null;
-  /** Only where a configuration is applied. */
+  /** This is set only if the step applies a configuration. */
   readonly configuration?: Replacement | undefined;
-  /** The run drains it and waits for its volumes before talosctl starts. */
+  /** If true, the run drains the node and waits for its volumes before talosctl starts. */
   readonly isDrainedFirst?: boolean | undefined;
-  /** Only for a node that goes down and comes back. Journals before version 5 lack it. */
+  /** This is set only for a node that goes down and comes back. Journals before version 5 lack it. */
   readonly workloads?: NotedWorkloads | undefined;
-  /** Data without a good copy on another node, which the confirmation names. Missing if there is none. */
+  /** This data has no good copy on another node, so the confirmation names it. */
   readonly onlyCopies?: readonly string[] | undefined;
-  /** The version of the boot loader's default entry. Only if that is known, and not the one that runs. */
+  /** This is the version of the default boot entry. It is set only if it is known and not the running version. */
   readonly defaultVersion?: string | undefined;
 }
 
-/** A configuration and the one that replaces it, as digests. */
+/** `from` and `to` are the digests of the old and the new configuration. */
 export interface Replacement {
   readonly method: Method;
   readonly from: string;
   readonly to: string;
-  /** The static pods that its trial waits for; missing if it changes none, and in an upgrade of Kubernetes. */
+  /** The trial waits for these static pods. This is omitted if none change, and in a Kubernetes upgrade. */
   readonly pods?: ChangedPods | undefined;
 }
 
-/** What the check found for the node to confirm: what would happen, and its current state. */
+/** This is what the user is asked to confirm: what would happen to the node, and its current state. */
 export interface Asked {
   readonly before: Before;
-  /** The exact command; nothing else runs. */
+  /** Exactly this command runs, and nothing else. */
   readonly command: PlannedCommand;
-  /** It goes to another address of the node than the planned one: see `aimCommand`. */
+  /** If true, the command targets a different address of the node than planned (see `aimCommand`). */
   readonly isAimed?: boolean | undefined;
-  /** What happens to it, one sentence each; empty for an upgrade. */
+  /** Each sentence describes one effect on the node. The list is empty for an upgrade. */
   readonly does: readonly string[];
-  /** What stays available while it is down, a few words each. */
+  /** Each phrase says what stays available while the node is down. */
   readonly meanwhile: readonly string[];
-  /** Risks that do not block, one sentence each, including overridden blockers. */
+  /** These risks do not block the step. They include overridden blockers. */
   readonly warnings: readonly string[];
 }
 
-/** An etcd snapshot taken before the first node. */
+/** This etcd snapshot is taken before the first node. */
 export interface RunSnapshot {
   readonly path: string;
   readonly bytes: number;
-  /** SHA-256, hexadecimal. */
+  /** The digest is in hexadecimal. */
   readonly sha256: string;
 }
 
-/** The observed state of the node at one moment; null for values not reported. */
+/** This is the state of the node at one moment. A field is null if the node did not report it. */
 export interface Observation {
   readonly answers: boolean;
-  /** The endpoint that could not reach it; missing if it responds, or was asked directly. */
+  /** This is the endpoint that failed to reach the node. It is omitted if the node responds or was read directly. */
   readonly through?: string | undefined;
   readonly version: string | null;
   readonly bootId: string | null;
@@ -209,32 +205,32 @@ export interface Observation {
   readonly extensions: readonly string[] | null;
   readonly stage: string | null;
   readonly ready: boolean | null;
-  /** Names of the conditions that keep it from being ready; missing if there are none. */
+  /** These are the names of the conditions that keep the node from being ready, if any. */
   readonly unmet?: readonly string[] | undefined;
   readonly servicesDown: readonly string[] | null;
   readonly kubernetesReady: boolean | null;
   readonly cordoned: boolean | null;
-  /** Digests of its configurations; null: it has none, or cannot tell. Only where a configuration is applied. */
+  /** These digests are read only if a configuration is applied. Each is null if absent or unreadable. */
   readonly configuration?: { readonly active: string | null; readonly disk: string | null } | undefined;
-  /** What is missing until a new image or static pod runs well. Only in such a step. */
+  /** In a step that changes an image or static pod, this lists what is not healthy yet. */
   readonly lacks?: readonly string[] | undefined;
-  /** What has exited during that step, with exit code and last log line. */
+  /** This lists what exited during such a step, with its exit code and last log line. */
   readonly causes?: readonly string[] | undefined;
-  /** True if its own API server has passed /readyz. */
+  /** This is true if the node's own API server has passed /readyz. */
   readonly servesKubernetes?: boolean | undefined;
-  /** Only after its reboot, and if its workloads were noted. */
+  /** This is set only after the reboot, and only if the node has a workload baseline. */
   readonly workloads?: WorkloadReport | undefined;
-  /** The version of the boot loader's default entry. Only after a reboot that has kept the version, and if it can be read. */
+  /** This is the version of the default boot entry. It is read only after a reboot that kept the version. */
   readonly defaultVersion?: string | undefined;
-  /** State of its etcd member: `healthy` includes in sync; null if it has none. */
+  /** This is the state of the node's etcd member, or null if it has none. `healthy` implies that it is in sync. */
   readonly member: 'healthy' | 'behind' | 'gone' | 'not known' | null;
 }
 
-/** The named condition of a node. Every failure ends in one of them. */
+/** Every step, including one that fails, leaves its node in one of these conditions. */
 export type Condition =
   | 'untouched'
   | 'installed, not rebooted'
-  /** talosctl is gone and its last output is unclear: the next boot may start the new system. */
+  /** talosctl is gone and its last output is unclear, so the next boot may start the new system. */
   | 'perhaps installed'
   | 'left cordoned'
   | 'on its way'
@@ -246,66 +242,66 @@ export type Condition =
   | 'rebooted'
   | 'shut down'
   | 'reset'
-  /** It has the new configuration, which reverts unless it is kept. */
+  /** The node has the new configuration, which reverts unless it is kept. */
   | 'on trial'
-  /** Somebody stopped the timer of the trial: only a reboot brings the previous configuration back. */
+  /** Somebody stopped the trial's timer, so only a reboot brings the previous configuration back. */
   | 'on trial, without an end'
   | 'reverted'
-  /** The new configuration waits for a reboot. */
+  /** The new configuration takes effect at the next reboot. */
   | 'staged'
   | 'configured';
 
 export interface StepVerdict {
   readonly condition: Condition;
-  /** What is missing or wrong, one sentence each; empty for `upgraded`. */
+  /** Each sentence says what is missing or wrong. The list is empty for `upgraded`. */
   readonly reasons: readonly string[];
-  /** Its previous configuration is back, and that was not enough. */
+  /** This is set if the previous configuration is back but the node has not recovered. */
   readonly needsReboot?: true;
-  /** False if waiting may still change it. */
+  /** This is false if waiting may still change the verdict. */
   readonly isFinal: boolean;
 }
 
-/** How the supervised talosctl ended. `unknown`: it is gone, and its exit code was not recorded. */
+/** `unknown` means that talosctl is gone and its exit code was not recorded. */
 export type StepEnd = { readonly kind: 'code'; readonly code: number } | { readonly kind: 'unknown' };
 
-/** The action started on a node. `keep` makes a configuration on trial permanent. */
+/** An action is started on a node. `keep` makes a trial configuration permanent. */
 export type Action = RunTask['kind'] | 'keep';
 
-/** Whether the new system is on the disk and waits for a boot, according to talosctl's output. */
+/** This says whether the new system is on the disk and ready to boot, according to talosctl's output. */
 export type Installed = 'yes' | 'no' | 'not known';
 
-/** One talosctl that changes a node. It may be running from its confirmation on, even if its start was not recorded. */
+/** This is one talosctl command that changes a node. Once confirmed, it may be running even without a recorded start. */
 export interface Step {
-  /** Its number, unique within the run. */
+  /** The ticket is unique within the run. */
   readonly ticket: number;
   readonly action: Action;
   readonly command: PlannedCommand;
-  /** True once its start is recorded. If false, it may have been started anyway. */
+  /** This is true once the start is recorded. If it is false, the command may have been started anyway. */
   readonly isStarted: boolean;
-  /** null while talosctl may be running. */
+  /** This is null while talosctl may still be running. */
   readonly end: StepEnd | null;
-  /** Final once talosctl has ended. */
+  /** This value is final once talosctl has ended. */
   readonly installed: Installed;
-  /** talosctl reported that the node completed the shutdown or reset. */
+  /** This is true if talosctl reported that the node completed the shutdown or reset. */
   readonly isSequenceDone: boolean;
-  /** The time of the trial is over, with some seconds to spare. */
+  /** This is true once the trial's time, plus a margin of a few seconds, has passed. */
   readonly isTrialOver?: boolean | undefined;
-  /** Why the configuration was not kept, as last seen during its trial. */
+  /** These are the reasons why the configuration was not kept, as last observed during its trial. */
   readonly whyNotKept?: readonly string[] | undefined;
-  /** The user lets the trial revert: do not ask again. */
+  /** If true, the user chose to let the trial revert and is not asked again. */
   readonly isRevertChosen?: boolean | undefined;
-  /** talosctl disappeared while it drained the node, so nothing has asked for the reboot. */
+  /** If true, talosctl disappeared during the drain, so nothing has requested the reboot. */
   readonly isLostInDrain?: boolean | undefined;
-  /** The state before it, to restore if it turns out that it never ran. */
+  /** This earlier state is restored if the command turns out never to have run. */
   readonly prior: { readonly step: Step | null; readonly node: NodeState };
 }
 
-/** Choices that only the user can make. */
+/** Only the user can make these choices. */
 export type Choice =
   | 'retry'
-  /** Watch the node again until there is a verdict; starts nothing. */
+  /** This watches the node again until there is a verdict. It starts nothing. */
   | 'watch'
-  /** Judge the node by what was seen, because it will not get better. */
+  /** This assesses the node on what has been observed so far. */
   | 'stop waiting'
   | 'reboot'
   | 'uncordon'
@@ -313,87 +309,86 @@ export type Choice =
   | 'end talosctl'
   | 'keep'
   | 'revert'
-  /** Stop waiting for what the storage reports now, or continue although the drain has failed. */
+  /** This stops waiting for the current storage blockers, or continues although the drain has failed. */
   | 'override'
   | 'skip'
   | 'abort';
 
-/** The phase of the whole run. */
 export type Phase =
-  /** Taking the etcd snapshot and pulling images, before the first node. */
+  /** The run takes the etcd snapshot and pulls images before the first node. */
   | 'preparing'
-  /** Running the preflight for this node. */
+  /** The preflight for the current node is running. */
   | 'checking'
-  /** Waiting for the confirmation of this node. */
+  /** The run is waiting for the user to confirm the current node. */
   | 'confirming'
   /** talosctl is running, or has ended and the node is still coming back. */
   | 'working'
-  /** Before a node: soak and gate, then the wait for the storage. After the last node: the final check. */
+  /** This covers the soak, gate and storage wait before a node, and the final check after the last one. */
   | 'between'
   /** Something blocks the run, or the user paused it. It never continues on its own. */
   | 'paused'
-  /** A node has failed; waiting for a choice. */
+  /** A node has failed, and the run is waiting for the user's choice. */
   | 'failed'
   | 'ended';
 
 export interface NodeState {
   readonly state: 'waiting' | 'working' | 'done' | 'failed' | 'skipped';
-  /** How many steps were started on it, or may have been. */
+  /** This counts the commands that were started on the node, or may have been. */
   readonly starts: number;
-  /** How often it was confirmed; never less than `starts`. */
+  /** This counts the node's confirmations. It is never less than `starts`. */
   readonly confirmations: number;
   readonly condition: Condition;
   readonly reasons: readonly string[];
-  /** Of its last verdict. */
+  /** This is copied from the node's last verdict. */
   readonly needsReboot?: true | undefined;
-  /** Its state before the current step. Cordon and etcd member are those from before its first step. */
+  /** This is the state before the current step, but with the cordon and etcd member from before the first step. */
   readonly before: Before | null;
-  /** The last observation since its last step began or ended; null if there is none. */
+  /** This is the latest observation since the node's last step started or ended, if there is one. */
   readonly seen: Observation | null;
-  /** What the last finished upgrade left on the disk. */
+  /** This says what the last finished upgrade left on the disk. */
   readonly installed: Installed;
-  /** True if the node was done while its talosctl was still running: it hangs and was left behind. */
+  /** This is true if the node was done while its talosctl was still hanging, so the process was left running. */
   readonly isTalosctlLeft: boolean;
 }
 
 export interface RunState {
   readonly plan: RunPlan;
   readonly phase: Phase;
-  /** Index of the current step. */
+  /** This is the index of the current step. */
   readonly at: number;
   readonly nodes: readonly NodeState[];
-  /** The action to check, confirm and start next on the current node. */
+  /** This action is the next to be checked, confirmed and started on the current node. */
   readonly action: Action;
-  /** The last step of the current node; null if it had none. */
+  /** This is the latest attempt on the current node, or null if there was none. */
   readonly step: Step | null;
-  /** What the check found for the node to confirm; null if no confirmation is pending. */
+  /** This is null unless a confirmation is pending. */
   readonly asked: Asked | null;
-  /** Warnings that were shown with a question which the user confirmed. */
+  /** The user has already confirmed a prompt that showed these warnings. */
   readonly accepted?: readonly string[];
-  /** null if none was taken. */
+  /** This is null if no snapshot was taken. */
   readonly snapshot: RunSnapshot | null;
-  /** The last number used. Answers with another number are late and ignored. */
+  /** This is the last ticket issued. A response with another ticket is late and is ignored. */
   readonly ticket: number;
   readonly isPrepared: boolean;
-  /** False if soak and gate still have to run before the current node. */
+  /** This is false if the soak and gate still have to run before the current node. */
   readonly isGatePassed: boolean;
-  /** Missing until a storage system was seen. */
+  /** This is missing until a storage system has been found. */
   readonly storage?: StorageWait | undefined;
-  /** Set if our drain has failed before a command that would ignore that. It lasts until the next confirmation. */
+  /** This is set, until the next confirmation, if the run's drain failed before a command that would ignore that. */
   readonly failedDrain?: { readonly reason: string; readonly isOverridden: boolean } | undefined;
-  /** What the final check has found wrong. Missing until the last step is over. */
+  /** These are the problems found by the final check. This is missing until the last step is over. */
   readonly finalProblems?: readonly string[] | undefined;
-  /** Why to pause after the node in progress has its verdict; null: continue. */
+  /** If set, the run pauses for these reasons once the node in progress has its verdict. */
   readonly pauseWanted: readonly string[] | null;
-  /** The part of `pauseWanted`, or of the reasons of a pause, that the user did not ask for. */
+  /** These are the reasons for a current or pending pause that the user did not request. */
   readonly disturbances: readonly string[];
-  /** Why it is paused, refuses a choice, or ended early and what state that left; otherwise empty. */
+  /** These explain why the run is paused, refused a choice or ended early, and what state that left. */
   readonly reasons: readonly string[];
-  /** How it ended; null if it has not. */
+  /** This is null until the run has ended. */
   readonly outcome: 'complete' | 'aborted' | null;
 }
 
-/** The answer to the effect with the same ticket. */
+/** A response belongs to the effect with the same ticket. */
 interface Answer {
   readonly ticket: number;
 }
@@ -402,70 +397,67 @@ interface NodeAnswer extends Answer {
   readonly address: string;
 }
 
-/** Events as stored in the journal. The time is the journal line's own `at`. */
+/** These events are stored in the journal. Their time is the `at` of the journal line. */
 export type RunEvent =
-  /** Snapshot taken and images pulled, or why not. */
+  /** The snapshot was taken and the images were pulled, unless `problems` says otherwise. */
   | ({
       readonly type: 'prepared';
       readonly problems: readonly string[];
       readonly snapshot: RunSnapshot | null;
     } & Answer)
-  /** The preflight of the current node. Nothing blocks if `blocked` is empty and `found` is set. */
+  /** The preflight of the current node is done. It passed if `blocked` is empty and `found` is set. */
   | ({
       readonly type: 'checked';
       readonly blocked: readonly string[];
-      /** null if the node could not be read or no command can be built; then `blocked` has the reason. */
+      /** This is null if the node could not be read or no command can be built. `blocked` then has the reason. */
       readonly found: Asked | null;
-      /** It found a storage system that the run did not know about. */
+      /** If true, the check found a storage system that the run did not know about. */
       readonly isStorageFound?: boolean | undefined;
-      /** Overrides whose blocker has gone; missing if there are none. */
+      /** The blockers of these overrides are gone. */
       readonly endedOverrides?: readonly RunOverride[] | undefined;
     } & NodeAnswer)
   /** The user typed something. Only the exact confirmation text counts. */
   | ({ readonly type: 'confirmed'; readonly typed: string } & NodeAnswer)
   /** The supervisor received talosctl's command. */
   | ({ readonly type: 'started' } & NodeAnswer)
-  /** It certainly never ran: the supervisor could not start it, or never started itself. */
+  /** The command certainly never ran, because the supervisor could not start it or never started itself. */
   | ({
       readonly type: 'not started';
       readonly reason: string;
-      /** Our drain has failed, and Talos would go down anyway. The user may accept that. */
+      /** If true, the run's drain failed, but Talos would go down anyway. The user may accept that. */
       readonly isDrainFailed?: boolean | undefined;
     } & NodeAnswer)
-  /**
-   * `installed` comes from the full output (see Installed); `no` also if the server refused the request or the
-   * rollback.
-   */
+  /** `installed` is inferred from the full output. It is also `no` if the server refused the request or rollback. */
   | ({
       readonly type: 'step ended';
       readonly end: StepEnd;
       readonly installed: Installed;
-      /** How long ago it ended, in ms; only if nobody was there to see it. */
+      /** The command ended this many ms ago. This is set only if no program was watching at the time. */
       readonly ago?: number | undefined;
-      /** It disappeared while it drained the node. */
+      /** If true, talosctl disappeared while it was draining the node. */
       readonly isLostInDrain?: boolean | undefined;
-      /** The errors that talosctl reported during an upgrade; missing if there were none. */
+      /** talosctl reported these errors during an upgrade. */
       readonly errors?: readonly string[] | undefined;
     } & NodeAnswer)
   /** talosctl reported that the node completed everything requested. talosctl itself may still be waiting. */
   | ({ readonly type: 'sequence done' } & NodeAnswer)
   | ({ readonly type: 'observed'; readonly observation: Observation } & NodeAnswer)
-  /** Waiting longer makes no sense. */
+  /** There is no point in waiting any longer. */
   | ({ readonly type: 'time is up' } & NodeAnswer)
-  /** Nobody has kept the configuration on trial in time. */
+  /** The trial configuration was not kept in time. */
   | ({ readonly type: 'trial over' } & NodeAnswer)
-  /** While the user was asked whether to keep it, the node got another configuration, or stopped answering. */
+  /** While the user was being asked to keep the trial, the node got another configuration or stopped responding. */
   | ({ readonly type: 'trial changed' } & NodeAnswer)
   /** The Kubernetes API refused to set or remove a cordon. */
   | ({ readonly type: 'cordon failed'; readonly reason: string } & NodeAnswer)
   | { readonly type: 'chosen'; readonly address: string; readonly choice: Choice }
   | ({ readonly type: 'gate passed' } & Answer)
   | ({ readonly type: 'gate failed'; readonly reason: string } & Answer)
-  /** What the run waits for has changed. */
+  /** The set of storage blockers that the run waits for has changed. */
   | ({ readonly type: 'storage awaited'; readonly awaited: readonly Obstacle[] } & Answer)
   | ({ readonly type: 'storage whole' } & Answer)
   | { readonly type: 'storage improved'; readonly reduced: readonly ReducedObstacle[] }
-  /** The final check. Unless `isFinal` is set, it keeps waiting for the problems to clear. */
+  /** This is one round of the final check. Unless `isFinal` is set, it keeps waiting for the problems to clear. */
   | ({
       readonly type: 'cluster checked';
       readonly problems: readonly string[];
@@ -475,36 +467,35 @@ export type RunEvent =
   | { readonly type: 'disturbed'; readonly reasons: readonly string[] }
   | { readonly type: 'paused' }
   | { readonly type: 'continued' }
-  /** A new program has resumed the run. */
+  /** A new talos-tui process has resumed the run. */
   | { readonly type: 'resumed' };
 
-/** The event of this type. */
 export type EventOf<Type extends RunEvent['type']> = Extract<RunEvent, { readonly type: Type }>;
 
-/** About the step with this ticket. */
+/** This effect concerns the step with this ticket. */
 interface StepEffect {
   readonly address: string;
   readonly ticket: number;
 }
 
-/** About an action that will be, or was, started on the node. */
+/** This effect concerns an action that was or will be started on the node. */
 interface ActionEffect extends StepEffect {
   readonly action: Action;
 }
 
-/** What the caller must do, as data. The result comes back as an event with the effect's ticket. */
+/** An effect tells the caller what to do. The result comes back as an event with the effect's ticket. */
 export type RunEffect =
   | { readonly type: 'prepare'; readonly ticket: number }
   | ({ readonly type: 'check' } & ActionEffect)
   | ({ readonly type: 'ask' } & ActionEffect)
   | ({ readonly type: 'start' } & ActionEffect)
-  /** Follow a step that an earlier program started, or may have started. Never starts anything. */
+  /** This follows a step that an earlier process started, or may have started. It never starts anything. */
   | ({ readonly type: 'attach' } & ActionEffect)
-  /** Watch the node until its verdict is final. One watch per ticket is enough. */
+  /** This watches the node until its verdict is final. One watch per ticket is enough. */
   | ({ readonly type: 'watch' } & StepEffect)
-  /** Only the end of talosctl, or of a cordon, is missing: wait a little, then send `time is up`. */
+  /** Only talosctl's exit or the uncordon is missing, so this waits briefly and then sends `time is up`. */
   | ({ readonly type: 'grace' } & StepEffect)
-  /** Stop talosctl, as confirmed by the user. */
+  /** This stops talosctl after the user has confirmed that. */
   | ({ readonly type: 'end step' } & StepEffect)
   | ({ readonly type: 'uncordon' } & StepEffect)
   | ({ readonly type: 'cordon' } & StepEffect)

@@ -6,10 +6,8 @@ import { isInFinalCheck, turnOf } from './turn.ts';
 import type { NodeState, RunNode, RunState, Step } from './types.ts';
 
 /**
- * What happened while nobody was watching, one sentence each, oldest first.
- *
- * @param before - the state in the journal
- * @param now - the state after the step was settled and the node checked
+ * Describes what happened while nobody was watching, oldest first. `before` is the state in the journal, and `now` is
+ * the state after the step was settled and the node checked.
  */
 export function sinceOf(before: RunState, now: RunState): readonly string[] {
   if (before.phase === 'ended') return [];
@@ -18,7 +16,7 @@ export function sinceOf(before: RunState, now: RunState): readonly string[] {
   return [...(node ? stepWords(node, before, now) : []), ...ofNode, ...runWords(before, now)];
 }
 
-/** What happened to the talosctl that may have been running. */
+/** Describes what happened to a talosctl that may have been running. */
 function stepWords(node: RunNode, before: RunState, now: RunState): readonly string[] {
   const { step } = before;
   if (!step || step.end !== null) return [];
@@ -40,7 +38,6 @@ function sameNodeWords(talosctl: string, { ticket }: Step, { step, reasons }: Ru
   return step.end.kind === 'code' ? `${talosctl} exited with code ${step.end.code}` : `unknown how ${talosctl} exited`;
 }
 
-/** What changed on the node in progress. */
 function nodeWords(node: RunNode, then: NodeState, own: NodeState, now: RunState): readonly string[] {
   const { name } = node;
   const { seen } = own;
@@ -48,7 +45,7 @@ function nodeWords(node: RunNode, then: NodeState, own: NodeState, now: RunState
     return [`${name}: ${conditionOf(now, now.at).heading}`];
   }
   const isDone = own.state === 'done' ? [`${name} is done and verified`] : [];
-  // Its row says so, as long as it is true.
+  // The node's row already shows that it is not responding, for as long as that is true.
   if (seen?.answers === false) return [];
   if (!seen || !own.before || hasRebooted(own.before, seen) !== true) return isDone;
   const wasKnown = then.seen !== null && then.before !== null && hasRebooted(then.before, then.seen) === true;
@@ -56,7 +53,7 @@ function nodeWords(node: RunNode, then: NodeState, own: NodeState, now: RunState
   return [...(wasKnown ? [] : [`${name} has rebooted${runs}`]), ...isDone];
 }
 
-/** How the run continues. Says explicitly if nothing was started, in case the user worries about that. */
+/** The text says explicitly if nothing was started, to reassure the user. */
 function runWords(before: RunState, now: RunState): readonly string[] {
   const name = now.plan.nodes[now.at]?.name ?? '';
   switch (now.phase) {
@@ -82,11 +79,11 @@ function runWords(before: RunState, now: RunState): readonly string[] {
 
 const reasonsOf = ({ reasons }: RunState): string => (reasons.length > 0 ? `: ${reasons.join('; ')}` : '');
 
-/** A question of a run that waits for the user. */
+/** The run is waiting for the user to answer this question. */
 interface AwaitedAnswer {
-  /** Another question has another key. */
+  /** Each question has its own key. */
   readonly key: string;
-  /** What it is about, without details. */
+  /** This is a short summary of the question. */
   readonly words: string;
 }
 
@@ -107,7 +104,7 @@ function wordsOf(state: RunState, { task, node: { name } }: Turn): string | null
   }
 }
 
-/** null if the run continues without the user, or has ended, or the user paused it. */
+/** Returns null if the run continues on its own, has ended, or was paused by the user. */
 export function awaitedAnswer(state: RunState): AwaitedAnswer | null {
   const turn = turnOf(state);
   const words = turn && wordsOf(state, turn);

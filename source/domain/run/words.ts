@@ -8,11 +8,11 @@ import { actions, kinds, nounFor, participleFor, staysAway, stepName, unitOf } f
 import { hasSucceeded, isAwaitingStorage, isComplete, isInFinalCheck, taskAt, turnOf, upgradeIn } from './turn.ts';
 import type { Before, NodeState, Observation, RunNode, RunState, RunTask, StepEnd } from './types.ts';
 
-/** Texts about a run that the screen and `--plain` share. */
+/** The screen and `--plain` share these texts about a run. */
 export { choiceWords, drainWords, lateEvictions } from './choice-words.ts';
 export { conditionOf } from './condition-words.ts';
 
-/** E.g. "has exited with code 143". */
+/** Returns e.g. "exited with code 143". */
 function stepEndWords(end: StepEnd): string {
   if (end.kind === 'unknown') return 'disappeared';
   return end.code === 0 ? 'is done' : `exited with code ${end.code}`;
@@ -36,7 +36,7 @@ function betweenWords({ node }: Turn, state: RunState): string {
   return `${node.name} is next${until ? `: ${until} first` : ''}`;
 }
 
-/** E.g. " (vm-2 went forward to v1.13.4)" after a rollback; empty if no node did. */
+/** Returns e.g. " (vm-2 went forward to v1.13.4)" after a rollback, or "" if no node went forward. */
 function forwardWords({ plan, nodes }: RunState): string {
   const forward = plan.nodes.flatMap(({ name, fromVersion }, index) => {
     const seen = nodes[index]?.seen ?? null;
@@ -63,7 +63,7 @@ function failureWords({ task, own }: Turn, { plan }: RunState): string {
   return own.condition === 'on its way' ? 'is not finished' : 'failed';
 }
 
-/** The state of the run in one line. Names the node if that is not obvious. */
+/** Describes the state of the run in one line, naming the node if that is not obvious. */
 export function phaseWords(state: RunState): string {
   const turn = turnOf(state);
   if (state.phase === 'ended' || !turn) return endedWords(state);
@@ -89,13 +89,12 @@ export function phaseWords(state: RunState): string {
   }
 }
 
-/** What to confirm, and how. */
 export interface ConfirmWords {
-  /** The exact text to type. */
+  /** The user must type exactly this word. */
   readonly word: string;
-  /** E.g. "Type intel to continue". */
+  /** The prompt reads like "Type intel to reboot it". */
   readonly prompt: string;
-  /** The end of the prompt, e.g. "reboot it". */
+  /** This is the end of the prompt, e.g. "reboot it". */
   readonly purpose: string;
   readonly why: string;
 }
@@ -105,7 +104,7 @@ function nameWords({ role, confirmation }: RunNode): string {
   return `To confirm ${role === 'worker' ? 'it' : 'a control plane'}, type its name.`;
 }
 
-/** null if nothing needs a confirmation. */
+/** Returns null if nothing needs to be confirmed. */
 export function confirmWords(state: RunState): ConfirmWords | null {
   const turn = turnOf(state);
   if (state.phase !== 'confirming' || !turn) return null;
@@ -135,12 +134,7 @@ const wellParts = (seen: Observation, before: Before | null): readonly string[] 
   ...(seen.servesKubernetes ? ['API server serves'] : []),
 ];
 
-/**
- * What was verified on a finished node, e.g. "verified: version, boot id, schematic, services, Ready".
- *
- * @param seen - its last observation
- * @param before - its state before the upgrade
- */
+/** Returns e.g. "verified: version, boot id, schematic, services, Ready" from a finished node's last observation. */
 export function verifiedWords(node: RunNode, seen: Observation | null, before: Before | null = null): string {
   if (seen === null) return 'verified';
   const isBootIdKnown = seen.bootId !== null && before?.bootId !== null;
@@ -164,8 +158,7 @@ function doneWords(node: RunNode, { seen, before, isTalosctlLeft, condition }: N
 }
 
 /**
- * The text after a node's name, in one line.
- * @param index - of the step in the plan
+ * Returns the one-line status shown after a node's name. `index` is that of the step in the plan.
  * @param isBrief - true if the current failure is explained elsewhere on the page
  */
 export function nodeWords(state: RunState, index: number, isBrief = false): string {

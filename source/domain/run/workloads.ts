@@ -5,32 +5,32 @@ import type { StaticPod } from '../tabs/containers.ts';
 import type { ApiServerState } from '../upgrade-k8s/serving.ts';
 import type { NotedWorkloads, Observation, WorkloadKind, WorkloadReport } from './types.ts';
 
-/** Something that belongs to one node, and so has to start there again after a reboot. */
+/** A workload belongs to one node, so it has to start there again after a reboot. */
 export interface Workload {
   readonly kind: WorkloadKind;
-  /** Stays the same across a reboot: NAMESPACE/NAME of a DaemonSet, of a static pod without its node, or a service. */
+  /** The id survives a reboot. It is NAMESPACE/NAME of a DaemonSet or static pod (without the node), or a service id. */
   readonly id: string;
-  /** As kubectl or talosctl lists it. */
+  /** This is the name as kubectl or talosctl lists it. */
   readonly name: string;
-  /** Why it is not ready, or empty if no reason is given; null if it is ready. */
+  /** This says why the workload is not ready. It is "" if no reason is given, and null if it is ready. */
   readonly problem: string | null;
   readonly restarts: number;
-  /** `backing off`: Kubernetes restarts it after growing pauses. `given up`: Talos does not start it again. */
+  /** With `backing off`, Kubernetes restarts it after growing pauses. With `given up`, Talos does not restart it. */
   readonly failure?: 'backing off' | 'given up';
 }
 
-/** What was read from one node. */
+/** This holds the workloads read from one node. */
 export interface WorkloadReading {
   readonly kubernetesName: string | null;
   readonly extensions: readonly string[] | null;
   readonly workloads: readonly Workload[];
-  /** Why a kind could not be read. */
+  /** This holds the error message for each kind that could not be read. */
   readonly unread: Readonly<Partial<Record<WorkloadKind, string>>>;
-  /** NAMESPACE/NAME of the expected DaemonSets that no longer exist. */
+  /** These expected DaemonSets, given as NAMESPACE/NAME, no longer exist. */
   readonly deletedDaemonSets: readonly string[];
 }
 
-/** The kubelet appends the name of its node to that of a static pod. */
+/** The kubelet appends the node's name to a static pod's name, so that suffix is removed. */
 export const staticPodId = (name: string, node: string | null): string =>
   node !== null && name.endsWith(`-${node}`) ? name.slice(0, -node.length - 1) : name;
 
@@ -47,7 +47,7 @@ function staticPodWorkload(pod: StaticPod, node: string | null): Workload {
   };
 }
 
-/** The services of extensions. Talos' own services must be healthy after every step, whatever they did before. */
+/** Only extension services are tracked. Talos' own must be healthy after every step, whatever their earlier state. */
 function serviceWorkloads(services: readonly Service[]): readonly Workload[] {
   return services
     .filter(({ id }) => id.startsWith('ext-'))
@@ -61,7 +61,7 @@ function serviceWorkloads(services: readonly Service[]): readonly Workload[] {
     }));
 }
 
-/** Its pod counts as ready whenever a process exists, so the server itself is asked. */
+/** The API server's pod counts as ready whenever its process exists, so the server itself is probed. */
 const apiServerWorkload = (server: ApiServerState): Workload => ({
   kind: 'API server',
   id: 'kube-apiserver',
@@ -70,16 +70,16 @@ const apiServerWorkload = (server: ApiServerState): Workload => ({
   restarts: 0,
 });
 
-/** What Kubernetes says about the pods of one node. */
+/** This is what Kubernetes reports about the pods of one node. */
 export type ListedWorkloads = Pick<WorkloadReading, 'workloads' | 'deletedDaemonSets'>;
 
 interface WorkloadSources {
   readonly record: NodeRecord | undefined;
   readonly kubernetesName: string | null;
   readonly pods: ListedWorkloads | { readonly problem: string };
-  /** undefined if they cannot be read. */
+  /** This is undefined if the static pods cannot be read. */
   readonly staticPods: readonly StaticPod[] | undefined;
-  /** null for a worker. */
+  /** This is null for a worker. */
   readonly server: ApiServerState | null;
 }
 
@@ -121,9 +121,8 @@ function byKey(workloads: readonly Workload[]): ReadonlyMap<string, Workload> {
 }
 
 /**
- * What has to work again after the node's reboot.
- *
- * @param earlier - noted before a failed try: what that try has broken must work again after its repair
+ * Records what must work again after the node's reboot.
+ * @param earlier - the baseline from before a failed attempt, so that whatever the attempt broke is still expected
  */
 export function noteWorkloads(reading: WorkloadReading, earlier?: NotedWorkloads): NotedWorkloads {
   const now = byKey(reading.workloads);
@@ -137,16 +136,16 @@ export function noteWorkloads(reading: WorkloadReading, earlier?: NotedWorkloads
   };
 }
 
-/** Something that worked before, and does not now. */
+/** This describes a workload that worked before the reboot and does not now. */
 interface Regression {
   readonly text: string;
-  /** True if waiting no longer helps. */
+  /** This is true if waiting will not help. */
   readonly isFinal: boolean;
-  /** True if it could not be read. */
+  /** This is set if the workload could not be read. */
   readonly isUnknown?: true;
 }
 
-/** Pods often fail a few times until the network is up. The kubelet's pauses before so many restarts add up to 150 s. */
+/** Pods often fail a few times until the network is up. The kubelet's back-off for five restarts totals 150 s. */
 const crashLoopRestarts = 5;
 
 const titles: Readonly<Record<WorkloadKind, string>> = {
@@ -173,7 +172,7 @@ function notReady({ kind, name, problem, failure, restarts }: Workload, restarts
   return { text, isFinal: isLooping || failure === 'given up' };
 }
 
-/** @param isReconfigured - the node has a new configuration, which may rename it, or remove static pods and services */
+/** `isReconfigured` means that a new configuration may have renamed the node or removed static pods and services. */
 export function regressionsOf(
   noted: NotedWorkloads,
   reading: WorkloadReading,
@@ -202,14 +201,14 @@ export function regressionsOf(
   return distinct.toSorted((a, b) => Number(b.isFinal) - Number(a.isFinal));
 }
 
-/** How long the workloads of a running node may take to become ready. A GPU plugin or a new image takes minutes. In ms. */
+/** The timeout is generous because a GPU plugin or a new image can take minutes to become ready. */
 export const workloadStartMs = 5 * 60_000;
 
-/** What is kept from one observation of a rebooted node to the next. Times are in ms since the epoch. */
+/** This state is carried between observations of a rebooted node. Times are in ms since the epoch. */
 export interface WorkloadTimer {
-  /** When its stage was first `running`. */
+  /** This is when the node's stage first became `running`. */
   readonly runningSince: number | null;
-  /** Since when everything has been ready, and how often each workload had restarted by then. */
+  /** This records when everything became ready, and each workload's restart count at that time. */
   readonly steady: { readonly since: number; readonly restarts: ReadonlyMap<string, number> } | null;
 }
 
@@ -221,11 +220,11 @@ interface WorkloadQuestion {
   readonly isReconfigured: boolean;
   readonly node: Pick<Observation, 'stage' | 'kubernetesReady'>;
   readonly at: number;
-  /** How long everything must stay ready. */
+  /** All workloads must stay ready for this long. */
   readonly steadyMs: number;
 }
 
-/** Judges a node after its reboot. A pod without a probe is ready between its crashes, so one good moment proves nothing. */
+/** Workloads must stay ready for a while, because a pod without a probe looks ready between its crashes. */
 export function judgeWorkloads(
   { noted, reading, isReconfigured, node, at, steadyMs }: WorkloadQuestion,
   timer: WorkloadTimer,

@@ -1,20 +1,19 @@
-/** A CSI driver of the cluster. */
 export interface CsiDriver {
-  /** E.g. "linstor.csi.linbit.com". */
+  /** A driver's name looks like "linstor.csi.linbit.com". */
   readonly name: string;
-  /** The number of its persistent volumes. */
+  /** This is the number of persistent volumes that use the driver. */
   readonly volumes: number;
 }
 
-/** Storage that may have replicas on the nodes, and that talos-tui has no rules for. */
+/** This storage may have replicas on the nodes, but talos-tui has no rules for it. */
 export interface UncheckedStorage {
-  /** The name of the product, or else that of the driver. */
+  /** This is the name of the product, or the driver's name if the product is unknown. */
   readonly title: string;
-  /** False if talos-tui does not know the driver, so its data may just as well be elsewhere. */
+  /** This is false if talos-tui does not know the driver, so its data may not be on the nodes at all. */
   readonly isReplicated: boolean;
 }
 
-/** Products that keep replicas on the nodes. The names of drivers are from kubernetes-csi/docs, book/src/drivers.md. */
+/** These products keep replicas on the nodes. Driver names are from book/src/drivers.md in kubernetes-csi/docs. */
 const replicated: readonly (readonly [driver: RegExp, title: string])[] = [
   [/linstor/, 'LINSTOR'],
   [/mayastor/, 'OpenEBS Mayastor'],
@@ -29,23 +28,22 @@ const replicated: readonly (readonly [driver: RegExp, title: string])[] = [
   [/vitastor/, 'Vitastor'],
 ];
 
-/** Drivers that keep no replicas on the nodes. */
+/** These drivers keep no replicas on the nodes. */
 const withoutReplicas: readonly RegExp[] = [
   // The data is on the disks of one node.
   /(^|[.-])(local|hostpath|rawfile|lvm|zfs)([.-]|$)|topolvm|directpv|direct-csi/,
   // The data is on a file server or a storage appliance.
   /nfs|smb|iscsi|(^|[.-])s3([.-]|$)|rclone|democratic-csi|truenas|synology|qnap|netapp|dellemc|csi\.hpe\.com|^pure-csi$/,
-  // The data is with a hypervisor.
+  // The data is stored by a hypervisor.
   /proxmox|vsphere|openstack|ovirt|nutanix|harvesterhci|kubevirt|xenorchestra/,
-  // The data is with a cloud provider.
+  // The data is stored by a cloud provider.
   /\.(aws|azure|oraclecloud|alibabacloud|scaleway|linode|vultr|digitalocean|exoscale|upcloud|civo)\.com$|\.gke\.io$|hetzner|cloudscale/,
   // Rook's Ceph has rules of its own, and any other Ceph is outside the cluster.
   /\.csi\.ceph\.com$/,
 ];
 
 /**
- * A driver in neither list counts only if it has persistent volumes: many drivers only mount secrets or certificates.
- *
+ * A driver in neither list counts only if it has persistent volumes, as many only mount secrets or certificates.
  * @param checkedSystems - the ids of the storage systems that were found
  */
 export function uncheckedStorage(

@@ -1,20 +1,19 @@
 import { limitLines } from '../words.ts';
 import type { Damage, Hazard, StorageReading } from './types.ts';
 
-/** A reason not to take a node down yet. */
+/** This is a storage-related reason not to take a node down yet. */
 export interface Obstacle {
-  /** Stays the same while the reason lasts. */
+  /** The key stays the same while the blocker lasts. */
   readonly key: string;
-  /** Bigger is worse. */
+  /** This measures the size of the problem. A higher value is worse. */
   readonly extent: number;
   readonly message: string;
   readonly remedy: string | null;
 }
 
-/** An obstacle that the user knows about. */
 export type Tolerated = Pick<Obstacle, 'key' | 'extent'>;
 
-/** Accepting an obstacle does not cover a worse one. */
+/** Accepting a blocker does not cover a larger extent of it. */
 export const isKnownObstacle = (known: readonly Tolerated[], { key, extent }: Tolerated): boolean =>
   known.some((one) => one.key === key && one.extent >= extent);
 
@@ -31,7 +30,7 @@ export function unreadableObstacle(id: string, title: string, problem: string): 
   return { key: `${id} unreadable`, extent: 0, message, remedy: null };
 }
 
-/** Why the state of a system, or of a part of it, is unknown; null if all of it is known. */
+/** Explains why the state of a system is wholly or partly unknown. Returns null if it is fully known. */
 export function storageProblem(reading: StorageReading): string | null {
   if ('problem' in reading) return reading.problem;
   return reading.state.damages.flatMap(({ problem }) => problem ?? []).join('; ') || null;
@@ -39,7 +38,7 @@ export function storageProblem(reading: StorageReading): string | null {
 
 const mostShown = 3;
 
-/** The first few sentences, and the number of the others. */
+/** Joins the first few sentences and adds a count of the rest. */
 export function problemSummary(problems: readonly string[]): string {
   return limitLines(problems, mostShown).join('; ');
 }
@@ -47,7 +46,7 @@ export function problemSummary(problems: readonly string[]): string {
 export const obstacleSummary = (obstacles: readonly Obstacle[]): string =>
   problemSummary(obstacles.map(({ message }) => message));
 
-/** Which obstacles count. A system that cannot be read always does. */
+/** This selects which blockers count. A system that cannot be read always counts. */
 export interface ObstacleScope {
   readonly hazards: (hazard: Hazard) => boolean;
   readonly damages: boolean;
@@ -73,12 +72,12 @@ export function obstaclesIn(readings: readonly StorageReading[], scope: Obstacle
   });
 }
 
-/** For each status of each system: the first `checkedAt` that was read after the last node was back. */
+/** This maps each system's status to the first `checkedAt` that was read after the last node came back. */
 export type StatusMarks = ReadonlyMap<string, number>;
 
 /**
- * The systems whose status may be older than the return of the last node. The cluster's clock may differ from ours, so the time of a
- * status is only compared with an earlier one: once it has changed, the operator has checked again.
+ * Finds systems whose status may predate the return of the last node. The cluster's clock may differ from the local
+ * one, so a status counts as fresh only once its timestamp has changed.
  */
 export function outdatedStatuses(
   readings: readonly StorageReading[],

@@ -1,71 +1,79 @@
-/** A message for people about one thing. Its `key` stays the same while the thing lasts, so that it can be accepted or overridden. */
+/** An issue is shown to the user. Its `key` stays the same while it lasts, so it can be accepted or overridden. */
 interface Concern {
-  /** Unique in the cluster, e.g. "longhorn/degraded/pvc-1". */
+  /** The key is unique in the cluster, e.g. "longhorn/degraded/pvc-1". */
   readonly key: string;
-  /** As people know it, e.g. "media/photos". */
+  /** This is the name that users know, e.g. "media/photos". */
   readonly subject: string;
-  /** A whole statement, e.g. "Longhorn is rebuilding media/photos, 62%". */
+  /** This is a complete statement, e.g. "Longhorn is rebuilding media/photos, 62%". */
   readonly message: string;
   readonly remedy: string | null;
 }
 
-/** Data that is not whole now. */
+/** Describes data that is currently degraded or unavailable. */
 export interface Damage extends Concern {
-  /** `degraded`: copies are missing. `unavailable`: the data cannot be read. `notice`: it is shown, and never waited for. */
+  /**
+   * `degraded` means that copies are missing, and `unavailable` that the data cannot be read. A `notice` is shown but
+   * never waited for.
+   */
   readonly gravity: 'notice' | 'degraded' | 'unavailable';
-  /** Why the state of this data is unknown, e.g. an old status. It counts as degraded, and the rest of the system is still judged. */
+  /**
+   * Explains why the state of the data is unknown, e.g. a stale status. The data then counts as degraded, and the rest
+   * of the system is still evaluated.
+   */
   readonly problem?: string;
-  /** It needs attention even if no copy is missing, e.g. because volumes stall or soon will. */
+  /** The damage needs attention even if no copy is missing, e.g. because volumes stall or soon will. */
   readonly isPressing?: true;
-  /** Bigger is worse, e.g. the number of missing replicas. It does not change with the progress of a rebuild. */
+  /** A higher number is worse, e.g. more missing replicas. It does not change as a rebuild progresses. */
   readonly extent?: number;
-  /** The node of each copy that has failed, if the system tells. It separates other failures from what a drain causes. */
+  /** Lists the node of each failed copy, if known, to tell the effects of a drain from other failures. */
   readonly lostOn?: readonly string[];
-  /** The system is restoring the missing copies right now. */
   readonly isRebuilding?: true;
 }
 
-/** What speaks against taking one node down. */
+/** A hazard is a reason not to take a particular node down. */
 export interface Hazard extends Concern {
-  /** Its name in Kubernetes. */
+  /** This is the node's name in Kubernetes. */
   readonly node: string;
   readonly status: 'blocked' | 'warning';
-  /** `drain`: it only matters if the node is drained. `down`: it matters however the node stops. */
+  /** A `drain` hazard applies only if the node is drained. A `down` hazard applies however the node stops. */
   readonly when: 'drain' | 'down';
-  /** NAMESPACE/NAME of the disruption budget that this explains; null if there is none. */
+  /** This is the NAMESPACE/NAME of the disruption budget that the hazard explains, if there is one. */
   readonly budget: string | null;
 }
 
-/** Data that a wipe of this node destroys. */
+/** Describes a copy of data that wiping the node would destroy. */
 export interface DataCopy {
-  /** Its name in Kubernetes. */
+  /** This is the node's name in Kubernetes. */
   readonly node: string;
   readonly subject: string;
-  /** The number of other nodes with a good copy; null if that is unknown. */
+  /** Counts the other nodes that have a good copy. It is null if the number is unknown. */
   readonly elsewhere: number | null;
 }
 
-/** What the objects of one storage system or database operator say. */
+/** Holds the evaluated state of one storage system or database operator. */
 export interface StorageState {
   readonly damages: readonly Damage[];
   readonly hazards: readonly Hazard[];
   readonly copies: readonly DataCopy[];
-  /** NAMESPACE/NAME of the budgets that the operator lifts once a node is cordoned. They block no plan; a `Hazard` says if one will hold. */
+  /**
+   * The operator lifts these budgets (NAMESPACE/NAME) once a node is cordoned, so they block no plan. If one will not
+   * be lifted, a `NodeHazard` reports that.
+   */
   readonly liftedBudgets: readonly string[];
-  /** Those that hold only until the data is whole again. */
+  /** These budgets block a drain only until the data is healthy again. */
   readonly healingBudgets: readonly string[];
-  /** Work that a reboot would break off, and that is worth a short wait, e.g. a running backup. `node`: null if unknown. */
+  /** A reboot would interrupt these jobs, e.g. backups, so they are worth a short wait. `node` is null if unknown. */
   readonly busy: readonly (Concern & { readonly node: string | null })[];
-  /** Nodes that the operator does not count as back yet, so its status is still from before their return. */
+  /** The operator does not consider these nodes to be back yet, so its status predates their return. */
   readonly absentNodes: readonly string[];
   /**
-   * When the operator last refreshed its status, by the cluster's clock, in ms since the epoch; null if it is kept current. A system
-   * with several clusters has a time for each, by its name.
+   * This is when the operator last refreshed its status, by the cluster's clock, in ms since the epoch. It is null if
+   * the status is always current. A system with several clusters has one time per cluster name.
    */
   readonly checkedAt: number | Readonly<Record<string, number>> | null;
 }
 
-/** A system that is installed. `problem`: why it cannot be read; its state is then unknown, which blocks. */
+/** If an installed system cannot be read, `problem` gives the reason. Its unknown state is then a blocker. */
 export type StorageReading = { readonly id: string; readonly title: string } & (
   | { readonly state: StorageState }
   | { readonly problem: string }

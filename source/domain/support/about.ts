@@ -1,8 +1,8 @@
 /**
- * What `talosctl support` collects from a node, the same from Talos 1.6 to 1.14: the command's own texts and the paths
- * in the archive (siderolabs/talos, cmd/talosctl/cmd/talos/support.go; siderolabs/go-talos-support,
- * support/collectors/collectors.go, `GetTalosNodeCollectors`, `GetKubernetesCollectors`; talos.go, `talosResource`,
- * leaves out the content of sensitive resources).
+ * `talosctl support` collects the same data from Talos 1.6 to 1.14. The texts and archive paths come from
+ * cmd/talosctl/cmd/talos/support.go in siderolabs/talos, and support/collectors/collectors.go in
+ * siderolabs/go-talos-support (`GetTalosNodeCollectors`, `GetKubernetesCollectors`). `talosResource` in talos.go omits
+ * the content of sensitive resources.
  */
 export const whatBundlesHold: readonly string[] = [
   'logs and state of all services (service-logs/)',
@@ -13,10 +13,8 @@ export const whatBundlesHold: readonly string[] = [
   'Node objects and kube-system pods, if the talosconfig has os:admin (kubernetesResources/)',
 ];
 
-/** What to consider before sharing it. */
 export const beforeItIsGivenAway = 'It has host names, addresses and full logs. Check it before you share it.';
 
-/** For encrypted bundles. */
 export const onlyForSideroLabs =
   'Encrypted for Sidero Labs, the makers of Talos; only they can read it. --no-encryption turns this off.';
 

@@ -3,7 +3,7 @@ interface Named {
   readonly name: string;
 }
 
-/** Nodes with unique names: if two share a name, their address is added. */
+/** Appends the address to the name of each node that shares its name with another. */
 export function distinctNames<T extends Named>(nodes: readonly T[]): readonly T[] {
   const shared = (name: string): boolean => nodes.filter((node) => node.name === name).length > 1;
   return nodes.map((node) =>

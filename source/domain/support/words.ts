@@ -1,15 +1,14 @@
-/** A support bundle; null values are unknown. */
+/** `entries` is null if the content of the bundle is unknown. */
 interface Collected {
   readonly bytes: number;
   readonly entries: readonly { readonly name: string }[] | null;
 }
 
-/** Bytes in readable form: "18.2 MiB". */
 function sizeText(bytes: number): string {
   return bytes < 1024 * 1024 ? `${Math.ceil(bytes / 1024)} KiB` : `${(bytes / 1024 / 1024).toFixed(1)} MiB`;
 }
 
-/** Its size and content: first a summary, then anything beyond it. */
+/** Returns the size and file count, followed by a second line if the content is unknown. */
 export function bundleWords({ bytes, entries }: Collected): readonly string[] {
   if (entries === null) return [`${sizeText(bytes)}`, 'content unknown: it is encrypted or not an archive'];
   const files = `${entries.length} file${entries.length === 1 ? '' : 's'}`;

@@ -1,34 +1,33 @@
-/** One end of a connection. */
 export interface Endpoint {
   readonly address: string;
-  /** null: any port. */
+  /** A null port means any port. */
   readonly port: number | null;
 }
 
-/** One socket of a machine from `talosctl netstat`. */
+/** Describes one socket from `talosctl netstat`. */
 export interface Connection {
-  /** "tcp", "tcp6", "udp", "udp6" … */
+  /** Examples are "tcp", "tcp6", "udp" and "udp6". */
   readonly protocol: string;
   readonly local: Endpoint;
   readonly remote: Endpoint;
-  /** E.g. "LISTEN", "ESTABLISHED", "TIME_WAIT"; null if it has no state, like most UDP sockets. */
+  /** Examples are "LISTEN", "ESTABLISHED" and "TIME_WAIT". It is null for stateless sockets, like most UDP ones. */
   readonly state: string | null;
-  /** Bytes in the queue: received but not read, or sent but not acknowledged. */
+  /** The queues count the bytes that are received but not read, and sent but not acknowledged. */
   readonly receiveQueue: number;
   readonly sendQueue: number;
-  /** The process that owns it; null if not requested or unknown. */
+  /** This process owns the socket. It is null if it was not requested or is unknown. */
   readonly program: { readonly pid: number; readonly name: string } | null;
 }
 
-/** Sockets that wait for clients: listening TCP, and UDP open to any remote address. */
+/** A UDP socket has no state, so it counts as listening if it is open to any remote address. */
 export function isListening({ state, remote }: Connection): boolean {
   return state === 'LISTEN' || (state === null && remote.port === null);
 }
 
-/** A connection that was opened but got no response yet. */
+/** Checks whether the connection was opened but has had no response yet. */
 export const isUnanswered = ({ state }: Connection): boolean => /^SYN_?SENT$/.test(state ?? '');
 
-/** Number of sockets per state, most frequent first; listening UDP sockets have no state and count as LISTEN. */
+/** The most frequent state comes first. Listening UDP sockets have no state, and count as LISTEN. */
 export function countStates(connections: readonly Connection[]): readonly (readonly [string, number])[] {
   const counts = new Map<string, number>();
   for (const one of connections) {
@@ -38,7 +37,7 @@ export function countStates(connections: readonly Connection[]): readonly (reado
   return [...counts].toSorted(([a, some], [b, others]) => others - some || (a < b ? -1 : 1));
 }
 
-/** Listening sockets first, by port; then the rest by remote machine. */
+/** Puts listening sockets first, sorted by port, followed by the rest, sorted by remote address. */
 export function sortConnections(connections: readonly Connection[]): readonly Connection[] {
   const port = ({ port: one }: Endpoint): number => one ?? 0;
   const listeners = connections.filter(isListening);
@@ -52,8 +51,8 @@ export function sortConnections(connections: readonly Connection[]): readonly Co
 const compare = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
 
 /**
- * What the default ports of Talos and Kubernetes are for (Talos documentation, "Ingress Firewall" and "Network
- * connectivity"; Kubernetes documentation, "Ports and Protocols").
+ * These are the default ports of Talos and Kubernetes. See "Ingress Firewall" and "Network connectivity" in the Talos
+ * documentation, and "Ports and Protocols" in the Kubernetes documentation.
  */
 const tcpPorts: ReadonlyMap<number, string> = new Map([
   [53, 'DNS'],
@@ -90,47 +89,44 @@ function portPurpose(protocol: string, port: number | null): string | null {
   return (protocol.startsWith('udp') ? udpPorts : tcpPorts).get(port) ?? null;
 }
 
-/** "tcp" and "tcp6" have the same meaning for a port. */
+/** A port has the same purpose under "tcp" and "tcp6", so both get the same key. */
 const portKey = (protocol: string, port: number | null): string => `${protocol.replace(/6$/, '')} ${port}`;
 
-/** Listening sockets by protocol and port. */
 export function listenedPorts(connections: readonly Connection[]): ReadonlySet<string> {
   return new Set(connections.filter(isListening).map(({ protocol, local }) => portKey(protocol, local.port)));
 }
 
-/** The port that shows the purpose of a connection. The client's port is random. */
+/** The server's port shows the purpose of a connection, whereas the client's port is random. */
 export interface ServedPort {
-  /** `in`: this machine listens on it; `out`: the other machine does. */
+  /** This is `in` if this machine listens on the port, and `out` if the other machine does. */
   readonly way: 'in' | 'out';
-  /** "tcp", "udp" …, regardless of the address family. */
+  /** The address family is left out, so "tcp6" becomes "tcp". */
   readonly protocol: string;
   readonly port: number | null;
-  /** null if the port is not known. */
+  /** This is null unless the port is a well-known one. */
   readonly purpose: string | null;
 }
 
-/** @param listened - from `listenedPorts`, because random client ports overlap with those of Talos (50000 …) */
+/** The listening ports are needed because random client ports overlap with those of Talos (50000 and up). */
 export function servedPort({ protocol, local, remote }: Connection, listened: ReadonlySet<string>): ServedPort {
   const way = listened.has(portKey(protocol, local.port)) || remote.port === null ? 'in' : 'out';
   const { port } = way === 'in' ? local : remote;
   return { way, protocol: protocol.replace(/6$/, ''), port, purpose: portPurpose(protocol, port) };
 }
 
-/** Connections grouped by port or by machine. */
 export interface ConnectionGroup {
-  /** Unique among the groups of its kind. */
+  /** The key is unique among groups of the same kind. */
   readonly key: string;
-  /** Without listening sockets. */
+  /** Listening sockets are not included here. */
   readonly connections: readonly Connection[];
   readonly listeners: readonly Connection[];
-  /** Number of connections still waiting for a first response. */
+  /** Counts the connections that are still waiting for a first response. */
   readonly unanswered: number;
 }
 
 export interface PortGroup extends ConnectionGroup, ServedPort {}
 
 export interface PeerGroup extends ConnectionGroup {
-  /** The remote address. */
   readonly address: string;
   readonly ports: readonly ServedPort[];
 }
@@ -147,7 +143,7 @@ function groupOf(key: string, all: readonly Connection[]): ConnectionGroup {
 
 const keyOf = ({ way, protocol, port }: ServedPort): string => `${way} ${protocol} ${port ?? '*'}`;
 
-/** By port: first ports the machine listens on, then those it connects to; lowest port first. */
+/** Ports that the machine listens on come before those it connects to, each in ascending order. */
 export function groupByPort(connections: readonly Connection[]): readonly PortGroup[] {
   const listened = listenedPorts(connections);
   const ports = new Map(connections.map((one) => [one, servedPort(one, listened)]));
@@ -164,7 +160,7 @@ export function groupByPort(connections: readonly Connection[]): readonly PortGr
     .toSorted((a, b) => (a.way === b.way ? (a.port ?? 0) - (b.port ?? 0) : a.way === 'in' ? -1 : 1));
 }
 
-/** By remote machine, most connections first. */
+/** The remote machine with the most connections comes first. */
 export function groupByPeer(connections: readonly Connection[]): readonly PeerGroup[] {
   const listened = listenedPorts(connections);
   const others = connections.filter((one) => !isListening(one));

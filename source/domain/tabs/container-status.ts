@@ -16,7 +16,7 @@ interface ContainerState {
   }>;
 }
 
-/** A v1.ContainerStatus, from the kubelet or the API server. */
+/** This mirrors a v1.ContainerStatus from the kubelet or the API server. */
 interface ContainerStatus {
   readonly containerID?: Maybe<string>;
   readonly state?: Maybe<ContainerState>;

@@ -1,63 +1,63 @@
 import { processCpuPercent, type Two } from './processes.ts';
 
-/** One row of `talosctl containers`, from Talos itself or (`-k`) from Kubernetes. */
+/** Describes one row of `talosctl containers`, for Talos itself or, with `-k`, for Kubernetes. */
 export interface Container {
   readonly namespace: string;
   /**
-   * The id for talosctl (`logs -k`); in Kubernetes `NAMESPACE/POD` for a pod's sandbox, otherwise
+   * talosctl accepts this ID, e.g. in `logs -k`. In Kubernetes it is `NAMESPACE/POD` for a pod's sandbox, and otherwise
    * `NAMESPACE/POD:NAME[:HASH]`.
    */
   readonly id: string;
-  /** The id in readable form. */
+  /** This is the ID in readable form. */
   readonly name: string;
-  /** True if the container is listed below its pod. */
+  /** This is true if talosctl lists the container below its pod. */
   readonly isInPod: boolean;
   readonly image: string;
-  /** null if it has exited. */
+  /** This is null once the container has exited. */
   readonly pid: number | null;
-  /** RUNNING, CONTAINER_RUNNING, SANDBOX_READY, CONTAINER_EXITED, … */
+  /** Examples are RUNNING, CONTAINER_RUNNING, SANDBOX_READY and CONTAINER_EXITED. */
   readonly status: string;
 }
 
-/** One row of `talosctl stats`. */
+/** Describes one row of `talosctl stats`. */
 export interface ContainerUse {
   readonly id: string;
   readonly memoryBytes: number;
-  /** CPU time since its start, in seconds. */
+  /** This is the total CPU time since the container started. */
   readonly cpuSeconds: number;
 }
 
-/** `get staticpodstatus`: the kubelet's status of a pod that Talos runs. */
+/** Holds the kubelet's status of a pod that Talos runs, from `get staticpodstatus`. */
 export interface StaticPod {
-  /** `NAMESPACE/NAME`. */
+  /** The format is `NAMESPACE/NAME`. */
   readonly id: string;
-  /** Running, Pending, Failed, …; null if not reported. */
+  /** Examples are Running, Pending and Failed. It is null if the kubelet does not report it. */
   readonly phase: string | null;
-  /** null if not reported. */
+  /** This is null if the kubelet does not report it. */
   readonly isReady: boolean | null;
-  /** Since when it is ready, or is not, by the machine's clock, in ms since the epoch; null or missing if unknown. */
+  /** This is when readiness last changed, if known, by the machine's clock, in ms since the epoch. */
   readonly changedAt?: number | null;
-  /** Conditions that are not met, with the reason from Kubernetes. */
+  /** Lists the conditions that are not met, with the reasons that Kubernetes gives. */
   readonly unmet: readonly string[];
-  /** Sum of all its containers; null if not reported. */
+  /** This is the total over all containers, or null if the kubelet does not report it. */
   readonly restarts: number | null;
-  /** Of the containers that run, or ran last. */
+  /** These are the images of the containers that are running or ran last. */
   readonly images: readonly string[];
-  /** Its first running container, and when that started by the machine's clock; missing if none is reported. */
+  /** Gives the first running container, if any is reported, and its start time by the machine's clock. */
   readonly running?: { readonly container: string; readonly since: number };
-  /** The first of its containers that has ended, or was restarted; missing if there is none. */
+  /** Describes the first container that has exited or was restarted, if there is one. */
   readonly lastExit?: {
     readonly container: string;
     readonly code: number;
     readonly ranMs?: number;
-    /** Why the runtime could not start it. Such a container has no log. */
+    /** Explains why the runtime could not start the container. Such a container has no log. */
     readonly startError?: string;
   };
-  /** Why a container cannot start, e.g. "ErrImagePull: …"; missing if it only waits for its next restart. */
+  /** Explains why a container cannot start, e.g. "ErrImagePull: …". Waiting for a restart does not count. */
   readonly waiting?: string;
 }
 
-/** CPU usage of each container between two readings, in percent of one CPU, by its ID. */
+/** Maps each container ID to its CPU usage between two readings, in percent of one CPU. */
 export function containerShares({
   now,
   at,
@@ -84,7 +84,6 @@ const words: Readonly<Record<string, string>> = {
   CONTAINER_UNKNOWN: 'unknown',
 };
 
-/** A status as one word. Unknown values stay as Talos has them. */
 export function statusWord(status: string): string {
   return words[status] ?? status.toLowerCase().replaceAll('_', ' ');
 }
@@ -92,8 +91,8 @@ export function statusWord(status: string): string {
 export const isRunning = ({ status }: Container): boolean => ['running', 'ready'].includes(statusWord(status));
 
 /**
- * Pods of which nothing runs but the sandbox, by their IDs: their image cannot be pulled, or they end again and again. The
- * sandbox itself is "ready" all the same.
+ * Returns the IDs of pods in which only the sandbox runs, because their image cannot be pulled or they keep exiting.
+ * The sandbox of such a pod is still reported as "ready".
  */
 export function emptyPods(containers: readonly Container[]): ReadonlySet<string> {
   const running = containers.filter((one) => one.isInPod && isRunning(one)).map(({ id }) => id.split(':')[0]);
@@ -101,24 +100,24 @@ export function emptyPods(containers: readonly Container[]): ReadonlySet<string>
   return new Set(containers.flatMap(({ id, isInPod }) => (isInPod || inUse.has(id) ? [] : [id])));
 }
 
-/** One row of `talosctl image list`: one name of an image. */
+/** `talosctl image list` prints one row for each name of an image. */
 export interface ImageName {
-  /** E.g. "registry.k8s.io/pause:3.10", "registry.k8s.io/pause@sha256:…" or "sha256:…". */
+  /** Examples are "registry.k8s.io/pause:3.10", "registry.k8s.io/pause@sha256:…" and "sha256:…". */
   readonly name: string;
   readonly digest: string;
-  /** Compressed size as pulled, rounded to two or three digits. null if it cannot be parsed. */
+  /** This is the compressed size, rounded to two or three digits, or null if it cannot be parsed. */
   readonly bytes: number | null;
-  /** When this machine got it, in ms since the epoch; null if it cannot be parsed. */
+  /** This is when the machine pulled the image, in ms since the epoch, or null if it cannot be parsed. */
   readonly createdAt: number | null;
-  /** As printed by talosctl; null if there are none, and before talosctl 1.13. */
+  /** The labels are kept as talosctl prints them. This is null if there are none, and before talosctl 1.13. */
   readonly labels: string | null;
 }
 
-/** An image with all its names: containerd has one each for its tag, digest and configuration. */
+/** An image has several names, because containerd lists its tag, digest and configuration separately. */
 export interface Image extends Omit<ImageName, 'name'> {
   /** The name with a tag comes first. */
   readonly names: readonly string[];
-  /** Names of the containers created from it. Some may be missing if they refer to the image by another name. */
+  /** Names the containers that use the image. Any that refer to it by another name may be missing. */
   readonly usedBy: readonly string[];
 }
 
@@ -128,7 +127,7 @@ const rankOf = (name: string): number => (name.startsWith('sha256:') ? 2 : name.
 
 export const nameOf = ({ names }: Image): string => names[0] ?? '';
 
-/** Each image once, with the containers that use it. */
+/** Merges the rows of each image, and adds the containers that use it. */
 export function imagesOf(listed: readonly ImageName[], containers: readonly Container[]): readonly Image[] {
   const same = Map.groupBy(listed, ({ digest, name }) => digest || name);
   return [...same.values()].flatMap((group) => {
@@ -143,7 +142,7 @@ export function imagesOf(listed: readonly ImageName[], containers: readonly Cont
 
 const byName = (a: Image, b: Image): number => (nameOf(a) < nameOf(b) ? -1 : 1);
 
-/** By size (largest first) or by name. */
+/** Sorts by name, or by size with the largest first. */
 export function sortImages(images: readonly Image[], sort: ImageSort): readonly Image[] {
   if (sort === 'name') return images.toSorted(byName);
   return images.toSorted((a, b) => (b.bytes ?? -1) - (a.bytes ?? -1) || byName(a, b));

@@ -1,21 +1,21 @@
-/** Problems that Talos itself reports: `talosctl get diagnostics`, since Talos 1.8. */
+/** A diagnostic is a problem that Talos 1.8 or later reports through `talosctl get diagnostics`. */
 export interface Diagnostic {
-  /** E.g. "kubelet-csr". */
+  /** An example is "kubelet-csr". */
   readonly id: string;
   readonly message: string;
   readonly details: readonly string[];
-  /** Since when Talos says so, by the machine's clock, in ms since the epoch; null or missing if unknown. */
+  /** This is when Talos first reported it, if known, by the machine's clock, in ms since the epoch. */
   readonly since?: number | null;
 }
 
 /**
- * The page in Talos' documentation (`DocumentationURL`, pkg/machinery/resources/runtime/diagnostic.go); null if the ID
- * cannot be part of a URL.
+ * Follows `DocumentationURL` in pkg/machinery/resources/runtime/diagnostic.go. Returns null if the ID cannot be part of
+ * a URL.
  */
 export const documentationOf = ({ id }: Diagnostic): string | null =>
   /^[\w.-]+$/.test(id) ? `https://talos.dev/diagnostic/${id}` : null;
 
-/** Above this, the kernel will kill processes sooner or later. */
+/** Above this share of used memory, the kernel will kill processes sooner or later. */
 const fullMemoryShare = 0.95;
 
 export const isMemoryFull = (usedBytes: number, totalBytes: number): boolean =>

@@ -2,16 +2,15 @@ import { hasServiceFailed } from '../health.ts';
 
 export interface MachineEvent {
   readonly id: string;
-  /** When it was sent, by the node's clock, in ms since the epoch (whole seconds). */
+  /** This is when the event was sent, by the node's clock, in ms since the epoch (whole seconds). */
   readonly at: number;
-  /** Talos' name for it: ServiceStateEvent, MachineStatusEvent … */
+  /** This is Talos' name for the event type, e.g. ServiceStateEvent or MachineStatusEvent. */
   readonly kind: string;
-  /** The service, stage, sequence, phase, task or host name. */
+  /** This names the service, stage, sequence, phase, task or host. */
   readonly subject: string;
   readonly message: string;
 }
 
-/** If there are more, the oldest are dropped. */
 export const mostEvents = 1000;
 
 const kinds: Readonly<Record<string, string>> = {
@@ -26,10 +25,8 @@ const kinds: Readonly<Record<string, string>> = {
   ConfigValidationErrorEvent: 'config error',
 };
 
-/** What an event is about, in one or two words; Talos' own name if it is unknown. */
 export const eventKind = ({ kind }: MachineEvent): string => kinds[kind] ?? kind;
 
-/** Severity of an event: failed, not ready, or anything else. */
 export function eventWeight(event: MachineEvent): 'bad' | 'warning' | 'plain' {
   const { kind, message } = event;
   if (eventKind(event) === 'config error' || /^(FAILED\b|error:)/.test(message)) return 'bad';
@@ -39,7 +36,7 @@ export function eventWeight(event: MachineEvent): 'bad' | 'warning' | 'plain' {
   return isUnready || hasCrashed || /^RUNNING: Health check failed/.test(message) ? 'warning' : 'plain';
 }
 
-/** Adds new events, each only once. */
+/** Removes duplicates, and drops the oldest events beyond the limit. */
 export function withEvents(events: readonly MachineEvent[], more: readonly MachineEvent[]): readonly MachineEvent[] {
   if (more.length === 0) return events;
   const known = new Map([...events, ...more].map((event) => [event.id, event]));

@@ -2,48 +2,51 @@ import type { Mount } from '../file-systems.ts';
 
 export type FileKind = 'folder' | 'file' | 'link' | 'device' | 'pipe' | 'socket' | 'other';
 
-/** One row of `talosctl list -l`. */
+/** Describes one row of `talosctl list -l`. */
 export interface FileEntry {
-  /** Sanitised, one line. */
+  /** The name is sanitised and fits on one line. */
   readonly name: string;
-  /** False if the real name has characters that are not shown, so it cannot be requested. */
+  /** This is false if the real name has characters that are not shown, so the file cannot be requested. */
   readonly isWhole: boolean;
   readonly kind: FileKind;
-  /** In Go's format: "drwxr-xr-x". */
+  /** The mode is in Go's format, e.g. "drwxr-xr-x". */
   readonly mode: string;
   readonly userId: number;
   readonly groupId: number;
-  /** Its own size; for a directory without its content. */
+  /** For a directory, the size does not include its content. */
   readonly bytes: number;
-  /** In ms since the epoch, to the second; to the minute if older than half a year. null if it cannot be parsed. */
+  /**
+   * The time is in ms since the epoch, or null if it cannot be parsed. It is precise to the second, or to the minute if
+   * older than half a year.
+   */
   readonly modifiedAt: number | null;
-  /** Its SELinux label; null if it has none or talosctl does not report it. */
+  /** This is the SELinux label, or null if there is none or talosctl does not report it. */
   readonly label: string | null;
-  /** The target of a symbolic link, unresolved; null if it is not a link. */
+  /** This is the unresolved target of a symbolic link, or null for any other file. */
   readonly target: string | null;
 }
 
-/** The output of `talosctl list -l PATH`. */
+/** Holds the output of `talosctl list -l PATH`. */
 export interface Folder {
-  /** False if the path is not a directory: then the only entry is the file itself. */
+  /** If the path is not a directory, this is false and the only entry is the file itself. */
   readonly isFolder: boolean;
   readonly entries: readonly FileEntry[];
-  /** True if talosctl also reported a read error, for this directory or for another node in the same request. */
+  /** This is true if talosctl also reported a read error, for this directory or another node in the request. */
   readonly mayLack: boolean;
 }
 
-/** Directory levels to request at once. Talos scans every file below anyway. */
+/** This many directory levels are requested at once, since Talos scans every file below the path anyway. */
 export const usageLevels = 4;
 
-/** The output of `talosctl usage PATH`: total sizes of directories, some levels deep. */
+/** Holds the output of `talosctl usage PATH`, which gives total directory sizes several levels deep. */
 export interface Usage {
-  /** Paths relative to PATH, e.g. "lib/containerd"; "." is PATH itself. */
+  /** The names are relative to PATH, e.g. "lib/containerd". PATH itself is ".". */
   readonly folders: readonly { readonly name: string; readonly bytes: number }[];
-  /** As for a directory listing. */
+  /** This is true if talosctl also reported a read error. */
   readonly mayLack: boolean;
 }
 
-/** An absolute path without `.`, `..` and redundant slashes. Relative input starts from `folder`. */
+/** Returns a normalised absolute path. Relative input is resolved against `folder`. */
 export function pathFrom(folder: string, typed: string): string {
   const parts: string[] = [];
   for (const part of `${typed.startsWith('/') ? '' : `${folder}/`}${typed}`.split('/')) {
@@ -55,14 +58,14 @@ export function pathFrom(folder: string, typed: string): string {
 
 export const pathIn = (folder: string, name: string): string => (folder === '/' ? `/${name}` : `${folder}/${name}`);
 
-/** The parent directory and the name in it; null for `/`. */
+/** Returns the parent directory and the base name, or null for `/`. */
 export function parentOf(path: string): { readonly folder: string; readonly name: string } | null {
   const at = path.lastIndexOf('/');
   const name = path.slice(at + 1);
   return name === '' ? null : { folder: path.slice(0, at) || '/', name };
 }
 
-/** The file system of a path: the deepest mount point above it; if several mounts share it, the last one. */
+/** Finds the deepest mount point that contains the path. If several mounts share it, the last one wins. */
 export function mountOf(path: string, mounts: readonly Mount[]): Mount | null {
   const isAbove = ({ place }: Mount): boolean => place === '/' || path === place || path.startsWith(`${place}/`);
   return mounts
@@ -73,27 +76,27 @@ export function mountOf(path: string, mounts: readonly Mount[]): Mount | null {
     );
 }
 
-/** The relative path from a directory: "." for itself, "lib/containerd"; null if the path is outside. */
+/** Returns "." for the folder itself, and null for a path outside it. */
 function wayTo(folder: string, path: string): string | null {
   if (path === folder) return '.';
   const before = folder === '/' ? '/' : `${folder}/`;
   return path.startsWith(before) ? path.slice(before.length) : null;
 }
 
-/** Whether the usage of `folder` also covers the directories in `path`. */
+/** Checks whether the usage read for `folder` also covers the directories in `path`. */
 export function isMeasured(folder: string, path: string): boolean {
   const way = wayTo(folder, path);
   return way !== null && (way === '.' || way.split('/').length < usageLevels);
 }
 
-/** Total size of a directory and of each directory in it, in bytes. */
+/** Holds the total size of a directory and of each of its subdirectories, in bytes. */
 export interface FolderUsage {
-  /** null if not reported. */
+  /** This is null if talosctl did not report it. */
   readonly totalBytes: number | null;
   readonly folders: ReadonlyMap<string, number>;
 }
 
-/** @param measured - the directory whose usage was read */
+/** @param usageRoot - the directory whose usage was read */
 export function usageOf(usage: Usage, measured: string, path: string): FolderUsage {
   const way = wayTo(measured, path);
   const before = way === '.' ? '' : `${way}/`;
@@ -109,16 +112,15 @@ export function usageOf(usage: Usage, measured: string, path: string): FolderUsa
 
 export type FileSort = 'name' | 'size' | 'time';
 
-/** A directory entry with its total size, if known. */
 export interface SizedEntry {
   readonly entry: FileEntry;
-  /** null for special files, and for directories with unknown usage: their own size is not that of their content. */
+  /** This is the total size. It is null for special files, and for directories whose usage is unknown. */
   readonly bytes: number | null;
 }
 
 const byteOrder = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
 
-/** By name, by size (largest first) or by modification time (latest first). Unknown values come last. */
+/** Sorts by name, size (largest first) or modification time (latest first). Unknown values come last. */
 export function sortEntries(entries: readonly SizedEntry[], sort: FileSort): readonly SizedEntry[] {
   const value = ({ entry, bytes }: SizedEntry): number =>
     (sort === 'size' ? bytes : sort === 'time' ? entry.modifiedAt : null) ?? -1;
@@ -126,18 +128,18 @@ export function sortEntries(entries: readonly SizedEntry[], sort: FileSort): rea
 }
 
 /**
- * Where Talos and Kubernetes store secrets: the machine configuration (`/system/state`), keys and certificates
- * (`/system/secrets`, `/var/lib/kubelet/pki`; pkg/machinery/constants/constants.go), the etcd database, and secrets
- * mounted into pods.
+ * Talos and Kubernetes store secrets in these folders: the machine configuration (`/system/state`), keys and
+ * certificates (`/system/secrets`, `/var/lib/kubelet/pki`; see pkg/machinery/constants/constants.go), the etcd
+ * database, and secrets mounted into pods.
  */
 const places =
   /\/(system\/(state|secrets)|etc\/kubernetes|var\/lib\/etcd|var\/lib\/kubelet\/pki)(\/|$)|\/(kubernetes\.io~(secret|projected)|pki|secrets?|\.ssh|\.kube|\.talos)\//;
 
-/** File names of keys, kubeconfigs, talosconfigs, tokens and passwords; and the environment of a process. */
+/** Matches keys, kubeconfigs, talosconfigs, tokens, passwords and the environment of a process. */
 const names =
   /\.(key|pem|p12|pfx|jks|kdbx|age|asc|gpg)$|kubeconfig|talosconfig|secret|token|passw|credential|^id_(rsa|dsa|ecdsa|ed25519)$|^\.?(env|netrc|pgpass|dockerconfigjson)$|^environ$|^shadow-?$|^kcore$|^config\.ya?ml$/i;
 
-/** Whether a file may contain secrets, judging by its path. Rather one too many than one too few. */
+/** The check uses only the path, and errs on the side of caution. */
 export function mayHoldSecrets(path: string): boolean {
   return places.test(path) || names.test(path.slice(path.lastIndexOf('/') + 1));
 }

@@ -1,10 +1,9 @@
 /**
- * The fields of every document kind in a machine configuration, and which of them may be shown. Made from Talos' own
- * schemas, 1.7 to 1.14 (pkg/machinery/config/schemas/config.schema.json). Fields of newer versions stay hidden until
- * they are added here.
- *
- * `a` may be shown · `a!` is secret · `a~` holds any fields, which are judged by their names and values · `a(b c)` has
- * these fields · `a!(b c)` is secret except for these · `*` is any name. Lists are left out.
+ * This file lists the fields of each document kind in a machine configuration, and which may be shown. The list comes
+ * from pkg/machinery/config/schemas/config.schema.json of Talos 1.7 to 1.14. Newer fields stay hidden until they are
+ * added here.
+ * In the notation, `a` may be shown, `a!` is secret, and `a~` holds arbitrary fields that are checked by name and
+ * value. `a(b c)` has subfields, `a!(b c)` is secret except for them, and `*` matches any name. Lists are not marked.
  */
 const link = 'up mtu addresses(address routePriority) routes(destination gateway source metric mtu table) multicast';
 const encryption =
@@ -163,17 +162,16 @@ WireguardConfig: privateKey! listenPort firewallMark peers(publicKey presharedKe
 ZswapConfig: maxPoolPercent shrinkerEnabled
 `;
 
-/** What is known about a field of a machine configuration. */
 export interface KnownField {
-  /** `any`: may hold any fields, which are judged one by one. */
+  /** A field with the rule `any` may hold arbitrary subfields, which are checked one by one. */
   readonly rule: 'shown' | 'secret' | 'any';
-  /** Its subfields; for a secret field, only those that may be shown. null: it holds values. */
+  /** This is null for a leaf. For a secret field, it lists only the subfields that may be shown. */
   readonly fields: ReadonlyMap<string, KnownField> | null;
 }
 
 const rules: Readonly<Record<string, KnownField['rule']>> = { '!': 'secret', '~': 'any' };
 
-/** Parses `a b! c(d e)` from the end of `words` up to the closing bracket. */
+/** Parses `a b! c(d e)` up to the closing bracket. `words` is reversed, and is consumed from its end. */
 function readFields(words: string[]): ReadonlyMap<string, KnownField> {
   const fields = new Map<string, KnownField>();
   for (let word = words.pop(); word !== undefined && word !== ')'; word = words.pop()) {
@@ -188,7 +186,6 @@ function readFields(words: string[]): ReadonlyMap<string, KnownField> {
   return fields;
 }
 
-/** Every kind of document can have these. */
 const common = 'apiVersion kind name';
 
 function readKind(line: string): readonly [kind: string, field: KnownField] {
@@ -207,10 +204,7 @@ const kinds = new Map(
 
 const unknownKind = readKind('unknown:')[1];
 
-/**
- * The fields of a document.
- * @param kind - null for the main document, which has none
- */
+/** @param kind - null for the main v1alpha1 document, which has no kind */
 export function fieldsOfKind(kind: unknown): KnownField {
   return kinds.get(kind === null ? 'v1alpha1' : String(kind)) ?? unknownKind;
 }

@@ -1,83 +1,82 @@
 import type { LinkAddress } from '../address.ts';
 import { compareNames } from '../order.ts';
 
-/** A network link from `talosctl get links`. */
+/** Describes a link from `talosctl get links`. */
 export interface Link {
   readonly name: string;
-  /** Aliases, by which a configuration may name it, too; missing if there are none. */
+  /** A configuration may also refer to the link by these aliases. This is missing if there are none. */
   readonly otherNames?: readonly string[];
-  /** The kernel's index; null if not reported. */
+  /** This is the kernel's interface index, or null if it is not reported. */
   readonly index: number | null;
-  /** "ether", "loopback", "none" … */
+  /** Examples are "ether", "loopback" and "none". */
   readonly type: string;
-  /** "bridge", "bond", "vlan", "veth", "vxlan" …; empty for a physical device, and if not reported. */
+  /** Examples are "bridge", "bond", "vlan" and "veth". It is empty for a physical device, or if not reported. */
   readonly kind: string;
-  /** The kernel's value: "up", "down", "unknown", "lowerLayerDown", "dormant" … */
+  /** This is the kernel's value, e.g. "up", "down", "unknown", "lowerLayerDown" or "dormant". */
   readonly operationalState: string;
-  /** Whether ethtool reports a signal; null if not reported. */
+  /** The value comes from ethtool, and is null if it is not reported. */
   readonly hasCarrier: boolean | null;
   readonly mtu: number | null;
   readonly mac: string | null;
-  /** In Mbit/s; null if it has no speed, like virtual links. */
+  /** The speed is in Mbit/s. It is null for links without a speed, such as virtual ones. */
   readonly speedMegabits: number | null;
-  /** "Full" or "Half"; null if it does not apply. */
+  /** This is "Full" or "Half", or null if it does not apply. */
   readonly duplex: string | null;
   readonly driver: string | null;
-  /** The vendor's product name. */
   readonly product: string | null;
-  /** Index of the bridge or bond it belongs to; null if none. */
+  /** This is the index of the bridge or bond that the link belongs to, if any. */
   readonly masterIndex: number | null;
 }
 
-/** What a switch at the other end of a cable says of itself (LLDP), from Talos 1.15 on. */
+/** Holds what a directly connected switch announces through LLDP. Talos reports this from 1.15 on. */
 export interface Neighbor {
-  /** The link of the machine. */
+  /** This names the machine's own link to the switch. */
   readonly link: string;
-  /** Its name, else its address. */
+  /** This is the switch's name, or its address if it has no name. */
   readonly name: string;
   readonly port: string;
   readonly vlans: readonly number[];
 }
 
-/** A route from `talosctl get routes`. */
+/** Describes a route from `talosctl get routes`. */
 export interface Route {
-  /** Unique among the routes of the machine. */
+  /** The ID is unique among the routes of the machine. */
   readonly id: string;
-  /** null for the default route. */
+  /** This is null for the default route. */
   readonly destination: string | null;
   readonly gateway: string | null;
-  /** null for a route without a link, e.g. an unreachable one. */
+  /** This is null for a route without a link, e.g. an unreachable one. */
   readonly link: string | null;
   readonly metric: number | null;
-  /** "main", "local" …, or a number. */
+  /** This is a name such as "main" or "local", or a number. */
   readonly table: string;
   readonly family: string;
   readonly scope: string;
-  /** "unicast", "local", "broadcast", "unreachable" … */
+  /** Examples are "unicast", "local", "broadcast" and "unreachable". */
   readonly type: string;
-  /** What created it: "kernel", "boot", "static", "dhcp" … */
+  /** This names the origin of the route, e.g. "kernel", "boot", "static" or "dhcp". */
   readonly protocol: string;
-  /** The source address for traffic on this route; null if not set. */
+  /** This is the source address for traffic on the route, if one is set. */
   readonly source: string | null;
 }
 
-/** `talosctl get resolvers`. */
+/** Holds the output of `talosctl get resolvers`. */
 export interface Resolvers {
   readonly servers: readonly string[];
-  /** Reported since about Talos 1.10; empty before. */
+  /** Talos reports these since about 1.10. The list is empty on older versions. */
   readonly searchDomains: readonly string[];
 }
 
-/** `talosctl get timeservers`. */
+/** Holds the output of `talosctl get timeservers`. */
 export type TimeServers = readonly string[];
 
-/** Link kinds that Kubernetes and the kernel create. Bonds, VLANs and bridges belong to the machine. */
+/** Kubernetes and the kernel create links of these kinds. Bonds, VLANs and bridges belong to the machine. */
 const madeKinds = /^(veth|vxlan|geneve|dummy|ifb|ipip|ip6tnl|sit|gre|gretap|erspan|teql|netkit|tun)$/;
-/** Links with these names are theirs too, because some links do not report a kind. */
+/** Virtual links are also recognised by name, because some do not report a kind. */
 const madeNames =
   /^(lo|cni\d|veth|flannel|cilium|lxc|cali|vxlan|kube-|nodelocaldns|tunl\d|sit\d|ip6tnl\d|gre\d|gretap\d|erspan\d|teql\d|dummy\d|docker\d|antrea|weave|ovn|genev)/;
 
-/** Whether a link is virtual: the loopback, those of pods and of their overlay network. */
+/** The loopback, pod links and overlay network links count as virtual. */
 export function isVirtualLink({ name, type, kind }: Pick<Link, 'name' | 'type' | 'kind'>): boolean {
   // In a container, the machine's own links are ends of veth pairs.
   if (kind === 'veth' && /^eth\d+$/.test(name)) return false;
@@ -85,27 +84,27 @@ export function isVirtualLink({ name, type, kind }: Pick<Link, 'name' | 'type' |
 }
 
 /**
- * Whether a link is up; null if unknown. For the loopback and most virtual links the kernel reports "unknown"; then use
- * ethtool's value.
+ * Returns null if the state is unknown. The kernel reports "unknown" for the loopback and most virtual links, so
+ * ethtool's value is used for those.
  */
 export function isLinkUp({ operationalState, hasCarrier }: Link): boolean | null {
   if (operationalState === 'up') return true;
   return operationalState === 'unknown' || operationalState === '' ? hasCarrier : false;
 }
 
-/** The machine's own links first, up before down; then those of Kubernetes and the kernel, by name. */
+/** Puts the machine's own links before virtual ones, then up before down, and then sorts by name. */
 export function sortLinks(links: readonly Link[]): readonly Link[] {
   const rank = (link: Link): number => (isVirtualLink(link) ? 2 : 0) + (isLinkUp(link) === false ? 1 : 0);
   return links.toSorted((a, b) => rank(a) - rank(b) || compareNames(a.name, b.name));
 }
 
-/** A link with its depth below a bridge or bond. */
+/** `depth` is the nesting level of the link below a bridge or bond. */
 export interface PlacedLink {
   readonly link: Link;
   readonly depth: number;
 }
 
-/** In the order of `sortLinks`, but each link directly below its bridge or bond, if that is in the list. */
+/** Orders links like `sortLinks`, but puts each directly below its bridge or bond, if that is in the list. */
 export function placeLinks(links: readonly Link[]): readonly PlacedLink[] {
   const sorted = sortLinks(links);
   const indexes = new Set(sorted.map(({ index }) => index));
@@ -124,7 +123,7 @@ export function placeLinks(links: readonly Link[]): readonly PlacedLink[] {
   return [...tree, ...sorted.filter((link) => !placed.has(link)).map((link) => ({ link, depth: 0 }))];
 }
 
-/** The main table first, the table `local` last; default routes before others, lowest metric first. */
+/** Puts the `main` table first and `local` last. Default routes come before others, lowest metric first. */
 export function sortRoutes(routes: readonly Route[]): readonly Route[] {
   const rank = ({ table, destination }: Route): number =>
     (table === 'main' ? 0 : table === 'local' ? 4 : 2) + (destination === null ? 0 : 1);
@@ -138,7 +137,7 @@ export function sortRoutes(routes: readonly Route[]): readonly Route[] {
   );
 }
 
-/** Addresses of the machine's own links first, IPv4 before IPv6, global before the rest. */
+/** Puts the machine's own links first, then global addresses before the rest, and IPv4 before IPv6. */
 export function sortAddresses(addresses: readonly LinkAddress[]): readonly LinkAddress[] {
   const rank = ({ link, scope, family }: LinkAddress): number =>
     (isVirtualLink({ name: link, type: '', kind: '' }) ? 4 : 0) +
@@ -149,7 +148,7 @@ export function sortAddresses(addresses: readonly LinkAddress[]): readonly LinkA
   );
 }
 
-/** What a network device has transferred in one direction since it exists. */
+/** Counts what a network device has transferred in one direction since it was created. */
 export interface Traffic {
   readonly bytes: number;
   readonly packets: number;
@@ -157,32 +156,31 @@ export interface Traffic {
   readonly drops: number;
 }
 
-/** One line of /proc/net/dev. */
+/** Holds one line of /proc/net/dev. */
 export interface DeviceCounters {
   readonly device: string;
   readonly received: Traffic;
   readonly sent: Traffic;
 }
 
-/** A reading and its time, in ms since the epoch. */
+/** `at` is the time of the reading, in ms since the epoch. */
 interface CountersAt {
   readonly value: readonly DeviceCounters[];
   readonly at: number;
 }
 
-/** Transfer rates of a device between two readings. */
+/** Holds the transfer rates of a device between two readings. */
 export interface DeviceRate {
-  /** Bytes per second; null if the counter decreased, e.g. after a reboot. */
+  /** The rates are in bytes per second, and null if the counter decreased, e.g. after a reboot. */
   readonly received: number | null;
   readonly sent: number | null;
-  /** New errors in both directions; null if a counter decreased. */
+  /** This counts both directions, and is null if a counter decreased. */
   readonly newErrors: number | null;
   readonly newDrops: number | null;
 }
 
 const grown = (now: number, before: number): number | null => (now < before ? null : now - before);
 
-/** Sum of both directions. */
 export const errorsOf = ({ received, sent }: DeviceCounters): number => received.errors + sent.errors;
 export const dropsOf = ({ received, sent }: DeviceCounters): number => received.drops + sent.drops;
 
@@ -196,9 +194,7 @@ function rateOf(now: DeviceCounters, before: DeviceCounters, seconds: number): D
   };
 }
 
-/**
- * Rates by device from two readings; empty without a first reading or if no time passed. New devices have no rate yet.
- */
+/** The result is empty if there is no earlier reading or no time has passed. New devices have no rate yet. */
 export function deviceRates(now: CountersAt, before: CountersAt | null): ReadonlyMap<string, DeviceRate> {
   const seconds = before === null ? 0 : (now.at - before.at) / 1000;
   if (before === null || seconds <= 0) return new Map();

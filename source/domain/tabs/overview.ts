@@ -1,7 +1,7 @@
 import { timeSince } from '../age.ts';
 import { farText } from '../duration.ts';
 
-/** `get systeminformation`: the machine according to its firmware; null for missing values. */
+/** Holds the firmware's description of the machine, from `get systeminformation`. Missing values are null. */
 export interface SystemInformation {
   readonly manufacturer: string | null;
   readonly product: string | null;
@@ -9,7 +9,7 @@ export interface SystemInformation {
   readonly serial: string | null;
 }
 
-/** `get processors.hardware.talos.dev`. */
+/** The data comes from `get processors.hardware.talos.dev`. */
 export interface Processor {
   readonly socket: string;
   readonly product: string | null;
@@ -18,7 +18,7 @@ export interface Processor {
   readonly maxMegahertz: number | null;
 }
 
-/** `get memorymodules`: empty slots have no size. */
+/** The data comes from `get memorymodules`. An empty slot has no size. */
 export interface MemoryModule {
   readonly slot: string;
   readonly bytes: number | null;
@@ -27,13 +27,13 @@ export interface MemoryModule {
   readonly megatransfers: number | null;
 }
 
-/** `get timestatus`. */
+/** The data comes from `get timestatus`. */
 export interface TimeStatus {
   readonly synced: boolean;
   readonly syncDisabled: boolean;
 }
 
-/** /proc/loadavg: average number of processes that ran or waited for a disk, over 1, 5 and 15 minutes. */
+/** /proc/loadavg averages the processes that ran or waited for a disk over 1, 5 and 15 minutes. */
 export interface LoadAverage {
   readonly one: number;
   readonly five: number;
@@ -41,25 +41,23 @@ export interface LoadAverage {
 }
 
 /**
- * `talosctl time`: the node asks its first time server during the request. The duration of that response is not
- * subtracted (machined's v1alpha1_time.go), so the clock's error is only accurate to that.
+ * For `talosctl time`, the node queries its first time server during the request. The duration of that query is not
+ * subtracted (v1alpha1_time.go in machined), which limits the accuracy of the offset.
  */
 export interface TimeCheck {
   readonly server: string;
-  /** How far the node is ahead of the server; negative if it is behind. */
+  /** This is how far the node is ahead of the server. It is negative if the node is behind. */
   readonly aheadMs: number;
 }
 
-/** Above this, etcd complains about its members' clocks (its rafthttp/probing_status.go). In ms. */
+/** Above this offset, etcd warns about its members' clocks (rafthttp/probing_status.go in etcd). */
 const clockToleranceMs = 1000;
 
-/** Whether the node's clock error is worth mentioning. */
 export const isClockOff = ({ aheadMs }: TimeCheck): boolean => Math.abs(aheadMs) > clockToleranceMs;
 
-/** From here on, the delay of the network does not matter. */
+/** At this offset and above, the network delay is negligible. */
 const farMs = 120_000;
 
-/** The clock's offset, including network delay. */
 export function timeCheckText({ server, aheadMs }: TimeCheck): string {
   const far = Math.abs(aheadMs);
   const side = aheadMs > 0 ? 'ahead of' : 'behind';

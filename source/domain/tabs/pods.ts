@@ -1,25 +1,25 @@
 import { containerParts } from '../logs/source.ts';
 import type { Container, ContainerUse } from './containers.ts';
 
-/** What Kubernetes knows of a container, and Talos does not. */
+/** Holds the details of a container that Kubernetes knows and Talos does not. */
 export interface ContainerReport {
   readonly name: string;
   readonly restarts: number;
-  /** Why it is not running, e.g. "ImagePullBackOff"; null if it is. */
+  /** This is the reason why the container is not running, e.g. "ImagePullBackOff", or null if it is. */
   readonly waiting: string | null;
-  /** Why it last ended, e.g. "OOMKilled"; null if it never did. */
+  /** An example is "OOMKilled". It is null if the container has never exited. */
   readonly lastEnd: string | null;
   readonly memoryLimitBytes: number | null;
   readonly cpuLimitCores: number | null;
 }
 
-/** A pod that Kubernetes has assigned to a node. */
+/** Describes a pod that Kubernetes has assigned to a node. */
 export interface PodReport {
-  /** `NAMESPACE/NAME`. */
+  /** The format is `NAMESPACE/NAME`. */
   readonly id: string;
   readonly node: string;
   readonly phase: string;
-  /** What Kubernetes says about a container that waits; empty if none does. */
+  /** This is Kubernetes' message about a waiting container, or empty if none is waiting. */
   readonly message: string;
   readonly containers: readonly ContainerReport[];
 }
@@ -28,7 +28,7 @@ export interface PodUse {
   readonly id: string;
   readonly memoryBytes: number;
   readonly cpuSeconds: number;
-  /** In percent of one core; null until there are two readings. */
+  /** This is in percent of one core, and null until there are two readings. */
   readonly cpuPercent: number | null;
 }
 
@@ -37,9 +37,8 @@ export type PodSort = 'name' | 'cpu' | 'memory' | 'restarts';
 const sumOf = (values: readonly number[]): number => values.reduce((sum, value) => sum + value, 0);
 
 /**
- * The use of each pod, by its ID. Talos reports zero for a pod's own row, so its containers are added up.
- *
- * @param shares - see `containerShares`
+ * Maps each pod ID to its usage. Talos reports zero for a pod's own row, so its containers are added up.
+ * @param cpuPercents - see `getContainerCpuPercents`
  */
 export function podUses(
   uses: readonly ContainerUse[],
@@ -59,11 +58,11 @@ export function podUses(
   return new Map(pods);
 }
 
-/** The busiest first: by CPU once that is known, otherwise by memory. */
+/** Puts the busiest pod first, by CPU once that is known, and otherwise by memory. */
 export const byLoad = (a: PodUse | undefined, b: PodUse | undefined): number =>
   (b?.cpuPercent ?? -1) - (a?.cpuPercent ?? -1) || (b?.memoryBytes ?? -1) - (a?.memoryBytes ?? -1);
 
-/** Containers taken together. They only have a limit if each of them has one. */
+/** The total has a limit only if every container has one. */
 export function totalOf(containers: readonly ContainerReport[]): Omit<ContainerReport, 'name'> {
   const limit = (limits: readonly (number | null)[]): number | null =>
     limits.length === 0 || limits.includes(null) ? null : sumOf(limits.map(Number));
@@ -77,10 +76,10 @@ export function totalOf(containers: readonly ContainerReport[]): Omit<ContainerR
   };
 }
 
-/** A pod with all that is known of it. */
+/** Combines what Talos and Kubernetes report about a pod. */
 export interface NodePod {
   readonly id: string;
-  /** What Talos lists: its sandbox, then its containers. Empty if the pod never started. */
+  /** These are Talos' rows for the sandbox and then the containers. There are none if the pod never started. */
   readonly rows: readonly Container[];
   readonly use: PodUse | undefined;
   readonly report: PodReport | undefined;
@@ -95,7 +94,7 @@ const orders: Readonly<Record<PodSort, (a: NodePod, b: NodePod) => number>> = {
   restarts: (a, b) => restartsOf(b) - restartsOf(a),
 };
 
-/** The pods that Talos lists, and before them those that Kubernetes still waits for. */
+/** Pending pods that only Kubernetes knows about come before the pods that Talos lists. */
 export function nodePods(
   containers: readonly Container[],
   uses: ReadonlyMap<string, PodUse>,

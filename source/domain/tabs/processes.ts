@@ -1,20 +1,20 @@
-/** One row of `talosctl processes`. */
+/** Describes one row of `talosctl processes`. */
 export interface Process {
   readonly pid: number;
-  /** One letter, as in /proc/PID/stat: R, S, D, Z, T, I … */
+  /** The state is one letter, as in /proc/PID/stat, e.g. R, S, D, Z, T or I. */
   readonly state: string;
   readonly threads: number;
-  /** CPU time since its start, in seconds. */
+  /** This is the total CPU time since the process started. */
   readonly cpuSeconds: number;
-  /** Rounded by talosctl ("218 MB"), so accurate to half of the last digit. null if not reported. */
+  /** talosctl rounds the sizes ("218 MB"), so they are approximate. They are null if not reported. */
   readonly virtualBytes: number | null;
   readonly residentBytes: number | null;
-  /** Its SELinux label; null if it has none or talosctl does not report it (before 1.8). */
+  /** This is the SELinux label, or null if there is none or talosctl does not report it (before 1.8). */
   readonly label: string | null;
   readonly command: string;
 }
 
-/** Two readings of one node, with their times in ms since the epoch. */
+/** Holds two readings of one node, with their times in ms since the epoch. */
 export interface Two<T> {
   readonly now: T;
   readonly at: number;
@@ -22,15 +22,15 @@ export interface Two<T> {
   readonly beforeAt: number;
 }
 
-/** Percent of one CPU, to a tenth; null if the two readings cannot give a value. */
+/** Returns the usage in percent of one CPU, to a tenth, or null if the two readings give no valid value. */
 export function processCpuPercent(seconds: number, before: number, elapsedMs: number): number | null {
   if (elapsedMs <= 0 || seconds < before) return null;
   return Math.round(((seconds - before) * 1_000_000) / elapsedMs) / 10;
 }
 
 /**
- * CPU usage of each process between two readings, in percent of one CPU like in top, by PID. If the command changed or
- * the CPU time decreased, the PID belongs to a new process.
+ * Maps each PID to its CPU usage between two readings, in percent of one CPU as in top. If the command changed or the
+ * CPU time decreased, the PID belongs to a new process.
  */
 export function processorShares({ now, at, before, beforeAt }: Two<readonly Process[]>): ReadonlyMap<number, number> {
   const known = new Map(before.map((process) => [process.pid, process]));
@@ -47,7 +47,7 @@ export type ProcessSort = 'cpu' | 'memory' | 'pid' | 'command';
 
 type Compare = (a: Process, b: Process) => number;
 
-/** @param shares - by PID; processes without one come last, by total CPU time */
+/** When sorting by CPU, processes that are missing from `cpuPercents` come last, by total CPU time. */
 export function sortProcesses(
   processes: readonly Process[],
   sort: ProcessSort,
@@ -63,7 +63,7 @@ export function sortProcesses(
   return processes.toSorted((a, b) => orders[sort](a, b) || a.pid - b.pid);
 }
 
-/** Parent processes by PID; null: no parent could be read. `all`: total number of processes. */
+/** `byPid` maps a PID to its parent, or to null if that could not be read. `all` counts all processes. */
 export interface Parents {
   readonly byPid: Readonly<Record<string, number | null>>;
   readonly all: number;
@@ -75,8 +75,8 @@ export interface Placed {
 }
 
 /**
- * The processes as a tree, children below parents, each level in the given order. A process with an unknown parent is
- * at the top level. A cycle of parents drops no process.
+ * Lists children below their parents, keeping the given order on each level. A process with an unknown parent goes to
+ * the top level. No process is dropped, even if the parents form a cycle.
  */
 export function processTree(sorted: readonly Process[], { byPid }: Parents): readonly Placed[] {
   const known = new Set(sorted.map(({ pid }) => pid));

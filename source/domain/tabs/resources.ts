@@ -1,62 +1,57 @@
-/** A resource type from `talosctl get rd`. */
+/** Describes a resource type from `talosctl get rd`. */
 export interface ResourceType {
-  /** Its full name in lower case, the only unique one: "members.cluster.talos.dev". */
+  /** This is the full name in lower case, e.g. "members.cluster.talos.dev". No other name is unique. */
   readonly name: string;
-  /** As in talosctl's tables: "Member". */
+  /** This is the name in talosctl's tables, e.g. "Member". */
   readonly title: string;
   readonly aliases: readonly string[];
-  /** The default namespace for `get`. */
+  /** This is the default namespace for `get`. */
   readonly namespace: string;
-  /** May contain secrets: its values stay hidden until the user asks for them. */
+  /** A sensitive type may contain secrets, so its values stay hidden until the user asks for them. */
   readonly isSensitive: boolean;
   readonly columns: readonly PrintColumn[];
 }
 
-/** A column that `get` prints for this type, besides the common ones. */
+/** Describes a column that `get` prints for a type, besides the common ones. */
 export interface PrintColumn {
   readonly title: string;
-  /** The field it shows, as in `ResourceField`; null if its expression is more than a field name. */
+  /** This is a path as in `ResourceField`, or null if the column's expression is more than a field name. */
   readonly path: string | null;
 }
 
-/** The output of `talosctl get TYPE` for one node. */
+/** Holds the output of `talosctl get TYPE` for one node. */
 export interface ResourceTable {
-  /** All columns except NODE; titles can repeat. */
+  /** The NODE column is left out. Titles can repeat. */
   readonly columns: readonly string[];
-  /** One cell per column. */
   readonly rows: readonly (readonly string[])[];
 }
 
-/** A complete resource as YAML. */
 export interface ResourceText {
   readonly text: string;
-  /** Its own type name in lower case; null if it cannot be read. */
+  /** This is the resource's own type name in lower case, or null if it cannot be read. */
   readonly type: string | null;
-  /** Its secrets are not in it, because the role may not read them. */
+  /** This is true if the secrets are left out because the role may not read them. */
   readonly isRedacted: boolean;
-  /** The spec if it is a text, like a machine configuration; null if it is not a multi-line text. */
+  /** This is the spec if it is a multi-line text, such as a machine configuration, and otherwise null. */
   readonly specText: string | null;
-  /**
-   * The spec of a machine configuration without secrets and comments; null for other types and if it is not valid YAML.
-   */
+  /** This is a machine configuration without secrets and comments. It is null for other types or invalid YAML. */
   readonly hiddenSpecText: string | null;
 }
 
-/** Safe as an argument for `get`: not a flag, and only printable characters. */
+/** An argument for `get` is safe if it is not a flag and has only printable characters. */
 export function isWord(word: string): boolean {
   return word !== '' && word.length <= 253 && !word.startsWith('-') && !/[\p{C}\s]/u.test(word);
 }
 
 /**
- * Types whose values stay hidden until the user asks for them, in addition to those that `get rd` marks as sensitive,
- * because that may not have been read. Rather one too many (Sensitivity in pkg/machinery/resources of
- * siderolabs/talos). Some of them are readable for every role in Talos: the arguments of extensions and of Talos
- * itself, and META, which has the passphrase of STATE.
+ * These types stay hidden until the user asks for them, even if `get rd`, which marks sensitive types, has not been
+ * read. The pattern errs on the side of caution (see Sensitivity in pkg/machinery/resources of siderolabs/talos). Talos
+ * lets every role read some of them: the arguments of extensions and of Talos itself, and META, which holds the
+ * passphrase of STATE.
  */
 const sensitiveNames =
   /machineconfig|secret|cert|token|kubeconfig|encryption|manifest|registr|siderolink|linkspec|operatorspec|deviceconfig|auditpolicy|authentication|kubespanidentit|trustd|osroot|maintenance|extensionserviceconfig|environment|metakey|etcfile|^configs\b/;
 
-/** Short names of some of them. */
 const sensitiveAliases = new Set(['mc', 'mcs', 'osroot', 'os-root', 'env', 'meta', 'mk', 'mks']);
 
 /** @param name - a type's full name or an alias */
@@ -69,47 +64,46 @@ const secretKey =
   /token|secret|passw|passphrase|credential|authorization|pre_?shared|salt|(?<!public[_-]?)key(?:data)?$|^(keys|auth|psk|cookie)$/i;
 
 /**
- * Fields that may hold anything: files written to the machine, Kubernetes manifests, arguments of programs and virtual
- * machines, HTTP request headers.
+ * These fields may hold anything, such as files written to the machine, Kubernetes manifests, arguments of programs and
+ * virtual machines, or HTTP request headers.
  */
 const holdsAnything = /^(contents?|stringData|binaryData|userData|kubeconfig|env|environment|variables|\w*headers?)$/i;
 
-/** Whether the values below a field, or in a column, with this name are secret, whatever the type. */
+/** Checks whether a field or column with this name holds secret values, in any resource type. */
 export const isSecretKey = (key: string): boolean => secretKey.test(key) || holdsAnything.test(key);
 
 /**
- * Credentials in a URL: `https://user:password@host`, `?jointoken=…`, `&sig=…`. All repeats in these patterns are
- * limited, because the text may be long or made to be slow.
+ * Matches credentials in a URL, e.g. `https://user:password@host`, `?jointoken=…` or `&sig=…`. Every repetition in
+ * these patterns is bounded, because the text may be long or crafted to be slow to match.
  */
 const inUrl = /:\/\/[^/\s@]{1,500}@|[?&][^?=&\s]{0,60}(?:token|secret|passw|key|auth|credential|sig)[^?=&\s]{0,60}=/i;
-/** In an argument of the kernel or a program: `--token=…`, `password: …`. */
+/** Matches a secret in a kernel or program argument, e.g. `--token=…` or `password: …`. */
 const inArgument = /(?:token|secret|passw|passphrase|api-?key|auth-?key)[\w.-]{0,60}[=:]\s{0,60}[^\s]/i;
-/** The same with the value as a separate word, also in a list: `--token …`. */
+/** Matches a secret that follows its flag as a separate word or list item, e.g. `--token …`. */
 const behindFlag =
   /(?:^|[\s"',])--?[\w-]{0,60}(?:token|secret|passw|passphrase|api-?key|auth-?key)[\w-]{0,60}["']?[\s,]{1,20}["']?[^\s"',\]-]/i;
-/** Common tokens: JSON in base64, and known prefixes. */
+/** Matches base64-encoded JSON, and tokens with well-known prefixes. */
 const tokens = /\b(?:eyJ|gh[opsu]_|github_pat_|glpat-|tskey-|xox[abp]-)[\w-]{15}/;
-/** PEM, plain or in base64, except certificates. */
+/** Matches any PEM block except a certificate, whether plain or base64-encoded. */
 const pem = /-----BEGIN (?!CERTIFICATE)|LS0tLS1CRUdJTiB(?!DRVJUSUZJQ0FURS)/;
 
 const secretLooks = [inUrl, inArgument, behindFlag, tokens, pem];
 
-/** Whether a text looks like it contains a secret, whatever its name. */
 export const isSecretText = (text: string): boolean => secretLooks.some((look) => look.test(text));
 
-/** Whether the next word in a list of arguments is a secret: `--token`. */
+/** Checks for a flag such as `--token`, which means that the next argument is a secret. */
 export const isSecretFlag = (word: unknown): boolean =>
   typeof word === 'string' && /^--?\w/.test(word) && isSecretKey(word.replace(/^-+/, ''));
 
-/** One value in a resource's spec. */
+/** Holds one value of a resource's spec. */
 export interface ResourceField {
-  /** Its path: "status.ready", "routes[0].via"; empty if the spec is a single value. */
+  /** Examples are "status.ready" and "routes[0].via". The path is empty if the spec is a single value. */
   readonly path: string;
   /** A list of plain values is a single field, as JSON. */
   readonly text: string;
 }
 
-/** A resource as last reported by `get TYPE --watch`. */
+/** Holds a resource as last reported by `get TYPE --watch`. */
 export interface WatchedResource {
   readonly id: string;
   readonly namespace: string;
@@ -118,36 +112,36 @@ export interface WatchedResource {
   readonly fields: readonly ResourceField[];
 }
 
-/** An event of `get TYPE --watch`: a resource exists or was created, changed, or was deleted. */
+/** The events come from `get TYPE --watch`, which also reports existing resources as created. */
 export interface WatchEvent {
   readonly event: 'created' | 'updated' | 'destroyed';
   readonly resource: WatchedResource;
-  /** Time of its last change, by the node's clock, in ms since the epoch; null if not reported. */
+  /** This is when the resource last changed, if reported, by the node's clock, in ms since the epoch. */
   readonly at: number | null;
 }
 
 export interface FieldChange {
   readonly path: string;
-  /** null if the field did not exist. */
+  /** This is null if the field did not exist. */
   readonly before: string | null;
   readonly after: string | null;
 }
 
 export interface ResourceChange extends Omit<WatchEvent, 'resource'> {
-  /** Counts up from the start of the stream. */
+  /** Changes are numbered from the start of the stream. */
   readonly number: number;
   readonly id: string;
   readonly version: string;
   readonly changes: readonly FieldChange[];
 }
 
-/** The state of watching one type. */
+/** Holds the state of a watch on one resource type. */
 export interface ResourceWatch {
-  /** By namespace and ID. */
+  /** The keys are NAMESPACE/ID. */
   readonly resources: ReadonlyMap<string, WatchedResource>;
-  /** Newest last. A stream starts by reporting all existing resources as created; these are included. */
+  /** The newest change is last. The list includes the initial `created` events for existing resources. */
   readonly changes: readonly ResourceChange[];
-  /** True if there are more resources than we keep. */
+  /** This is true if there are more resources than `maxWatchedResources`. */
   readonly isCut: boolean;
 }
 
@@ -155,10 +149,8 @@ export const noWatch: ResourceWatch = { resources: new Map(), changes: [], isCut
 
 const mostResources = 2000;
 const mostChanges = 500;
-/** Per change. */
 const mostFields = 20;
 
-/** Names of the fields that differ. */
 export function changedFields(
   before: readonly ResourceField[],
   after: readonly ResourceField[],
@@ -171,7 +163,6 @@ export function changedFields(
     .map((path) => ({ path, before: was.get(path) ?? null, after: is.get(path) ?? null }));
 }
 
-/** The watch after applying new events. */
 export function withWatchEvents(watch: ResourceWatch, events: readonly WatchEvent[]): ResourceWatch {
   if (events.length === 0) return watch;
   const resources = new Map(watch.resources);
@@ -192,10 +183,8 @@ export function withWatchEvents(watch: ResourceWatch, events: readonly WatchEven
 }
 
 /**
- * Changes that are really new, newest first, i.e. without the resources that existed when the stream began.
- *
- * @param known - "ID version" of each resource known to exist; null: unknown, so leave out everything reported as
- * created
+ * Returns the changes, newest first, without the resources that already existed when the stream started.
+ * @param known - "ID version" of each existing resource; if null, all initial `created` events are left out
  */
 export function newChanges({ changes }: ResourceWatch, known: ReadonlySet<string> | null): readonly ResourceChange[] {
   const wasTouched = new Set<string>();
@@ -209,7 +198,6 @@ export function newChanges({ changes }: ResourceWatch, known: ReadonlySet<string
   return changes.filter(isNew).toReversed();
 }
 
-/** Whether a field is secret, by its name or its value. */
 export function isSecretField({ path, text }: ResourceField): boolean {
   return path.split(/[.[\]]/).some(isSecretKey) || isSecretText(text);
 }

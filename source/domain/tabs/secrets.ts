@@ -1,22 +1,20 @@
 import { fieldsOfKind, type KnownField } from './known-fields.ts';
 import { isSecretFlag, isSecretKey, isSecretText } from './resources.ts';
 
-/** Replaces a secret. */
 export const hiddenMark = '●●● hidden';
 
 /**
- * A text of a resource that Talos has marked with `redactedBy`: from 1.15 on a word stands for each secret that the role may
- * not read (pkg/machinery/redactable of siderolabs/talos).
+ * From Talos 1.15 on, a resource with `redactedAnnotation` has the word REDACTED in place of each secret that the role
+ * may not read (pkg/machinery/redactable in siderolabs/talos).
  */
 export const withHiddenMarks = (text: string): string => text.replaceAll('REDACTED', hiddenMark);
 
-/** The annotation of such a resource. */
 export const redactedBy = 'talos.dev/redacted';
 
-/** Replaces a value that may be secret. */
+/** The value of an unknown field is hidden because it may be secret. */
 const unknownMark = `${hiddenMark}: unknown field`;
 
-/** Keys and hashes look like this, on one or more lines. The only such text worth reading is a certificate. */
+/** Matches keys and hashes, on one or more lines. Of such texts, only certificates are worth showing. */
 const base64 = /^\s*[A-Za-z0-9+/_-]{40,}={0,2}(?:\s|$)/;
 const certificate = 'LS0tLS1CRUdJTiBDRVJUSUZJQ0FUR';
 
@@ -30,7 +28,6 @@ function isPublic(encoded: string): boolean {
   }
 }
 
-/** Whether a text looks like a secret, whatever its field. */
 export const looksSecret = (text: string): boolean =>
   isSecretText(text) || (base64.test(text) && !isPublic(text.trimStart()));
 
@@ -53,7 +50,7 @@ function mapFields(fields: Fields, change: (key: string, value: unknown) => unkn
   );
 }
 
-/** Names of environment variables may be shown: `NAME=value`, or `{name: NAME, value: …}` as in a container. */
+/** Keeps the name visible, both in `NAME=value` and in a container's `{name: NAME, value: …}`. */
 function hideVariable(variable: unknown): unknown {
   if (isFields(variable) && typeof variable.name === 'string')
     return { ...(hideAll(variable) as Fields), name: variable.name };
@@ -65,11 +62,11 @@ function hideVariable(variable: unknown): unknown {
 const isEnvironment = (key: string, value: unknown): value is readonly unknown[] =>
   /^env(ironment)?$/.test(key) && Array.isArray(value);
 
-/** `{name: X-Api-Key, value: …}`, at any level. */
+/** Detects pairs such as `{name: X-Api-Key, value: …}`, at any level. */
 const isNamedSecret = ({ name }: Fields, key: string): boolean =>
   key === 'value' && typeof name === 'string' && isSecretKey(name);
 
-/** For places that allow any field, e.g. the configuration of a Kubernetes component: judge by name and value. */
+/** Detects secrets by name and value in free-form data, e.g. the configuration of a Kubernetes component. */
 export function withoutLikelySecrets(value: unknown): unknown {
   if (typeof value === 'string') return looksSecret(value) ? hiddenMark : value;
   if (Array.isArray(value))
@@ -91,7 +88,7 @@ function withoutFields(value: unknown, field: KnownField, mark: string): unknown
   });
 }
 
-/** @param mark - replaces values of unknown fields */
+/** @param placeholder - replaces the values of unknown fields */
 function shown(value: unknown, field: KnownField, mark: string): unknown {
   if (field.rule === 'any') return withoutLikelySecrets(value);
   if (field.fields !== null) return withoutFields(value, field, field.rule === 'secret' ? hiddenMark : mark);
@@ -102,28 +99,25 @@ function shown(value: unknown, field: KnownField, mark: string): unknown {
   return typeof value === 'string' && isSecretText(value) ? hiddenMark : value;
 }
 
-/**
- * One value of a document without its secrets.
- * @param key - the field in `holder` with this value
- */
+/** Returns `value` without its secrets, treating it as the field `key` of `parent`. */
 export function shownField(holder: KnownField, key: string, value: unknown): unknown {
   const whole = shown({ [key]: value }, holder, unknownMark);
   return isFields(whole) ? Object.values(whole)[0] : whole;
 }
 
 /**
- * A document of a machine configuration without its secrets. Shows only fields known to be harmless. Unknown fields and
- * documents stay hidden.
+ * Keeps only the fields of a machine configuration document that are known to be harmless. Unknown fields and documents
+ * stay hidden.
  */
 export function withoutSecrets(document: unknown): unknown {
   const kind = isFields(document) && 'kind' in document ? document.kind : null;
   return shown(document, fieldsOfKind(kind), unknownMark);
 }
 
-/** A machine configuration as lines. Both versions are free of control characters. */
+/** Holds two versions of a machine configuration as lines. Both are free of control characters. */
 export interface ConfigurationText {
-  /** As stored by Talos, with comments and secrets. */
+  /** This is the text as Talos stores it, with comments and secrets. */
   readonly whole: readonly string[];
-  /** Without comments and secrets; null if it is not valid YAML or too long to parse: then show nothing. */
+  /** This omits comments and secrets. If the YAML is invalid or too long, it is null and nothing may be shown. */
   readonly hidden: readonly string[] | null;
 }

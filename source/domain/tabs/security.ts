@@ -1,23 +1,23 @@
 import { isFrom } from '../minors.ts';
 
-/** `get securitystate`; null for values this Talos does not report. */
+/** The data comes from `get securitystate`. A value is null if this Talos version does not report it. */
 export interface SecurityState {
   readonly secureBoot: boolean;
-  /** False if it booted with GRUB. */
+  /** This is false if the machine booted with GRUB. */
   readonly bootedWithUki: boolean | null;
   readonly moduleSignatureEnforced: boolean | null;
-  /** "disabled", "enabled, permissive", "enabled, enforcing". */
+  /** The values are "disabled", "enabled, permissive" and "enabled, enforcing". */
   readonly selinux: string | null;
-  /** "disabled", "enabled", "enabled, strict". */
+  /** The values are "disabled", "enabled" and "enabled, strict". */
   readonly fips: string | null;
-  /** Fingerprints of the keys that signed the image and its TPM measurements; null if there are none. */
+  /** These are the fingerprints of the keys, if any, that signed the image and its TPM measurements. */
   readonly ukiSigningKey: string | null;
   readonly pcrSigningKey: string | null;
 }
 
 /**
- * The Talos minor that introduced each field (SecurityStateSpec in the API references of Talos 1.6 to 1.11;
- * siderolabs/talos pull requests 10639 and 12001).
+ * The versions come from SecurityStateSpec in the API references of Talos 1.6 to 1.11, and from pull requests 10639 and
+ * 12001 of siderolabs/talos.
  */
 export const cameWith = {
   bootedWithUki: '1.10',
@@ -26,7 +26,7 @@ export const cameWith = {
   moduleSignatureEnforced: '1.12',
 } as const satisfies Partial<Record<keyof SecurityState, string>>;
 
-/** Talos omits values that are false or disabled. Fill them in if this version knows the field. */
+/** Talos omits values that are false or disabled, so they are filled in if the version supports the field. */
 export function withLeftOut(state: SecurityState, talosVersion: string | null): SecurityState {
   const isTold = (field: keyof typeof cameWith): boolean => isFrom(cameWith[field], talosVersion) === true;
   const { bootedWithUki, moduleSignatureEnforced, selinux, fips } = state;
@@ -39,7 +39,7 @@ export function withLeftOut(state: SecurityState, talosVersion: string | null): 
   };
 }
 
-/** Kernel arguments that weaken protection, and their effect (Linux, admin-guide/kernel-parameters). */
+/** The effects are described in admin-guide/kernel-parameters of the Linux documentation. */
 export const weakeningArguments: Readonly<Record<string, string>> = {
   'mitigations=off': 'the kernel does not mitigate processor flaws, e.g. Spectre and Meltdown',
   'pti=off': 'programs may be able to read the memory of the kernel (Meltdown)',
@@ -52,15 +52,15 @@ export const weakeningArguments: Readonly<Record<string, string>> = {
   'selinux=0': 'SELinux is off',
 };
 
-/** Protection settings from the kernel command line. The rest is never kept, because it may contain tokens. */
+/** Only these settings are retained from the kernel command line, because the rest may contain tokens. */
 export interface KernelProtection {
-  /** Keys of `weakeningArguments`. */
+  /** The entries are keys of `insecureKernelArgEffects`. */
   readonly weakening: readonly string[];
-  /** `lockdown=`: "integrity" or "confidentiality"; null if not set. */
+  /** This is the value of `lockdown=`, either "integrity" or "confidentiality", or null if it is not set. */
   readonly lockdown: string | null;
 }
 
-/** @param words - of the command line; if an argument is there twice, the last one counts */
+/** Takes the words of the kernel command line. If an argument appears twice, the last one counts. */
 export function kernelProtection(words: readonly string[]): KernelProtection {
   const last = new Map(words.map((word) => [word.split('=')[0] ?? '', word]));
   const lockdown = last.get('lockdown')?.slice('lockdown='.length) ?? '';
@@ -71,14 +71,14 @@ export function kernelProtection(words: readonly string[]): KernelProtection {
 }
 
 export interface VolumeEncryption {
-  /** "STATE", "EPHEMERAL", "u-data", … */
+  /** Examples are "STATE", "EPHEMERAL" and "u-data". */
   readonly name: string;
-  /** What it was unlocked with, e.g. "luks2"; null if not encrypted. */
+  /** This is the encryption provider, e.g. "luks2", or null if the volume is not encrypted. */
   readonly provider: string | null;
-  /** Kinds of its keys: "static", "nodeID", "kms", "tpm"; empty if not reported. */
+  /** Lists the key kinds ("static", "nodeID", "kms", "tpm"). It is empty if they are not reported. */
   readonly keys: readonly string[];
-  /** Keys from the machine configuration that could not be written to the disk, and why. */
+  /** Lists the configured keys that could not be written to the disk, with the reasons. */
   readonly failedKeys: readonly string[];
-  /** False until Talos has prepared it. Before that, its encryption is unknown. */
+  /** This is false until Talos has prepared the volume. Until then, its encryption is unknown. */
   readonly isReady: boolean;
 }

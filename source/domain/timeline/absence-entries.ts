@@ -5,7 +5,7 @@ import type { KnownBoot } from './known-boots.ts';
 import { machineKey } from './notes.ts';
 import { forHowLong, type JoinedSpell, lengthText, stillLasts, timesOfSpell } from './spells.ts';
 
-/** A planned reboot that takes longer is a problem, in ms. */
+/** A planned reboot that takes longer than this counts as a problem. */
 const overdueMs = 15 * minute;
 
 export const nextTimeAdvice =
@@ -27,10 +27,8 @@ const done: Readonly<Record<string, string>> = {
   install: 'installed',
 };
 
-/** E.g. "shut down" for "shutdown". */
 export const deedWords = (deed: string): string => done[deed] ?? 'rebooted';
 
-/** E.g. "shutdown". */
 function deedOf(absence: Absence): string {
   const { ours, boot } = absence;
   if (boot?.cause === 'upgrade' || ours.some(({ kind }) => kind === 'upgrade')) return 'upgrade';
@@ -83,7 +81,10 @@ function plannedBoot(absence: Absence, boot: KnownBoot, down: readonly string[])
   return calm('boot', `${deedWords(deed)}${by}`, down);
 }
 
-/** An orderly reboot may leave the reset reason as it was, so it only explains a stop that is known to be unexpected. */
+/**
+ * An orderly reboot may leave the old reset reason in place, so the reason explains only a stop that is known to be
+ * unexpected.
+ */
 const lastReset = ({ hardware }: KnownBoot): readonly string[] =>
   hardware === null ? [] : [`Last hardware reset, which may be older: ${hardware}.`];
 
@@ -108,7 +109,7 @@ function unexpectedStop({ hardware, detail }: KnownBoot, down: string | null): W
   };
 }
 
-/** @param down - e.g. "down for 4 min"; null if that is unknown */
+/** @param down - the downtime as text, e.g. "down for 4 min", or null if it is unknown */
 function unplannedBoot({ from, isFirst, spell }: Absence, boot: KnownBoot, down: string | null): Words {
   const versions =
     from !== null && boot.version !== null && from !== boot.version ? `Talos ${from} → ${boot.version}` : null;
@@ -155,12 +156,12 @@ function withBoot(absence: Absence, boot: KnownBoot, { now, spans }: TimelineCon
     };
   }
   if (planned) return { ...moment, ...plannedBoot(absence, boot, []) };
-  // A quiet kernel writes nothing for hours, so its last line is only the earliest time of the stop.
+  // A quiet kernel logs nothing for hours, so its last line gives only the earliest possible stop time.
   const down = at - last < 60 * minute ? `down for up to ${lengthText(at - last)}` : null;
   return { ...moment, notBefore: last, ...unplannedBoot(absence, boot, down) };
 }
 
-/** A machine that is away as planned; null if it is overdue. */
+/** Returns null if the machine is overdue. */
 function plannedAbsence(absence: Absence, spell: JoinedSpell, now: number, details: readonly string[]): Words | null {
   const [deed, by] = [deedOf(absence), byWhom(absence)];
   if (deed === 'shutdown' || deed === 'reset') return calm('boot', `${deedWords(deed)}${by}`, details);
@@ -197,7 +198,7 @@ function withoutBoot(absence: Absence, spell: JoinedSpell, { now, spans }: Timel
   return { ...times, ...words, series, log: { id: 'kernel', at: spell.at, isBeforeBoot: false } };
 }
 
-/** The entry of one absence, before it is joined with those of other machines. */
+/** Builds the entry for one absence, before it is merged with those of other machines. */
 export function absenceDraft(absence: Absence, context: TimelineContext): EntryDraft | null {
   const { machine, boot, spell } = absence;
   const rest = boot ? withBoot(absence, boot, context) : spell && withoutBoot(absence, spell, context);
@@ -210,7 +211,7 @@ export function absenceDraft(absence: Absence, context: TimelineContext): EntryD
   );
 }
 
-/** A machine that stops again and again is one incident. */
+/** Merges the repeated stops of one machine into a single incident. */
 export function joinBootLoops(drafts: readonly EntryDraft[]): readonly EntryDraft[] {
   const stops = drafts.filter(({ series }) => series?.name === 'stopped');
   const seriesOf = new Map(stops.map(({ key, series }) => [key, series]));

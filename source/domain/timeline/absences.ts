@@ -5,28 +5,28 @@ import { type KnownBoot, knownBoots } from './known-boots.ts';
 import { type MachineNotes, type NotedMachine, notesOf } from './notes.ts';
 import { type JoinedSpell, joinSpells } from './spells.ts';
 
-/** One time that a machine was away. It has a boot, a spell, or both. */
+/** Describes one occasion on which a machine was down. It has a boot, an observed period, or both. */
 export interface Absence {
   readonly machine: NotedMachine;
-  /** The boot that ended it; null if it did not reboot, or is still away. */
+  /** This boot ended the absence. It is null if the machine did not reboot or is still down. */
   readonly boot: KnownBoot | null;
-  /** What a live view saw of it. */
+  /** This is the downtime as a live view observed it. */
   readonly spell: JoinedSpell | null;
-  /** The commands of this program that caused it, oldest first. */
+  /** These commands of talos-tui caused the absence. The oldest comes first. */
   readonly ours: readonly PastChange[];
-  /** The Talos that it ran before; null if unknown. */
+  /** This is the Talos version that the machine ran before, or null if it is unknown. */
   readonly from: string | null;
-  /** Nothing is known of an earlier boot. */
+  /** This is true if no earlier boot is known. */
   readonly isFirst: boolean;
 }
 
-/** A live view notices this much later that a machine has left or returned, in ms. */
+/** A live view may take this long to notice that a machine has gone down or come back. */
 const lateMs = 90_000;
 
 export const takesDown = ({ restarts, kind }: PastChange): boolean =>
   restarts || kind === 'shutdown' || kind === 'reset';
 
-/** @param since - the boot before: an older command has had its effect */
+/** @param since - the time of the previous boot, by which older commands have already taken effect */
 function causesOf(
   { boot, spell }: Pick<Absence, 'boot' | 'spell'>,
   changes: readonly PastChange[],
@@ -40,17 +40,17 @@ function causesOf(
     if (!change.restarts) return !spell?.sawStart || at - change.at < 30 * minute;
     return at < (change.endedAt === null ? change.at + 30 * minute : change.endedAt + 10 * minute);
   };
-  // An upgrade may be installed long before the reboot that starts it.
+  // An upgrade may be installed long before the reboot that activates it.
   return recent.some(isCause) ? recent.filter((one) => isCause(one) || one.kind === 'upgrade') : [];
 }
 
-/** The times that one machine was away, those with a boot first. */
+/** Absences that ended with a boot come first. */
 export function absencesOf({ machine, notes }: MachineNotes, { spans, changes }: TimelineContext): readonly Absence[] {
   const boots = knownBoots(notes);
   const own = changes.filter(({ node }) => node === machine.address);
   const away = notesOf(notes, 'spell').filter(({ what }) => what === 'silent' || what === 'leaving');
   const times = boots.map(({ at }) => at);
-  // Spells on both sides of a boot are two absences, however close they are.
+  // Periods on opposite sides of a boot are separate absences, however close they are.
   const byBoot = Map.groupBy(away, ({ at, what }) =>
     times.findLast((boot) => boot < at - (what === 'silent' ? minute / 2 : 0)),
   );
@@ -59,10 +59,10 @@ export function absencesOf({ machine, notes }: MachineNotes, { spans, changes }:
   let from: string | null = null;
   for (const [index, boot] of boots.entries()) {
     const endsWith = ({ at, until, sawEnd }: JoinedSpell): boolean => {
-      // A silence that begins after a boot belongs to it only if the machine then returns without another one.
+      // Downtime that starts after a boot belongs to that boot only if the machine returns without another.
       if (at > boot.at) return at <= boot.at + lateMs && sawEnd && (times[index + 1] ?? Infinity) > until;
       if (boot.at <= until + lateMs) return !sawEnd || until >= boot.at - minute / 2;
-      // Its log may show that it was running all along.
+      // The machine's log may show that it was running all along.
       const ranOn = (boot.previousEndedAt ?? 0) > until;
       return !sawEnd && !ranOn && !spans.some((span) => span.at > until && span.at < boot.at - lateMs);
     };
@@ -87,11 +87,11 @@ export function absencesOf({ machine, notes }: MachineNotes, { spans, changes }:
   return absences;
 }
 
-/** The stage in which a machine was seen going down; null if it was not. */
+/** Returns the stage in which the machine was observed going down, or null if it was not observed. */
 export const leavingStage = ({ spell }: Absence): string | null =>
   spell?.parts.find(({ what }) => what === 'leaving')?.subject ?? null;
 
-/** Talos buffers its log, so the lines of an orderly end may be missing: what was seen or done here counts more. */
+/** Talos buffers its log, so the shutdown lines may be missing. Our own commands and observations come first. */
 export const isPlanned = (absence: Absence): boolean =>
   absence.ours.length > 0 ||
   leavingStage(absence) !== null ||

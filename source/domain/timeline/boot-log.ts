@@ -1,21 +1,20 @@
 import { kernelHead } from '../logs/format-system.ts';
 import type { LogMoment } from '../logs/source.ts';
 
-/** A line of /var/log/kernel.log. */
+/** Holds one line of /var/log/kernel.log. */
 export interface KeptLine {
-  /** As it was written. */
+  /** This is the raw line. */
   readonly text: string;
-  /** null for a line that continues the one before it, or was cut off in its header. */
+  /** This is null for a line that continues the previous one, or whose header was cut off. */
   readonly writer: 'kernel' | 'talos' | 'other' | null;
   readonly message: string;
-  /** In ms since the epoch, corrected for a clock that was set later; null if it is unknown. */
+  /** The time is in ms since the epoch, or null if unknown. It is corrected if the clock was set later. */
   readonly at: number | null;
 }
 
-/** The lines of one boot. */
 export interface BootLog {
   readonly lines: readonly KeptLine[];
-  /** False if its first lines were rotated away. */
+  /** This is false if the first lines of the boot were lost to log rotation. */
   readonly hasStart: boolean;
   readonly startedAt: number | null;
 }
@@ -43,18 +42,18 @@ function linesOf(text: string): readonly KeptLine[] {
 const isOfKernel = (line: KeptLine | undefined, words: RegExp): boolean =>
   line?.writer === 'kernel' && words.test(line.message);
 
-/** An arm64 kernel prints this before its version. */
+/** An arm64 kernel prints this line before its version. */
 const armStart = /^Booting Linux on physical CPU /;
 
 const startsBoot = (line: KeptLine, before: KeptLine | undefined): boolean =>
   isOfKernel(line, armStart) || (isOfKernel(line, /^Linux version /) && !isOfKernel(before, armStart));
 
-/** No Talos that keeps its logs is older than this, so an earlier time is from a clock that was not set. */
+/** No Talos version that saves its logs is older than this, so an earlier time comes from an unset clock. */
 const earliest = Date.UTC(2025, 0);
 
 const unitMs: Readonly<Record<string, number>> = { h: 3_600_000, m: 60_000, s: 1000, ms: 1 };
 
-/** By how much the first synchronisation moved the clock, in ms. Go prints a duration as "-491234h5m6.7s". */
+/** Returns how far the first time sync moved the clock. Go prints a duration as "-491234h5m6.7s". */
 function jumpOf({ message }: KeptLine): number {
   const [, sign, duration = ''] = /^adjusting time \(jump\) by (-?)([\d.hms]{1,40}) /.exec(message) ?? [];
   const parts = [...duration.matchAll(/([\d.]+)(ms|h|m|s)/g)];
@@ -62,10 +61,10 @@ function jumpOf({ message }: KeptLine): number {
   return Number.isNaN(ms) ? 0 : sign ? -ms : ms;
 }
 
-/** A smaller jump cannot be told from the time that a boot takes. In ms. */
+/** A smaller jump cannot be distinguished from the time that a boot takes. */
 const leastJump = 120_000;
 
-/** What to add to the time of each line, because the machine booted with a wrong clock. */
+/** Returns a function that gives the offset to add to a line's time if the machine booted with a wrong clock. */
 function correctionOf(lines: readonly KeptLine[]): (at: number, index: number) => number {
   const start = lines.find(({ at }) => at !== null)?.at ?? 0;
   const synced = lines.findIndex((line) => line.writer === 'talos' && /^adjusting time /.test(line.message));
@@ -97,7 +96,7 @@ function bootLogOf(written: readonly KeptLine[], isCorrect: boolean): BootLog {
 const isSameStart = (a: number | null | undefined, b: number | null | undefined): boolean =>
   typeof a === 'number' && typeof b === 'number' && Math.abs(a - b) <= 2000;
 
-/** Splits a kept kernel log into its boots, oldest first. The lines are not sanitised. */
+/** Splits a saved kernel log into its boots, oldest first. The lines are not sanitised. */
 export function splitBoots(text: string): readonly BootLog[] {
   const groups: KeptLine[][] = [];
   for (const line of linesOf(text)) {
@@ -116,10 +115,13 @@ export function splitBoots(text: string): readonly BootLog[] {
   return boots;
 }
 
-/** Two sources may disagree this much about when a machine booted. In ms. */
+/** Two sources may disagree by this much about when a machine booted. */
 const sameBootMs = 10 * 60_000;
 
-/** The boot that ran at a moment, or the one before the boot that began then; without a moment, the previous one. */
+/**
+ * Finds the boot that was running at the moment or, with `isBeforeBoot`, the boot before the one that started then.
+ * Without a moment, it returns the previous boot.
+ */
 export function bootLogAt(boots: readonly BootLog[], moment: LogMoment | undefined): BootLog | undefined {
   if (!moment) return boots.at(-2);
   const { at, isBeforeBoot } = moment;

@@ -1,13 +1,15 @@
 import { type BootLog, type KeptLine, splitBoots } from './boot-log.ts';
 import type { MemoryKill, PastBoot } from './types.ts';
 
-/* test/fixtures/matched-words.txt has the source of each wording. Only text that a pattern allows leaves this file. */
+/*
+ * test/fixtures/matched-words.txt gives the source of each log message that is matched here. Log text is passed on only
+ * if a pattern allows it.
+ */
 
 type Reason = Pick<PastBoot, 'cause' | 'detail'>;
 
 const requested = (detail: string): Reason => ({ cause: 'requested', detail });
 
-/** What starts a way down. */
 const requests: readonly (readonly [RegExp, Reason])[] = [
   [/^reboot via API received/, requested('reboot')],
   [/^shutdown via API received/, requested('shutdown')],
@@ -21,13 +23,16 @@ const requests: readonly (readonly [RegExp, Reason])[] = [
 
 const sequence = /^(reboot|shutdown|reset|upgrade|stageUpgrade) sequence: \d/;
 
-/** Talos may refuse a request, so it only counts if the machine goes down this soon. An upgrade pulls its image first. */
+/**
+ * Talos may refuse a request, so a request counts only if the machine goes down within this time. The limit allows for
+ * an upgrade, which pulls its image first.
+ */
 const requestHoldsMs = 15 * 60_000;
 
 const isSoon = (from: number | null, to: number | null): boolean =>
   from === null || to === null || to - from <= requestHoldsMs;
 
-/** The last request among these lines, unless it is too old at this time. */
+/** Returns the last request in the lines, unless it is too old at the time `at`. */
 function requestIn(lines: readonly KeptLine[], at: number | null): Reason | null {
   for (const line of lines.toReversed()) {
     const reason = requests.find(([words]) => words.test(line.message))?.[1];
@@ -36,7 +41,7 @@ function requestIn(lines: readonly KeptLine[], at: number | null): Reason | null
   return null;
 }
 
-/** Talos reboots itself after these. A request cancels the boot too, but then another sequence follows. */
+/** Talos reboots itself after these failures. A request also cancels a boot, but another sequence then follows. */
 const failure = /^(boot|upgrade) sequence: failed|^controller runtime goroutine error/;
 
 function failureIn(own: readonly KeptLine[], nextStart: number | null): Reason | null {
@@ -44,14 +49,14 @@ function failureIn(own: readonly KeptLine[], nextStart: number | null): Reason |
   const line = own[index];
   if (!line || own.slice(index).some(({ message }) => sequence.test(message))) return null;
   const what = failure.exec(line.message)?.[1] ?? 'controller runtime';
-  // A boot that a request has cancelled may be the last thing that reached the disk.
+  // If a request cancelled the boot, the failure may be the last line that reached the disk.
   if (what !== 'upgrade' && requestIn(own, line.at)) return null;
   const task = own.slice(0, index).findLast(({ message }) => /^(?:task|phase) \w{1,40} \S+ failed/.test(message));
   const step = task && isSoon(task.at, line.at) ? `, at ${task.message.split(' ')[1]}` : '';
   return isSoon(own.at(-1)?.at ?? null, nextStart) ? { cause: 'failed', detail: `its ${what} failed${step}` } : null;
 }
 
-/** How a boot was ended; null if nothing says so. */
+/** Returns null if the log does not show how the boot ended. */
 function wayDownOf({ lines }: BootLog, nextStart: number | null): Reason | null {
   const own = lines.filter(({ writer }) => writer === 'talos');
   const failed = failureIn(own, nextStart);
@@ -73,7 +78,7 @@ function versionOf({ lines }: BootLog): string | null {
   return null;
 }
 
-/** Talos 1.13 logs that it has installed an image, and waits for an ordinary reboot. */
+/** Talos 1.13 logs that it has installed an image, and then waits for an ordinary reboot. */
 function hasInstalled({ lines }: BootLog): boolean {
   const last = lines.findLast(
     ({ writer, message }) => writer === 'talos' && /^(?:starting upgrade|upgrade failed): /.test(message),
@@ -81,10 +86,9 @@ function hasInstalled({ lines }: BootLog): boolean {
   return last?.message.startsWith('starting upgrade') === true;
 }
 
-/** A call trace is at most this many lines long. */
 const traceLines = 80;
 
-/** A panic rarely reaches the disk, but the bug that led to it may be the last thing that did. */
+/** A panic rarely reaches the disk, but the kernel bug that caused it may be the last entry that did. */
 function crashOf({ lines }: BootLog): string | null {
   const said = lines.filter(({ writer }) => writer === 'kernel').map(({ message }) => message);
   const [bug] = said.slice(-traceLines).flatMap((one) => /^kernel BUG at [\w./-]{1,80}:\d+/.exec(one) ?? []);
@@ -96,7 +100,7 @@ function reasonOf(before: BootLog | undefined, boot: BootLog): Reason {
   const reason = wayDownOf(before, boot.startedAt);
   if (reason === null) return { cause: 'unexpected', detail: crashOf(before) };
   const [from, to] = [versionOf(before), versionOf(boot)];
-  // Talos 1.14 writes nothing about an upgrade to this log, so only the version tells.
+  // Talos 1.14 writes nothing about an upgrade to this log, so only the version reveals it.
   const isOther = from !== null && to !== null && from !== to;
   const isUpgrade =
     reason.cause === 'upgrade' ||
@@ -104,7 +108,7 @@ function reasonOf(before: BootLog | undefined, boot: BootLog): Reason {
   return isUpgrade ? { cause: 'upgrade', detail: to } : reason;
 }
 
-/** The most telling first: a processor may report several. */
+/** A processor may report several reasons, so the most informative ones come first. */
 const resetReasons: readonly (readonly [RegExp, string])[] = [
   [/thermal/, 'the CPU reached its thermal limit'],
   [/uncorrected error|parity error/, 'an uncorrectable hardware error reset the machine'],
@@ -128,12 +132,12 @@ function hardwareOf({ lines }: BootLog): string | null {
 
 const podUidIn = (cgroup: string): string | null => /\/pod([\da-f-]{32,36})/.exec(cgroup)?.[1] ?? null;
 
-/** The kernel kills all processes of a container, each with a line of its own. In ms. */
+/** The kernel logs a line for each killed process of a container. Lines this close count as one kill. */
 const oneKillMs = 2000;
 
 const killed = /^(?:Memory cgroup )?[Oo]ut of memory[^:]*: Killed process \d+ \(([ -~]{1,16}?)\) /;
 
-/** @param summary - the last one that the kernel printed before a kill; it names the victim's cgroup */
+/** @param summary - the kernel's last `oom-kill:` line before the kill, which names the victim's cgroup */
 function killOf({ writer, message, at }: KeptLine, summary: KeptLine | null): MemoryKill | null {
   if (at === null) return null;
   if (writer === 'talos' && message.startsWith('Sending SIGKILL to cgroup')) {
@@ -159,7 +163,7 @@ function memoryKillsOf(lines: readonly KeptLine[]): readonly MemoryKill[] {
   return kills;
 }
 
-/** The boots in the content of /var/log/kernel.log, oldest first. The last one is the current one. */
+/** Parses the content of /var/log/kernel.log. The oldest boot comes first, and the current one last. */
 export function parseBoots(text: string): readonly PastBoot[] {
   const logs = splitBoots(text);
   return logs.map((log, index) => {
@@ -169,14 +173,14 @@ export function parseBoots(text: string): readonly PastBoot[] {
       startedAt: log.startedAt,
       previousEndedAt: before?.lines.findLast(({ at }) => at !== null)?.at ?? null,
       ...reason,
-      // An orderly reboot with kexec does not reset the hardware, whose reason may then be an old one.
+      // An orderly reboot with kexec does not reset the hardware, so the reset reason may be stale.
       hardware: reason.cause === 'unexpected' ? hardwareOf(log) : null,
       memoryKills: memoryKillsOf(log.lines),
     };
   });
 }
 
-/** What `dmesg` says of the current boot. Any role may read it, on any Talos. */
+/** `dmesg` covers only the current boot, but any role may read it on any Talos version. */
 export function parseDmesg(lines: readonly string[]): Pick<PastBoot, 'hardware' | 'memoryKills'> {
   const log = splitBoots(lines.join('\n')).at(-1);
   return { hardware: log ? hardwareOf(log) : null, memoryKills: memoryKillsOf(log?.lines ?? []) };

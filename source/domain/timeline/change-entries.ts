@@ -17,18 +17,18 @@ import { unseenSince } from './spells.ts';
 const change = (kind: EntryDraft['kind'], at: number, text: string) =>
   ({ ...momentAt(at), kind, gravity: 'calm', text, series: { name: text, withinMs: 30 * minute } }) as const;
 
-/** Each note with the one before it, if they differ: two programs may each have noted the same change. */
+/** Pairs each note with the previous one if they differ. Two instances may have noted the same change. */
 const pairsOf = <T>(notes: readonly T[], valueIn: (note: T) => unknown): readonly (readonly [T, T])[] =>
   notes.flatMap((note, index) => {
     const before = notes[index - 1];
     return before === undefined || valueIn(before) === valueIn(note) ? [] : [[before, note] as const];
   });
 
-/** Whether such a command ran shortly before `at`, or since `notBefore`. */
+/** Returns ", by you" if one of the commands ran shortly before `at`, or since `notBefore`. */
 const byYou = (changes: readonly PastChange[], at: number, notBefore = at): string =>
   changes.some((one) => one.end !== 'failed' && one.at <= at && one.at > notBefore - 10 * minute) ? ', by you' : '';
 
-/** A kernel and Talos may both report a kill, and so may two readings. In ms. */
+/** The same kill may be reported by both the kernel and Talos, or by two readings. */
 export const sameKillMs = 3000;
 
 function killDrafts({ machine, notes }: MachineNotes): readonly EntryDraft[] {
@@ -67,7 +67,7 @@ function killDrafts({ machine, notes }: MachineNotes): readonly EntryDraft[] {
   );
 }
 
-/** Memory kills, new kubelets, and configurations that came from elsewhere. */
+/** Covers memory kills, new kubelet versions and configuration changes made outside talos-tui. */
 export function machineDrafts(own: MachineNotes, { changes, spans }: TimelineContext): readonly EntryDraft[] {
   const { machine, notes } = own;
   const nodes = entryNodes(machine);
@@ -92,7 +92,7 @@ export function machineDrafts(own: MachineNotes, { changes, spans }: TimelineCon
   return [...killDrafts(own), ...kubelets, ...configured];
 }
 
-/** Members that joined or left etcd. */
+/** Covers members that joined or left etcd. */
 export function memberDrafts(
   notes: readonly TimelineNote[],
   { changes, spans }: TimelineContext,
@@ -149,7 +149,7 @@ function commandWords(one: PastChange): CommandWords {
   }
 }
 
-/** What was done with this program. @param changes - without those that another entry already tells */
+/** Covers commands run through talos-tui. `changes` must omit those that another entry already reports. */
 export function commandDrafts(
   changes: readonly PastChange[],
   machines: readonly NotedMachine[],

@@ -4,22 +4,22 @@ import type { NotedMachine } from './notes.ts';
 import type { WatchedSpan } from './spells.ts';
 import type { TimelineEntry } from './types.ts';
 
-/** What every rule of the timeline needs beside the notes. */
+/** Holds what every timeline rule needs besides the notes. */
 export interface TimelineContext {
-  /** The time of the last look. */
+  /** This is the time of the last observation. */
   readonly now: number;
   readonly spans: readonly WatchedSpan[];
-  /** Oldest first, and placed: see `placeChanges`. */
+  /** The changes are sorted oldest first, and have been through `placeChanges`. */
   readonly changes: readonly PastChange[];
 }
 
-/** An entry that may still be joined with others. */
+/** A draft is an entry that may still be merged with others. */
 export interface EntryDraft extends TimelineEntry {
-  /** Drafts of the same `name` that follow each other within `withinMs` become one entry. */
+  /** Drafts with the same `name` that follow each other within `withinMs` become one entry. */
   readonly series?: {
     readonly name: string;
     readonly withinMs: number;
-    /** For that entry, if the drafts are not all the same; otherwise the first one's text. */
+    /** Builds the text of the merged entry. Without it, the first draft's text is used. */
     readonly text?: (count: number, all: readonly TimelineEntry[]) => string;
     readonly advice?: string;
   };
@@ -28,7 +28,6 @@ export interface EntryDraft extends TimelineEntry {
 export const entryNodes = (machine: NotedMachine | null): TimelineEntry['nodes'] =>
   machine ? [{ name: machine.name, address: machine.address }] : [];
 
-/** An entry without a duration. */
 export const momentAt = (at: number) => ({ at, endedAt: null, isOngoing: false, details: [] }) as const;
 
 const gravities: readonly TimelineEntry['gravity'][] = ['bad', 'warning', 'calm'];
@@ -68,11 +67,11 @@ function asOne(first: EntryDraft, drafts: readonly EntryDraft[]): EntryDraft {
 const isPlannedChange = ({ kind, gravity }: EntryDraft): boolean =>
   gravity === 'calm' && (kind === 'upgrade' || kind === 'boot');
 
-/** Makes one entry of each series. @returns oldest first */
+/** Merges each series into one entry, and returns the entries oldest first. */
 export function joinSeries(drafts: readonly EntryDraft[]): readonly EntryDraft[] {
   const groups: EntryDraft[][] = [];
   const latest = new Map<string, EntryDraft[]>();
-  /** By address: when the entry with the machine's last planned change begins. */
+  /** Maps each address to the start of the entry that holds the machine's last planned change. */
   const changedAt = new Map<string, number>();
   for (const draft of drafts.toSorted((a, b) => a.at - b.at)) {
     const { name, withinMs } = draft.series ?? { name: draft.key, withinMs: -1 };
@@ -80,7 +79,7 @@ export function joinSeries(drafts: readonly EntryDraft[]): readonly EntryDraft[]
     const last = group.at(-1);
     const start = group[0]?.at ?? draft.at;
     const changed = isPlannedChange(draft) ? draft.nodes.map(({ address }) => address) : [];
-    // Joining an earlier entry would hide a second change of the same machine, or turn their order around.
+    // Joining an earlier entry would hide a second change to the same machine, or reverse their order.
     const isInOrder = changed.every((address) => (changedAt.get(address) ?? -Infinity) < start);
     const joins = last !== undefined && draft.at - last.at <= withinMs && isInOrder;
     for (const address of changed) changedAt.set(address, joins ? start : draft.at);

@@ -33,15 +33,15 @@ import type { TimelineEntry } from './types.ts';
 export interface TimelineInput {
   readonly notes: readonly TimelineNote[];
   readonly nodes: readonly NodeRecord[];
-  /** Oldest first, and placed: see `placeChanges`. */
+  /** The changes are sorted oldest first, and have been through `placeChanges`. */
   readonly changes: readonly PastChange[];
-  /** The time of the last look. */
+  /** This is the time of the last observation. */
   readonly now: number;
 }
 
-/** Services and etcd need this long to recover after a machine is back, or after a command. In ms. */
+/** Services and etcd need this long to recover after a machine is back, or after a command. */
 const recoveryMs = 5 * minute;
-/** An election, or a member that lags for a moment, is over sooner. In ms. */
+/** An election, or a member that lags briefly, takes less time than this and is ignored. */
 const flickerMs = 15_000;
 
 const spellWords = {
@@ -83,7 +83,7 @@ function spellDraft(
   };
 }
 
-/** The last event of a service that Talos has started, but that has not passed a health check yet. */
+/** Matches the last event of a service that has started but has not passed a health check yet. */
 const startEvent = /^Started task |started with PID|^Service started as goroutine/;
 
 /** A service counts as unhealthy from its start until a check passes, which takes up to a minute. */
@@ -110,7 +110,7 @@ function spellDrafts(
 
 const endOf = ({ at, endedAt, isOngoing }: TimelineEntry, now: number): number => (isOngoing ? now : (endedAt ?? at));
 
-/** Whether it began with the incident, and did not outlast it by much. */
+/** Checks whether the part started during the incident and did not outlast it by much. */
 const isDuring = (part: TimelineEntry, whole: TimelineEntry, now: number): boolean =>
   part.at >= whole.at - minute && endOf(part, now) <= endOf(whole, now) + recoveryMs;
 
@@ -124,19 +124,19 @@ const isLaterFailure = (part: TimelineEntry, whole: TimelineEntry, now: number):
   part.at - endOf(whole, now) > minute / 2 &&
   endOf(part, now) - part.at >= minute;
 
-/** An election belongs to the start or the end of an incident, not to all the days that it may last. */
+/** An election belongs to an incident only near its start or end, since the incident may last for days. */
 const isAtEdgeOf = (part: TimelineEntry, whole: TimelineEntry, now: number): boolean =>
   isDuring(part, whole, now) &&
   [whole.at, whole.endedAt ?? whole.at].some((at) => Math.abs(part.at - at) <= recoveryMs);
 
-/** The only endpoint takes the whole cluster out of sight when it reboots. */
+/** If the only endpoint reboots, the whole cluster becomes unreachable. */
 function explainsSilence(part: TimelineEntry, whole: TimelineEntry, now: number): boolean {
   if (whole.gravity === 'calm' && isDuring(part, whole, now)) return true;
   const bootAt = whole.log?.isBeforeBoot ? whole.log.at : null;
   return bootAt !== null && !part.isOngoing && bootAt >= part.at && bootAt <= endOf(part, now);
 }
 
-/** Makes a detail of each part that belongs to an incident. @returns the incidents, and the parts that belong to none */
+/** Adds each part to the details of its incident. Returns the incidents and the parts that belong to none. */
 function absorb(
   incidents: readonly EntryDraft[],
   parts: readonly EntryDraft[],
@@ -197,7 +197,7 @@ const contextOf = ({ notes, changes, now }: TimelineInput): TimelineContext => (
   spans: watchedSpans(notesOf(notes, 'watch')),
 });
 
-/** The boots that followed an unexpected stop or a failure of Talos, oldest first, by the address of their machine. */
+/** Maps each address to the boots that followed an unexpected stop or a Talos failure, oldest first. */
 export function unexpectedBoots(input: TimelineInput): ReadonlyMap<string, readonly KnownBoot[]> {
   const context = contextOf(input);
   const { of } = notesByMachine(input.notes, input.nodes);
@@ -208,7 +208,7 @@ export function unexpectedBoots(input: TimelineInput): ReadonlyMap<string, reado
   return new Map(input.nodes.map((node) => [node.address, bootsOf(node)]));
 }
 
-/** Everything that happened in the last 30 days, oldest first. One incident is one entry. */
+/** Returns one entry for each incident or change of the last 30 days, oldest first. */
 export function timelineEntries(input: TimelineInput): readonly TimelineEntry[] {
   const { notes, nodes, changes, now } = input;
   const context = contextOf(input);
@@ -217,7 +217,7 @@ export function timelineEntries(input: TimelineInput): readonly TimelineEntry[] 
   const ofAll = (what: Lesser) => machines.flatMap((machine) => spellDrafts(what, machine, context));
   const ofCluster = (what: Lesser) => spellDrafts(what, { machine: null, notes }, context);
   const isOwnPart = (part: EntryDraft, whole: EntryDraft) => isOnNodeOf(part, whole) && isDuring(part, whole, now);
-  // A new configuration tells more than that its reboot was ours.
+  // A configuration change keeps its own entry, because the entry for its reboot does not mention it.
   const told = new Set(absences.flatMap(({ ours }) => ours).filter(({ kind }) => kind !== 'configure'));
   const commands = commandDrafts(
     changes.filter((one) => !told.has(one)),
@@ -228,7 +228,7 @@ export function timelineEntries(input: TimelineInput): readonly TimelineEntry[] 
   const [withOwn, unexplained] = absorb(
     away,
     [...ofAll('service'), ...ofAll('member'), ...ofAll('problem')],
-    // What a boot excuses is not noted as a problem, so a later one is news.
+    // Problems that a boot explains are never noted, so one that starts after the absence is a new incident.
     (part, whole) =>
       isOwnPart(part, whole) &&
       !isLaterFailure(part, whole, now) &&

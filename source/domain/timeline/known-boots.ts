@@ -1,18 +1,18 @@
 import { notesOf, type TimelineNote } from './notes.ts';
 import type { PastBoot } from './types.ts';
 
-/** A boot of a machine, from everything that was noted about it. */
+/** Combines all the notes about one boot of a machine. */
 export interface KnownBoot extends Omit<PastBoot, 'startedAt' | 'memoryKills'> {
   readonly at: number;
-  /** The Talos that it ran; null if nobody saw it. */
+  /** This is the Talos version of the boot, or null if it was never observed. */
   readonly version: string | null;
-  /** Whether the machine's log file was read for it. */
+  /** This is true if the boot was read from the machine's log file. */
   readonly isLogged: boolean;
 }
 
-/** Two readings of the same log agree this closely, in ms. */
+/** The times in two readings of the same log differ by at most this much. */
 const sameLineMs = 3000;
-/** Talos sets the boot marker at most this long after the kernel has started, in ms. */
+/** Talos sets the boot marker at most this long after the kernel has started. */
 const markerMs = 120_000;
 
 function loggedBoots(notes: readonly TimelineNote[]): KnownBoot[] {
@@ -26,13 +26,13 @@ function loggedBoots(notes: readonly TimelineNote[]): KnownBoot[] {
   for (const boot of all) {
     const last = boots.at(-1);
     if (!last || boot.at - last.at > sameLineMs) boots.push(boot);
-    // In a later reading, the boot before it may have been rotated away.
+    // In a later reading, the previous boot may have been lost to log rotation.
     else if (last.cause === 'unknown' && boot.cause !== 'unknown') boots[boots.length - 1] = boot;
   }
   return boots;
 }
 
-/** The boots of one machine, oldest first. @param notes - its own */
+/** Takes the notes of one machine and returns its boots, oldest first. */
 export function knownBoots(notes: readonly TimelineNote[]): readonly KnownBoot[] {
   const boots = loggedBoots(notes);
   const logs = notesOf(notes, 'log');
@@ -42,7 +42,7 @@ export function knownBoots(notes: readonly TimelineNote[]): readonly KnownBoot[]
     const [near] = free
       .filter((boot) => Math.abs(boot.at - at) < markerMs)
       .sort((a, b) => Math.abs(a.at - at) - Math.abs(b.at - at));
-    // The marker is off if the clock was wrong at the boot, but the log that was read in a boot ends with that boot.
+    // A wrong clock at boot skews the marker, but a log that was read during a boot always ends with that boot.
     const started = logs.find((log) => log.marker === marker)?.boots.at(-1)?.startedAt ?? Number.NaN;
     const logged = near ?? free.find((boot) => Math.abs(boot.at - started) <= sameLineMs);
     const hardware = resets.find((reset) => reset.at === at)?.hardware ?? null;

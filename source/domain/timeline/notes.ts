@@ -2,9 +2,9 @@ import { identityOf } from '../machine.ts';
 import { type NodeRecord, nodeName } from '../node.ts';
 import type { MemoryKill, PastBoot } from './types.ts';
 
-/** A machine as it was known when a note was made. */
+/** Identifies a machine as it was known when a note was made. */
 export interface NotedMachine {
-  /** Its node id; null if that was unknown. */
+  /** This is the node ID, or null if it was unknown. */
   readonly id: string | null;
   readonly name: string;
   readonly address: string;
@@ -19,36 +19,36 @@ export const notedMachine = (node: NodeRecord): NotedMachine => ({
 export const machineKey = (machine: NotedMachine | null): string => machine?.id ?? machine?.address ?? '';
 
 /**
- * What can last for a while. `leaving`: the machine says that it is going down. `member`: its etcd member is not healthy.
- * `quorum` and `unreachable` are about the whole cluster. `problem`: any other problem of a machine or the cluster.
+ * These conditions can last for a period. `leaving` means that the machine reports going down, and `member` that its
+ * etcd member is unhealthy. `quorum` and `unreachable` concern the whole cluster. `problem` covers anything else.
  */
 export const spellKinds = ['silent', 'leaving', 'service', 'member', 'quorum', 'unreachable', 'problem'] as const;
 
-/** What is stored: only what was seen or read, never a conclusion. Times are by our clock, in ms since the epoch. */
+/** A note stores only what was observed or read, never a conclusion. Times are by our clock, in ms since the epoch. */
 export type TimelineNote =
-  /** A live view was open from `at` to `until`. `only`: the addresses that it was limited to. */
+  /** A live view was open from `at` to `until`. `only` lists the addresses that it was limited to. */
   | {
       readonly kind: 'watch';
       readonly at: number;
       readonly until: number;
       readonly only?: readonly string[] | undefined;
     }
-  /** Something lasted from `at` to `until`. */
+  /** A condition lasted from `at` to `until`. */
   | {
       readonly kind: 'spell';
       readonly machine: NotedMachine | null;
       readonly what: (typeof spellKinds)[number];
-      /** The id of the service, the stage of a machine that is leaving, or the key of a problem; otherwise empty. */
+      /** This is the service ID, the stage of a machine that is going down, or the problem key. Otherwise it is empty. */
       readonly subject: string;
-      /** For people: the error. */
+      /** This is the error text that users see. */
       readonly reason: string;
       readonly at: number;
       readonly until: number;
-      /** Whether its start and its end were seen. If not, it may have lasted longer. */
+      /** If the start or the end was not observed, the condition may have lasted longer. */
       readonly sawStart: boolean;
       readonly sawEnd: boolean;
     }
-  /** A machine ran this Talos in the boot that began at `at`. `marker` is unique among its boots. */
+  /** The machine ran this Talos version in the boot that started at `at`. `marker` is unique among its boots. */
   | {
       readonly kind: 'boot';
       readonly machine: NotedMachine;
@@ -56,7 +56,7 @@ export type TimelineNote =
       readonly marker: string;
       readonly version: string;
     }
-  /** What its kernel log file said when it was read at `at`, in the boot with this marker. */
+  /** The machine's kernel log showed these boots when it was read at `at`, during the boot with this marker. */
   | {
       readonly kind: 'log';
       readonly machine: NotedMachine;
@@ -64,26 +64,26 @@ export type TimelineNote =
       readonly marker: string;
       readonly boots: readonly Omit<PastBoot, 'memoryKills'>[];
     }
-  /** The reset reason in `dmesg` of the boot that began at `at`. */
+  /** `dmesg` gave this reset reason for the boot that started at `at`. */
   | { readonly kind: 'reset'; readonly machine: NotedMachine; readonly at: number; readonly hardware: string }
-  /** Its kubelet was first seen with this version at `at`. */
+  /** The machine's kubelet was first observed with this version at `at`. */
   | {
       readonly kind: 'kubelet';
       readonly machine: NotedMachine;
       readonly at: number;
       readonly version: string;
     }
-  /** It got a new machine config. */
+  /** The machine received a new configuration. */
   | { readonly kind: 'configured'; readonly machine: NotedMachine; readonly at: number }
-  /** It was first seen as the etcd leader at `at`. */
+  /** The machine was first observed as the etcd leader at `at`. */
   | { readonly kind: 'leader'; readonly machine: NotedMachine; readonly at: number }
-  /** The members of etcd, as first seen at `at`. */
+  /** This set of etcd members was first observed at `at`. */
   | {
       readonly kind: 'members';
       readonly at: number;
       readonly members: readonly { readonly id: string; readonly name: string }[];
     }
-  /** `pod`: NAMESPACE/NAME; null if unknown. */
+  /** `pod` is NAMESPACE/NAME, or null if it is unknown. */
   | ({ readonly kind: 'kill'; readonly machine: NotedMachine; readonly pod: string | null } & MemoryKill);
 
 export type NoteOf<K extends TimelineNote['kind']> = Extract<TimelineNote, { readonly kind: K }>;
@@ -92,9 +92,8 @@ export const notesOf = <K extends TimelineNote['kind']>(notes: readonly Timeline
   notes.filter((note): note is NoteOf<K> => note.kind === kind).sort((a, b) => a.at - b.at);
 
 /**
- * Leaves out the times in which a live view watched only some of the wanted nodes.
- *
- * @param wanted - addresses; missing: the whole cluster
+ * Drops the watch notes of live views that covered only some of the requested nodes.
+ * @param addresses - the requested nodes; if omitted, the whole cluster
  */
 export const withoutPartialWatches = (
   notes: readonly TimelineNote[],
@@ -102,10 +101,8 @@ export const withoutPartialWatches = (
 ): readonly TimelineNote[] =>
   notes.filter((note) => note.kind !== 'watch' || !note.only || wanted?.every((one) => note.only?.includes(one)));
 
-/** How far back the timeline goes, in ms. */
 export const timelineMs = 30 * 24 * 60 * 60_000;
 
-/** The last moment that a note is about. */
 export const lastMomentOf = (note: TimelineNote): number => ('until' in note ? note.until : note.at);
 
 /** Notes with the same key are about the same thing, and the newer one replaces the older one. */
@@ -115,16 +112,15 @@ export function noteKey(note: TimelineNote): string {
   return [note.kind, machine, subject, 'marker' in note ? note.marker : note.at].join(' ');
 }
 
-/** The notes of one machine. */
 export interface MachineNotes {
-  /** As it is known now, or was known last. */
+  /** This is the most recently known identity of the machine. */
   readonly machine: NotedMachine;
   readonly notes: readonly TimelineNote[];
 }
 
 /**
- * Sorts notes by `machineKey`. A machine that did not respond may have been noted without its id; it is then taken for
- * the last one with that address.
+ * Groups notes by `getMachineKey`. A machine that did not respond may have been noted without its ID, and is then
+ * assumed to be the last machine with that address.
  */
 export function notesByMachine(
   notes: readonly TimelineNote[],

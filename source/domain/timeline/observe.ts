@@ -9,16 +9,15 @@ import { kubernetesVersionOf, leaderAddressOf, talosVersionOf } from '../node-fa
 import { bootedAt, freshBoot } from '../on-the-way.ts';
 import { type NoteOf, notedMachine, notesByMachine, notesOf, type TimelineNote } from './notes.ts';
 
-/** The cluster at one moment. */
 export interface ClusterMoment {
   readonly at: number;
   readonly nodes: readonly NodeRecord[];
   readonly etcd: EtcdSummary;
-  /** null unless the list is current. */
+  /** This is null unless the member list is current. */
   readonly members: readonly EtcdMember[] | null;
-  /** Why nothing can be read; null if something can. */
+  /** This is set only if nothing at all can be read, and gives the reason. */
   readonly problem: Failure | null;
-  /** The root causes among the problems of the live view. */
+  /** These are the root causes among the problems in the live view. */
   readonly causes?: readonly Cause[];
 }
 
@@ -31,23 +30,23 @@ interface Cause {
 
 type Spell = NoteOf<'spell'>;
 
-/** What one program carries from one look to the next. */
+/** This state is carried from one observation to the next. */
 export interface Watching {
   readonly watch: NoteOf<'watch'>;
-  /** By `spellKey`. */
+  /** The keys come from `getPeriodKey`. */
   readonly open: ReadonlyMap<string, Spell>;
-  /** The topics whose state was known: see `topicOf`. */
+  /** The state of these topics was known. See `getConditionTopic`. */
   readonly known: ReadonlySet<string>;
 }
 
-/** A live view looks every minute, so after this long it was closed or suspended. In ms. */
+/** A live view checks every minute, so a longer gap means that it was closed or suspended. */
 export const watchGapMs = 150_000;
 
 type Condition = Pick<Spell, 'machine' | 'what' | 'subject' | 'reason'> & { readonly since?: number | null };
 
 const spellKey = ({ machine, what, subject }: Condition): string => `${machine?.address} ${what} ${subject}`;
 
-/** What must be known to say that a spell has begun or ended. */
+/** Returns the topic whose state must be known to decide that a period has started or ended. */
 function topicOf({ machine, what }: Pick<Spell, 'machine' | 'what'>): string {
   if (what === 'member' || what === 'quorum') return 'etcd';
   return machine === null ? 'cluster' : `${what === 'service' ? 'services' : 'contact'} ${machine?.address}`;
@@ -88,7 +87,7 @@ function conditionsOfNode(node: NodeRecord): readonly Condition[] {
     }));
 }
 
-/** These have spells of their own, or are about this computer. */
+/** These findings are recorded as periods of another kind, or concern the local computer. */
 const notedOtherwise: readonly FindingName[] = [
   'talosconfig',
   'access',
@@ -113,10 +112,10 @@ const problemConditions = (
       return { machine: record ? notedMachine(record) : null, what: 'problem', subject: key, reason: text };
     });
 
-/** The topic of a machine that was seen healthy in its current boot. */
+/** This topic records that the machine has been healthy during its current boot. */
 const healthyTopic = (node: NodeRecord): string => `healthy ${node.address} ${bootMarkerOf(node)}`;
 
-/** The doctor excuses a NotReady node for minutes after its boot. But once it was healthy, its boot is over. */
+/** The doctor tolerates NotReady for minutes after a boot, but a node that was already healthy has finished booting. */
 function withRelapses({ nodes, causes = [] }: ClusterMoment, known: ReadonlySet<string>): readonly Cause[] {
   const relapsed = nodes
     .filter((node) => known.has(healthyTopic(node)) && lastValue(node.facts.kubernetes)?.ready === false)
@@ -144,11 +143,7 @@ function conditionsIn({ nodes, etcd, problem }: ClusterMoment, causes: readonly 
   ];
 }
 
-/**
- * Follows what is wrong from one look to the next.
- *
- * @returns `ended`: the spells that are no longer open
- */
+/** Tracks problems from one observation to the next. `ended` lists the periods that are no longer open. */
 export function watchSpells(
   last: Watching | null,
   sight: ClusterMoment,
@@ -156,7 +151,7 @@ export function watchSpells(
   const { at } = sight;
   const before = last && at >= last.watch.until && at - last.watch.until <= watchGapMs ? last : null;
   const topics = new Set(knownTopics(sight));
-  // One failed request says nothing yet, so what was known of that node stays known.
+  // A single failed request is inconclusive, so the known topics of that node stay known.
   const doubted = sight.nodes
     .filter((node) => sight.problem === null && !isAnswering(node) && !isSilent(node))
     .flatMap(({ address }) => [`contact ${address}`, `services ${address}`])
@@ -182,14 +177,10 @@ export function watchSpells(
   return { watching: { watch, open, known: new Set([...topics, ...doubted, ...healthy]) }, ended };
 }
 
-/** The age of a service is accurate to a few seconds. In ms. */
+/** The age of a service, which gives the boot time, is accurate only to a few seconds. */
 const sameBootMs = 30_000;
 
-/**
- * The note of the boot that a node is in; null if that is unknown.
- *
- * @param own - the notes of this machine
- */
+/** Returns null if the current boot is unknown. `own` holds the existing notes of this machine. */
 export function bootNoteOf(node: NodeRecord, own: readonly TimelineNote[], now: number): NoteOf<'boot'> | null {
   const [marker, at, version] = [bootMarkerOf(node), bootedAt(node), talosVersionOf(node)];
   if (!isAnswering(node) || marker === null || at === null || version === null) return null;
@@ -199,7 +190,7 @@ export function bootNoteOf(node: NodeRecord, own: readonly TimelineNote[], now: 
   const noted = notesOf(own, 'boot').findLast((one) =>
     isUnique ? one.marker === marker : Math.abs(one.at - at) < sameBootMs,
   );
-  // Marker and version are read separately, so around a reboot either one may be the older.
+  // The marker and the version are read separately, so around a reboot either may be stale.
   if (noted) return now - noted.at < freshBoot ? { ...noted, version } : noted;
   return { kind: 'boot', machine: notedMachine(node), at, marker: isUnique ? marker : String(at), version };
 }
@@ -243,13 +234,14 @@ function factsOfEtcd(
   return facts;
 }
 
-/** What the next start compares the cluster with. A fact that is already noted is returned as that note. */
+/** The next session compares the cluster with these notes. A fact that is already noted keeps its note. */
 export function standingFacts(sight: ClusterMoment, notes: readonly TimelineNote[]): readonly TimelineNote[] {
   if (sight.problem !== null) return [];
   const { of } = notesByMachine(notes, sight.nodes);
   return [
     ...sight.nodes.flatMap((node) => factsOfNode(node, of(node), sight.at)),
-    // A note from the future, after this clock was set back, would stay the latest one and cause a new note at each look.
+    // If the local clock was set back, a note from the future would stay the latest and cause a new note at every
+    // observation.
     ...factsOfEtcd(
       sight,
       notes.filter(({ at }) => at <= sight.at + watchGapMs),

@@ -5,16 +5,16 @@ import { sameKillMs } from './change-entries.ts';
 import { type NoteOf, notesOf, type TimelineNote, timelineMs } from './notes.ts';
 import type { MemoryKill, PastBoot } from './types.ts';
 
-/** A machine that is asked what it remembers. */
+/** Describes a machine whose own records are being read for the timeline. */
 export interface AskedMachine {
   readonly node: NodeRecord;
   readonly boot: NoteOf<'boot'>;
-  /** What is already noted about it. */
+  /** These notes about the machine already exist. */
   readonly notes: readonly TimelineNote[];
   readonly now: number;
 }
 
-/** Just after its start, a machine reads its configuration and starts its services. In ms. */
+/** For this long after a boot, a machine is still reading its configuration and starting its services. */
 const startMs = 120_000;
 
 /** A machine in a boot loop, or a pod in a crash loop, must not fill the store. */
@@ -43,7 +43,7 @@ export function logNote(asked: AskedMachine, boots: readonly PastBoot[]): NoteOf
   };
 }
 
-/** The kills that are not noted yet, without their pods' names. */
+/** Returns notes for the kills that are not recorded yet. Pod names are not filled in. */
 export function newKills(asked: AskedMachine, kills: readonly MemoryKill[]): readonly NoteOf<'kill'>[] {
   const noted = notesOf(asked.notes, 'kill');
   const machine = asked.boot.machine;
@@ -58,9 +58,8 @@ export function newKills(asked: AskedMachine, kills: readonly MemoryKill[]): rea
 }
 
 /**
- * A pod as NAMESPACE/NAME; null if it is gone.
- *
- * @param directories - the names in /var/log/pods, which the kubelet makes as NAMESPACE_NAME_UID
+ * Returns NAMESPACE/NAME, or null if the pod is gone.
+ * @param directories - the entries of /var/log/pods, which the kubelet names NAMESPACE_NAME_UID
  */
 export function podNameIn(directories: readonly string[], uid: string | null): string | null {
   const [namespace, name] =
@@ -68,7 +67,7 @@ export function podNameIn(directories: readonly string[], uid: string | null): s
   return namespace === undefined ? null : `${namespace}/${name}`;
 }
 
-/** @param changedAt - the date of its machine config, by its own clock */
+/** @param changedAt - when the machine config was last changed, by the machine's clock */
 export function newConfiguration(asked: AskedMachine, changedAt: number | null): readonly TimelineNote[] {
   if (changedAt === null) return [];
   const { boot, notes, now } = asked;
@@ -78,7 +77,7 @@ export function newConfiguration(asked: AskedMachine, changedAt: number | null):
   return isOld || isNoted ? [] : [{ kind: 'configured', machine: boot.machine, at }];
 }
 
-/** The services whose state has changed after the boot, and after `since`. */
+/** Returns the services whose state changed both after startup and after `since`. */
 export const changedServices = ({ node, boot }: AskedMachine, since: number): readonly string[] =>
   (lastValue(node.facts.services) ?? [])
     .filter(({ changedAt }) => changedAt !== null && changedAt > Math.max(since, boot.at + startMs))
@@ -90,7 +89,7 @@ interface PastEvent {
   readonly at: number | null;
 }
 
-/** The failures of a service that are over, and not noted yet. @param events - newest first */
+/** Returns the failures that have ended and are not noted yet. `events` must be sorted newest first. */
 export function pastFailures(
   { boot, notes }: AskedMachine,
   id: string,

@@ -2,13 +2,13 @@ import { durationText } from '../duration.ts';
 import type { NoteOf } from './notes.ts';
 import { watchGapMs } from './observe.ts';
 
-/** A time in which a live view was open. */
+/** A live view was open from `at` to `until`. */
 export interface WatchedSpan {
   readonly at: number;
   readonly until: number;
 }
 
-/** Joins what overlaps, e.g. because two programs were open. @param watches - oldest first */
+/** Merges overlapping spans, e.g. from two instances of talos-tui. `watches` must be sorted oldest first. */
 export function watchedSpans(watches: readonly WatchedSpan[]): readonly WatchedSpan[] {
   const spans: WatchedSpan[] = [];
   for (const { at, until } of watches) {
@@ -19,36 +19,33 @@ export function watchedSpans(watches: readonly WatchedSpan[]): readonly WatchedS
   return spans;
 }
 
-/** A live view has read everything after this long, in ms. */
+/** A live view has read everything after this long. */
 const firstLookMs = 20_000;
 
 /**
- * The earliest time of something that was first seen at `at`: when the live view was closed before.
- *
- * @returns nothing if somebody watched it happen, or nobody had ever watched
+ * An event that was first observed at `at` may date back to when the previous live view closed. The result is empty if
+ * the event was observed as it happened, or if no live view was ever open before.
  */
 export function unseenSince(spans: readonly WatchedSpan[], at: number): { readonly notBefore?: number } {
   const last = spans.findLast((span) => span.at < at - firstLookMs);
   return last && last.until < at ? { notBefore: last.until } : {};
 }
 
-/** Spells that are one incident. */
+/** Combines the periods that make up one incident. */
 export interface JoinedSpell extends NoteOf<'spell'> {
   readonly parts: readonly NoteOf<'spell'>[];
-  /** How often it began. */
+  /** Counts how often the condition started. */
   readonly times: number;
-  /** How long it was known to be over in between, in ms. */
+  /** This is the total time between the parts in which the condition was known to be over. */
   readonly pausedMs: number;
-  /** Nobody watched a part of it. */
+  /** This is true if no live view was open for part of the period. */
   readonly hasGap: boolean;
 }
 
 /**
- * Joins spells that overlap or follow each other closely, and one that lasted when a program ended with one that lasted
- * when the next one started.
- *
- * @param spells - oldest first
- * @param boots - when the machine booted: that ends what nobody saw end
+ * Merges periods that overlap or follow each other closely, or that continue across a restart of talos-tui.
+ * @param periods - sorted oldest first
+ * @param boots - the machine's boot times; a boot ends any period whose end was not observed
  */
 export function joinSpells(
   spells: readonly NoteOf<'spell'>[],
@@ -85,20 +82,20 @@ export function joinSpells(
   return joined;
 }
 
-/** @param now - the time of the last look */
+/** @param now - the time of the last observation */
 export const stillLasts = ({ sawEnd, until }: JoinedSpell, now: number): boolean => !sawEnd && until >= now;
 
-/** Seconds only matter below a minute. */
+/** Seconds are shown only for durations below a minute. */
 export const lengthText = (ms: number): string =>
   durationText(ms < 60_000 ? Math.max(ms, 1000) : Math.round(ms / 60_000) * 60_000);
 
-/** E.g. " for 4 min"; empty while it lasts, so that the text does not tick. */
+/** Returns e.g. " for 4 min". It is empty while the period lasts, so that the text does not keep changing. */
 export function forHowLong(spell: JoinedSpell, now: number): string {
   if (stillLasts(spell, now)) return '';
   return ` for ${spell.sawStart && spell.sawEnd ? '' : 'at least '}${lengthText(spell.until - spell.at)}`;
 }
 
-/** The times of its entry, and what is not known about them. */
+/** Returns the times for the period's entry, with detail lines about any uncertainty in them. */
 export function timesOfSpell(spell: JoinedSpell, spans: readonly WatchedSpan[], now: number) {
   const isOngoing = stillLasts(spell, now);
   return {

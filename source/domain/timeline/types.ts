@@ -1,27 +1,27 @@
 /**
- * Why the boot before this one ended. `requested`: through the Talos API. `failed`: Talos gave up on a boot or an upgrade,
- * and rebooted itself. `unexpected`: its log has no orderly end.
+ * Gives the reason why the previous boot ended. `requested` means through the Talos API, `failed` that Talos gave up on
+ * a boot or upgrade and rebooted itself, and `unexpected` that the log shows no orderly shutdown.
  */
 export type BootCause = 'requested' | 'upgrade' | 'power-button' | 'failed' | 'unexpected' | 'unknown';
 
 /** Talos or the kernel killed processes to free memory. */
 export interface MemoryKill {
   readonly at: number;
-  /** The UID of their pod; null if they had none, or the log does not say. */
+  /** This is null if the processes had no pod, or the log does not name it. */
   readonly podUid: string | null;
   readonly process: string | null;
 }
 
-/** One boot of a machine, from its kernel log. Times are in ms since the epoch. */
+/** Describes one boot of a machine, from its kernel log. Times are in ms since the epoch. */
 export interface PastBoot {
-  /** null if its clock was never set. */
+  /** This is null if the machine's clock was never set. */
   readonly startedAt: number | null;
-  /** The last line of the boot before it; null if that is unknown. */
+  /** This is the time of the last log line of the previous boot, or null if it is unknown. */
   readonly previousEndedAt: number | null;
   readonly cause: BootCause;
-  /** For people, e.g. "shutdown", the version of an upgrade, or why the cause is unknown. */
+  /** This text is shown to users, e.g. "shutdown", the version of an upgrade, or why the cause is unknown. */
   readonly detail: string | null;
-  /** The reset reason that the hardware reports, in plain words; null if it reports none. */
+  /** This is the reset reason that the hardware reports, in plain language, or null if it reports none. */
   readonly hardware: string | null;
   readonly memoryKills: readonly MemoryKill[];
 }
@@ -38,37 +38,37 @@ export type TimelineKind =
   | 'snapshot'
   | 'unwatched';
 
-/** One incident or change, with everything that belongs to it. Times are in ms since the epoch. */
+/** Describes one incident or change, with everything that belongs to it. Times are in ms since the epoch. */
 export interface TimelineEntry {
-  /** Unique, and stable from one reading to the next. */
+  /** The key is unique, and stable from one reading to the next. */
   readonly key: string;
   readonly kind: TimelineKind;
-  /** `calm`: planned or harmless. */
+  /** `calm` means that the event was planned or harmless. */
   readonly gravity: 'bad' | 'warning' | 'calm';
   readonly at: number;
-  /** null: it is a moment, or it still lasts. */
+  /** This is null if the entry has no duration or is still ongoing. */
   readonly endedAt: number | null;
   readonly isOngoing: boolean;
-  /** It happened at some time after this, and by `at`, while nobody watched; missing if `at` is exact. */
+  /** If set, the event happened unobserved at some time between this and `at`. Otherwise `at` is exact. */
   readonly notBefore?: number;
-  /** Empty if it is about the whole cluster. */
+  /** This is empty if the entry is about the whole cluster. */
   readonly nodes: readonly { readonly name: string; readonly address: string }[];
-  /** Without the nodes' names, e.g. "down for 4 min: no clean shutdown, reset by its thermal limit". */
+  /** The text omits node names, e.g. "down for 4 min: no clean shutdown, reset by its thermal limit". */
   readonly text: string;
-  /** What else belongs to it, and what to do; a line each. */
+  /** Each line gives a related event or a piece of advice. */
   readonly details: readonly string[];
-  /** The log of its first node that shows it; `isBeforeBoot`: the last lines before the boot at `at`. */
+  /** Points to the relevant log of the first node. `isBeforeBoot` selects the last lines before the boot at `at`. */
   readonly log?: { readonly id: string; readonly at: number; readonly isBeforeBoot: boolean };
 }
 
-/** What the pane, the page and the command show. */
+/** The timeline pane, page and command all show this data. */
 export interface Timeline {
-  /** Oldest first. */
+  /** The oldest entry comes first. */
   readonly entries: readonly TimelineEntry[];
-  /** When the live view was last open before this start; null if it never was. */
+  /** This is when a live view was last open before this session, or null if none ever was. */
   readonly lastLookedAt: number | null;
-  /** What cannot be known, and why, e.g. because of the role or the Talos version. */
+  /** Each line explains what cannot be known, e.g. because of the role or the Talos version. */
   readonly missing: readonly string[];
-  /** The machines are still being asked what they remember. */
+  /** This is true while the machines' own records are still being read. */
   readonly isReading: boolean;
 }

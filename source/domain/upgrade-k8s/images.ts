@@ -19,32 +19,31 @@ export const partNames: Readonly<Record<KubernetesPart, string>> = {
   kubelet: 'kubelet',
 };
 
-/** An upgrade of Kubernetes: each step gives one node one new image. */
+/** Each step of a Kubernetes upgrade gives one node one new image. */
 export interface KubernetesUpgrade {
-  /** With a "v". */
+  /** The version starts with "v". */
   readonly to: string;
-  /** The older patch that ran before, to go back to; missing if there is none, and in the task of a step. */
+  /** This is the previous patch version, if any, to roll back to. It is missing in the task of a single step. */
   readonly from?: string | undefined;
-  /** Of a step. Missing in the task of the whole run. */
+  /** This is set in the task of a single step, and missing in the task of the whole run. */
   readonly part?: KubernetesPart | undefined;
-  /** The pods of a node are evicted before it gets a new kubelet. */
+  /** If true, the pods of a node are evicted before it gets a new kubelet. */
   readonly drain?: boolean | undefined;
-  /** The first worker is confirmed for all workers. */
+  /** If true, confirming the first worker confirms all workers. */
   readonly workersInRow?: boolean | undefined;
-  /** If this is only a step on the way to a later version: that version, and the commands that lead on. */
+  /** If this is an intermediate upgrade, this holds the final version and the commands that continue to it. */
   readonly way?: { readonly to: string; readonly next: readonly string[] } | undefined;
 }
 
-/** Whether the node of this step is drained before it. */
 export const isDrainedFor = (step: KubernetesUpgrade | null | undefined): boolean =>
   step?.drain === true && step.part === 'kubelet';
 
 interface ImagePlace {
-  /** The document that has it from Talos 1.14 on, if the configuration uses such documents. */
+  /** From Talos 1.14 on, this kind of document holds the image, if the configuration uses such documents. */
   readonly kind: string;
-  /** In the main document. */
+  /** This is the path of the image in the main document. */
   readonly path: readonly string[];
-  /** What Talos runs if the configuration names no image. */
+  /** Talos runs this image if the configuration names none. */
   readonly standard: string;
 }
 
@@ -78,7 +77,6 @@ const places: Readonly<Record<KubernetesPart | 'kube-proxy', ImagePlace>> = {
 
 type Documents = readonly ConfigurationDocument[];
 
-/** Where an image stands in this configuration. */
 function placeIn(documents: Documents, { kind, path }: ImagePlace): Omit<ValueChange, 'value'> {
   return documents.some((one) => one.kind === kind)
     ? { kind, name: null, path: ['image'] }
@@ -91,11 +89,11 @@ function imageAt(documents: Documents, place: ImagePlace): string | null {
   return typeof image === 'string' && image !== '' ? image : null;
 }
 
-/** The image that a configuration names for a part; null: none, so that Talos runs its default. */
+/** Returns null if the configuration names no image for the part, in which case Talos runs its default. */
 export const imageIn = (documents: Documents, part: keyof typeof places): string | null =>
   imageAt(documents, places[part]);
 
-/** Where this configuration has each Kubernetes image, or would have it. */
+/** Returns where the configuration has, or would have, each Kubernetes image. */
 export const imagePlacesIn = (documents: Documents) =>
   ([...kubernetesParts, 'kube-proxy'] as const).map((part) => ({
     part,
@@ -107,12 +105,12 @@ interface Refused {
   readonly remedy: string | null;
 }
 
-/** "v1.36.1-fat" has a variant of the kubelet after its version. */
+/** A kubelet tag may have a variant after its version, e.g. "v1.36.1-fat". */
 const versionedTag = /^(v?\d+\.\d+\.\d+)(-(?:fat|slim))?$/;
 
 export const withoutVariant = (tag: string): string => versionedTag.exec(tag)?.[1] ?? tag;
 
-/** Why a part cannot go from one version to the other; null if it can. A bad patch can be taken back. */
+/** Returns null if the part can move to the version. A patch downgrade is allowed, to undo a bad patch. */
 export function whyNotFrom(version: string, part: KubernetesPart, to: string): Refused | null {
   const minor = minorOf(version) ?? '';
   const distance = minorDistance(minor, minorOf(to) ?? '');
@@ -126,7 +124,7 @@ export function whyNotFrom(version: string, part: KubernetesPart, to: string): R
   return { reason: `${part} has ${version}, and Kubernetes cannot skip a minor version`, remedy };
 }
 
-/** The image with the new version: its registry and variant stay. */
+/** Changes the version of the image, and keeps its registry and variant. */
 function newImage(old: string, part: KubernetesPart, to: string): string | Refused {
   const reference = parseImage(old);
   const [, version = '', variant = ''] = versionedTag.exec(reference?.tag ?? '') ?? [];
@@ -137,7 +135,7 @@ function newImage(old: string, part: KubernetesPart, to: string): string | Refus
   return whyNotFrom(version, part, to) ?? formatImage({ ...reference, tag: `${to}${variant}` });
 }
 
-/** What a part runs: without an image, the default of Talos, which is about as new as the kubelet. null: unknown. */
+/** Falls back to Talos' default image, which is about as new as the kubelet. Returns null if it is unknown. */
 function presentImage(documents: Documents, part: KubernetesPart, running: string | null): string | null {
   const version = parseImage(imageIn(documents, 'kubelet') ?? '')?.tag ?? running;
   const standard = version && `${places[part].standard}:${withoutVariant(version)}`;
@@ -145,9 +143,8 @@ function presentImage(documents: Documents, part: KubernetesPart, running: strin
 }
 
 /**
- * What an upgrade changes in the configuration of a node, or why it cannot.
- *
- * @param running - the version of its kubelet, for a configuration that does not name it
+ * Returns the changes that the upgrade makes to a node's configuration, or a blocker.
+ * @param running - the node's kubelet version, used if the configuration does not name one
  */
 export function imageChanges(
   documents: Documents,
@@ -169,9 +166,8 @@ export function imageChanges(
 }
 
 /**
- * The version of the control plane that this configuration asks for; null if its parts have different ones, or none.
- *
- * @param running - the version of its kubelet, for a configuration that does not name it
+ * Returns the configured version, or null if the control plane parts have different versions or none.
+ * @param running - the node's kubelet version, used if the configuration does not name one
  */
 export function controlPlaneVersion(documents: Documents, running: string | null): string | null {
   const parts = kubernetesParts.filter((part) => part !== 'kubelet');
@@ -187,10 +183,10 @@ const flags = {
   '--proxy-image': places['kube-proxy'],
 } as const;
 
-/** Talosctl sets each image to its own default, unless it is told another one; it cannot keep a digest. */
+/** talosctl resets each image to its own default unless a flag names another, and it cannot keep a digest. */
 export function manifestsAfter(documents: Documents, to: string): Manifests {
   const version = to.replace(/^v/, '');
-  // Else it takes the lowest version of all pods: kube-proxy may be minors behind.
+  // Without `--from`, talosctl uses the lowest version of all pods, and kube-proxy may be several minors behind.
   const versions = ['--from', version, '--to', version];
   const command = ['upgrade-k8s', ...versions, '--upgrade-kubelet=false', '--pre-pull-images=false'];
   for (const [flag, place] of Object.entries(flags)) {
@@ -203,7 +199,7 @@ export function manifestsAfter(documents: Documents, to: string): Manifests {
   return { command: [...command, '--with-docs=false', '--with-examples=false'] };
 }
 
-/** The parts that these differences give another image, in the order of an upgrade. */
+/** Returns the parts whose image the differences change, in upgrade order. */
 export function partsIn(differences: readonly Difference[]): readonly KubernetesPart[] {
   const changed = differences.flatMap(placesOf);
   return kubernetesParts.filter((part) => {
@@ -212,7 +208,7 @@ export function partsIn(differences: readonly Difference[]): readonly Kubernetes
   });
 }
 
-/** Whether the folder's value may give a Kubernetes component another version: it adds, removes or retags its image. */
+/** Checks whether the folder's value adds, removes or retags the image of a Kubernetes component. */
 export function changesKubernetes(difference: Difference): boolean {
   const { folder, node } = difference;
   if (typeof folder === 'string' && versionIn(folder) === versionIn(node)) return false;
@@ -222,7 +218,6 @@ export function changesKubernetes(difference: Difference): boolean {
   );
 }
 
-/** Whether these differences give a part of Kubernetes an older image. */
 export const goesBack = (differences: readonly Difference[]): boolean =>
   differences.some((difference) => {
     const [now, then] = [versionIn(difference.node), versionIn(difference.folder)];
@@ -231,10 +226,9 @@ export const goesBack = (differences: readonly Difference[]): boolean =>
   });
 
 /**
- * The version that an upgrade brings, or why there is none.
- *
- * @param typed - a version or a minor; null: the newest patch of the minor that runs
- * @param running - the version of each node; null if unknown
+ * Returns the target version of an upgrade, or the reason why there is none.
+ * @param typed - a version or a minor; null selects the newest patch of the running minor
+ * @param running - the version of each node, or null if unknown
  */
 export function kubernetesTarget(
   typed: string | null,
@@ -257,16 +251,16 @@ export function kubernetesTarget(
 export const hasVersion = (image: string, version: string): boolean =>
   new RegExp(`:${version.replaceAll('.', '\\.')}(?:-(?:fat|slim))?(?:@|$)`).test(image);
 
-/** What runs on a node of Kubernetes; undefined for values that cannot be read. */
+/** A value is undefined if it cannot be read from the node. */
 export interface RunningParts {
-  /** Empty on a worker. */
+  /** This is empty on a worker. */
   readonly pods: readonly StaticPod[] | undefined;
   readonly kubelet: string | null | undefined;
 }
 
 /**
- * What is missing until a part of a node counts as upgraded. The kubelet may still call a pod ready whose process is
- * gone: only the image of the running container proves that its status is new.
+ * Lists what is missing before a part of a node counts as upgraded. The kubelet may still report a pod as ready after
+ * its process is gone, so only the image of the running container proves that the status is fresh.
  */
 export function unmetConditions({ to, part }: KubernetesUpgrade, running: RunningParts): readonly string[] {
   const { pods, kubelet } = running;
@@ -281,7 +275,7 @@ export function unmetConditions({ to, part }: KubernetesUpgrade, running: Runnin
   ];
 }
 
-/** What helps if a node refuses or cannot pull a new image, or talosctl cannot update the manifests, by their words. */
+/** These patterns match errors from a node that rejects or cannot pull an image, or from a failed manifest update. */
 const remedies: readonly (readonly [RegExp, string])[] = [
   [
     /too old to be used with Talos/,
@@ -304,7 +298,7 @@ const remedies: readonly (readonly [RegExp, string])[] = [
   ],
 ];
 
-/** The words of a node or of talosctl, with the way out if there is one. */
+/** Appends a remedy, if one is known, to an error message from a node or talosctl. */
 export function withRemedy(words: string): string {
   const [, remedy] = remedies.find(([pattern]) => pattern.test(words)) ?? [];
   return remedy === undefined ? words : `${words}. ${remedy}`;

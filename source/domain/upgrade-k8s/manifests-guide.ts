@@ -1,29 +1,32 @@
-/** A question with two answers. Declining is always safe. */
+/** This is a yes-or-no question. Declining is always safe. */
 export interface ManifestsQuestion {
   readonly key: 'preview' | 'delete objects' | 'update manifests';
   readonly text: readonly string[];
-  /** The update that the question is about, as typed into a shell. */
+  /** This is the shell command for the update that the question is about. */
   readonly command: string | null;
-  /** What the user must type to agree; null if a key is enough. */
+  /** The user must type this word to agree. It is null if a key press is enough. */
   readonly word: string | null;
-  /** What agreeing does and what declining does. Each starts with a verb. */
+  /** These labels describe agreeing and declining. Each starts with a verb. */
   readonly purpose: string;
   readonly decline: string;
 }
 
-/** How the update of the manifests talks to the user: in plain lines, or on a page. It decides nothing. */
+/** The manifest update talks to the user through this, in plain lines or on a page. It makes no decisions. */
 export interface ManifestsGuide {
   say(lines: readonly string[]): Promise<void>;
   /** Announces work that lasts until the next line or question. */
   doing(words: string): Promise<void>;
-  /** @returns whether the user agrees */
+  /** Resolves to true if the user agrees. */
   ask(question: ManifestsQuestion): Promise<boolean>;
 }
 
-/** `not due`: nothing was said, because the upgrade is unfinished or brought nothing new. `left`: the lines say why, or the user declined. */
+/**
+ * `not due` means that nothing was printed, because the upgrade is unfinished or changed nothing. `left` means that the
+ * user declined, or that the update was skipped for a printed reason.
+ */
 export type ManifestsEnd = 'updated' | 'current' | 'not due' | 'left';
 
-/** The update as the screen shows it. */
+/** Holds the state of the update for display. */
 export interface ManifestsProgress {
   readonly lines: readonly string[];
   readonly work: { readonly words: string; readonly since: number } | null;

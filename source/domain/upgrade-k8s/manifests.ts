@@ -10,39 +10,39 @@ import { compareVersions } from '../versions.ts';
 import { listed } from '../words.ts';
 import { hasVersion, imageIn, manifestsAfter, withoutVariant, withRemedy } from './images.ts';
 
-/** A control plane, with what talosctl would send to it again. */
+/** Holds the configuration that talosctl would send to a control plane again. */
 export interface ControlPlane {
   readonly name: string;
   readonly documents: readonly ConfigurationDocument[];
-  /** `unknown`: Talos before 1.10 does not report it. */
+  /** This is `unknown` before Talos 1.10, which does not report it. */
   readonly pending: Pending | 'unknown' | null;
-  /** The image of kube-proxy that runs there; null if none does, or it is unknown. */
+  /** This is the image of the running kube-proxy, or null if none runs or it is unknown. */
   readonly proxy: string | null;
 }
 
 export interface ManifestsInput {
   readonly controlPlanes: readonly ControlPlane[];
-  /** Those that could not be read, by name. */
+  /** Names the control planes that could not be read. */
   readonly unread: readonly string[];
-  /** That of all control planes, with a "v". Kubelets may be older: no manifest follows from them. */
+  /** All control planes run this version, written with a "v". Kubelets may be older, but affect no manifest. */
   readonly version: string;
-  /** The version of the talosctl that would run; null if unknown. */
+  /** This is the version of the talosctl that would run, or null if it is unknown. */
   readonly talosctl: string | null;
-  /** The newest Talos of all nodes; null if unknown. */
+  /** This is the newest Talos version among the nodes, or null if it is unknown. */
   readonly talos: string | null;
   readonly releases: ReleaseTable;
-  /** The last update from here failed. */
+  /** This is true if the last update from this computer failed. */
   readonly hasFailed: boolean;
-  /** What {@link olderImages} has found. */
+  /** This is the result of {@link listOutdatedImages}. */
   readonly older: readonly string[];
-  /** The whole command line; null if no endpoint leads there. */
+  /** Formats the full command line, or returns null if no endpoint leads to the cluster. */
   readonly shown: (command: readonly string[]) => string | null;
 }
 
-/** What Talos deploys in its own version, by the last part of the image's name. */
+/** The keys are the last part of the image name of each add-on whose version Talos chooses. */
 const titles: Readonly<Record<string, string>> = { coredns: 'CoreDNS', flannel: 'Flannel' };
 
-/** The images in the manifests that Talos applies, from its BootstrapManifestsConfig. */
+/** Reads the images of the manifests that Talos applies from the spec of its BootstrapManifestsConfig. */
 export function imagesOfTalos(spec: unknown): readonly string[] {
   const { coreDNSEnabled, coreDNSImage, flannelEnabled, flannelImage } = (spec ?? {}) as Record<string, unknown>;
   const images = [coreDNSEnabled === true && coreDNSImage, flannelEnabled === true && flannelImage];
@@ -55,9 +55,8 @@ const taggedOf = (image: string) => {
 };
 
 /**
- * What still runs in an older version than Talos brings, e.g. "CoreDNS v1.12.4 → v1.14.6": Talos never updates what it has deployed.
- *
- * @param named - the images in the manifests of each control plane. While Talos is upgraded they differ, and nothing is due yet
+ * Lists outdated add-ons, e.g. "CoreDNS v1.12.4 → v1.14.6". Talos never updates what it has deployed.
+ * @param manifestImages - per control plane; they differ during a Talos upgrade, when no update is due yet
  * @param running - the images of all running containers in kube-system
  */
 export function olderImages(named: readonly (readonly string[])[], running: readonly string[]): readonly string[] {
@@ -79,15 +78,15 @@ const runsProxy = (documents: readonly ConfigurationDocument[]): boolean =>
   valueAt(documents, 'KubeProxyConfig', 'enabled') !== false;
 
 /**
- * Talosctl writes the image of kube-proxy first, even if there is no kube-proxy, and then updates the manifests. It may fail between the
- * two: then the old kube-proxy still runs.
+ * talosctl first writes the kube-proxy image, even if kube-proxy is disabled, and then updates the manifests. If it
+ * fails in between, the old kube-proxy keeps running.
  */
 function isUpdated({ documents, proxy }: ControlPlane, version: string): boolean {
   const isOld = proxy !== null && runsProxy(documents) && !hasVersion(proxy, version);
   return hasVersion(imageIn(documents, 'kube-proxy') ?? '', version) && !isOld;
 }
 
-/** Why talosctl must not be run now: it sends each control plane the configuration that is active there. null: it may. */
+/** talosctl resends each control plane its active configuration, which is unsafe if one is staged or on trial. */
 function whyNotNow({ controlPlanes, unread }: ManifestsInput): string | null {
   const [trial, staged] = (['trial', 'staged'] as const).map((kind) =>
     controlPlanes.filter(({ pending }) => pending === kind).map(({ name }) => name),
@@ -100,10 +99,9 @@ function whyNotNow({ controlPlanes, unread }: ManifestsInput): string | null {
   return reasons.length === 0 ? null : reasons.join('; ');
 }
 
-/** Why this talosctl cannot do it; null if it can. */
 function whyNotBy({ talosctl, talos, version, releases }: ManifestsInput): string | null {
   const [tool, node] = [talosctl, talos].map((one) => minorOf(one ?? ''));
-  // It refuses a Talos that came after it, though it can upgrade one to that.
+  // talosctl refuses a newer Talos minor here, although it can upgrade a node to that minor.
   if (tool && node && compareMinors(tool, node) < 0) {
     return `talosctl ${talosctl} cannot do this for Talos ${talos}: install talosctl ${node} first`;
   }
@@ -112,15 +110,13 @@ function whyNotBy({ talosctl, talos, version, releases }: ManifestsInput): strin
   return `talosctl ${talosctl} knows Kubernetes up to ${newest}: install a newer one first`;
 }
 
-/** What is said before all else. */
 export const oldManifests = ({ older }: Pick<ManifestsInput, 'older'>): string =>
   older.length > 0
     ? `This Talos has newer manifests than Kubernetes: ${listed(older)}.`
     : 'The manifests of kube-proxy, CoreDNS and the network may still be those of an older version.';
 
 /**
- * What is left to do after an upgrade of Talos, a sentence each.
- *
+ * Returns a reminder to update the manifests after a Talos upgrade, if any are outdated.
  * @param kubernetes - the version of each node; the control planes have the newest
  */
 export function manifestsLeft(older: readonly string[], kubernetes: readonly (string | null)[]): readonly string[] {
@@ -134,15 +130,15 @@ export function manifestsLeft(older: readonly string[], kubernetes: readonly (st
 
 const noPrune = '--manifests-no-prune';
 
-/** Since 1.13, talosctl deletes objects that are no longer in the manifests, unless it is told not to. Older ones lack the flag. */
+/** Since 1.13, talosctl by default deletes objects that are no longer in the manifests. Older ones lack the flag. */
 const withoutPruning = (command: readonly string[], { talosctl, talos }: ManifestsInput): readonly string[] =>
   isFrom('1.13', talosctl ?? talos) === false ? command : [...command, noPrune];
 
-/** The same command, but it deletes the objects that are no longer in the manifests. */
+/** The resulting command deletes the objects that are no longer in the manifests. */
 export const withPruning = (command: readonly string[]): readonly string[] =>
   command.filter((word) => word !== noPrune);
 
-/** Says why talosctl may be run now, or what could not be checked. */
+/** Explains why talosctl may be run now, or what could not be checked. */
 export function whenToUpdate({ controlPlanes }: ManifestsInput): string {
   const unknown = controlPlanes.filter(({ pending }) => pending === 'unknown').map(({ name }) => name);
   return unknown.length === 0
@@ -150,7 +146,7 @@ export function whenToUpdate({ controlPlanes }: ManifestsInput): string {
     : `Talos before 1.10 does not report whether a configuration is staged or on trial. Continue only if none is on ${listed(unknown)}: talosctl drops a staged one and makes a trial permanent, even in a dry run.`;
 }
 
-/** The talosctl command that is safe now and deletes nothing, or what to say in its place; null: nothing is left to do. */
+/** Returns a safe talosctl command that deletes nothing, lines to print instead, or null if no update is needed. */
 export function manifestsCommand(
   input: ManifestsInput,
 ): readonly string[] | { readonly instead: readonly string[] } | null {
@@ -179,7 +175,7 @@ export function manifestsCommand(
 
 const commandFor = (version: string): string => talosTuiLine('upgrade-k8s', '--to', version.replace(/^v/, ''));
 
-/** What is left to do for the manifests that Talos applies, and the exact commands if they are safe now; empty if nothing is. */
+/** Describes the pending manifest update, if any, with the exact commands if they are safe to run now. */
 export function manifestLines(input: ManifestsInput): readonly string[] {
   const command = manifestsCommand(input);
   if (command === null) return [];
@@ -196,6 +192,5 @@ export function manifestLines(input: ManifestsInput): readonly string[] {
   ];
 }
 
-/** Why talosctl could not update the manifests, and what helps. */
 export const manifestsFailure = ({ kind, message }: Failure): string =>
   kind === 'timeout' ? `${message}. It may have lost its connection to Kubernetes. Run it again` : withRemedy(message);

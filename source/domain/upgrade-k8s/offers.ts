@@ -4,10 +4,10 @@ import { type KubernetesUpgrade, kubernetesTarget } from './images.ts';
 import { kubernetesOutlook } from './outlook.ts';
 import { commandsFor, stagesTo } from './path.ts';
 
-/** The versions of each node; null if unknown. */
+/** Each list has one version per node, which is null if unknown. */
 export type NodeVersions = Readonly<Record<'talos' | 'kubernetes', readonly (string | null)[]>>;
 
-/** The versions to suggest: the latest patch of the running minor, even if it runs already, and that of each newer minor. */
+/** Suggests the latest patch of the running minor, even if it is already running, and of each newer minor. */
 export function kubernetesOffers(running: NodeVersions, table: ReleaseTable, now: number): readonly string[] {
   const patch = kubernetesTarget(null, running.kubernetes, table);
   const minors = kubernetesOutlook(running, table, now).minors.map(({ latest }) => latest);
@@ -15,8 +15,8 @@ export function kubernetesOffers(running: NodeVersions, table: ReleaseTable, now
 }
 
 /**
- * The next Kubernetes upgrade on the path to `goal`, which may be some minors away, with Talos upgrades in between. Only an upgrade
- * to a new minor has `drain`.
+ * `goal` may be several minors away, with Talos upgrades in between. Only an upgrade to a new minor gets the `drain`
+ * option.
  */
 export function nextKubernetesUpgrade(
   goal: string,
@@ -25,7 +25,7 @@ export function nextKubernetesUpgrade(
   { drain, workersInRow } = { drain: false, workersInRow: false },
 ): KubernetesUpgrade {
   const stages = stagesTo(goal, running, table);
-  // Where Talos must be upgraded first, the plan is blocked, and says so.
+  // If Talos must be upgraded first, the plan is blocked and gives that reason.
   const { to } = stages.find(({ kind }) => kind === 'kubernetes') ?? { to: goal };
   const next = stages[0]?.kind === 'kubernetes' ? commandsFor(stages.slice(1), goal) : [];
   const isNewMinor = running.kubernetes.some((one) => one !== null && minorOf(one) !== minorOf(to));

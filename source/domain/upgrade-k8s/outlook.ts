@@ -3,22 +3,22 @@ import { type Behind, behindText, clusterBehind, listDateText } from '../release
 import { kubernetesPatchOf, type ReleaseTable, releaseOf } from '../releases.ts';
 import { compareVersions } from '../versions.ts';
 
-/** A Kubernetes minor that is newer than the oldest running one. */
+/** Describes a Kubernetes minor that is newer than the oldest running one. */
 interface NewerMinor {
   readonly minor: string;
   readonly latest: string;
-  /** Whether the oldest running Talos is too old for it; null if unknown. */
+  /** This is true if the oldest running Talos is too old for the minor, and null if that is unknown. */
   readonly needsNewerTalos: boolean | null;
 }
 
-/** Which Kubernetes versions run, and which minors the cluster can go to. */
+/** Lists the running Kubernetes versions, and the minors that the cluster can upgrade to. */
 export interface KubernetesOutlook {
-  /** Oldest first; empty if no node has reported its version. */
+  /** The oldest version comes first. The list is empty if no node has reported its version. */
   readonly running: readonly Behind[];
   readonly minors: readonly NewerMinor[];
 }
 
-/** @param versions - of each node; null if unknown */
+/** @param versions - one per node, or null if unknown */
 export function kubernetesOutlook(
   versions: Readonly<Record<'talos' | 'kubernetes', readonly (string | null)[]>>,
   table: ReleaseTable,

@@ -7,7 +7,6 @@ import { kubernetesPatchOf, latestStable, type MinorRange, type ReleaseTable, re
 import { compareVersions } from '../versions.ts';
 import { counted } from '../words.ts';
 
-/** The running Kubernetes versions. */
 interface Kubernetes {
   readonly oldest: string;
   readonly newest: string;
@@ -25,12 +24,12 @@ function worksWith(talos: string, { oldest, newest }: MinorRange): string {
 function tooNew(step: TalosStep, { newest }: Kubernetes, range: MinorRange): readonly Finding[] {
   if (!isNewer(newest, range.newest)) return [];
   const reason = `Kubernetes ${newest} is too new: ${worksWith(step.to, range)}`;
-  // A patch upgrade within the running minor makes nothing worse, and may be the solution.
+  // A patch upgrade within the running minor makes nothing worse, and may fix the problem.
   if (minorOf(step.from) === minorOf(step.to)) return [warning(reason, null)];
   return [blocked(reason, 'upgrade by hand, following the release notes; Kubernetes cannot go back to an older minor')];
 }
 
-/** The next Kubernetes minor, never older than the newest running version (an upgrade may have stopped half way). */
+/** The result is never older than the newest running version, because an upgrade may have stopped halfway. */
 function nextKubernetes({ oldest, newest }: Kubernetes, table: ReleaseTable) {
   const minor = minorAfter(minorOfKnown(oldest)) ?? minorOfKnown(oldest);
   const patch = kubernetesPatchOf(table, minor);
@@ -41,7 +40,6 @@ function nextKubernetes({ oldest, newest }: Kubernetes, table: ReleaseTable) {
   return { minor, to: `v${minor}.0`, problems: [warning(unsure, 'use its latest patch instead')] };
 }
 
-/** Whether the Talos version before the step supports it. */
 function unsupported(talos: string, minor: string, table: ReleaseTable): readonly Finding[] {
   const range = rangeOf(table, talos);
   if (range === null) return [unknownRange(talos)];
@@ -60,7 +58,7 @@ interface Lift extends UpgradePath {
   readonly reached: Kubernetes;
 }
 
-/** Upgrades Kubernetes to what the step requires, one minor at a time, while the old Talos is still running. */
+/** Plans the Kubernetes upgrades that a Talos step requires. They run one minor at a time, on the old Talos. */
 function lift(step: TalosStep, start: Kubernetes, range: MinorRange, table: ReleaseTable): Lift {
   const steps: KubernetesStep[] = [];
   const problems: Finding[] = [];
@@ -75,7 +73,7 @@ function lift(step: TalosStep, start: Kubernetes, range: MinorRange, table: Rele
   return { steps, problems, reached };
 }
 
-/** Running Kubernetes versions that are unknown or differ. */
+/** Warns if the running Kubernetes versions are unknown or differ. */
 function startProblems(versions: readonly (string | null)[], known: readonly string[]): readonly Finding[] {
   const [oldest, newest] = [known[0], known.at(-1)];
   if (oldest === undefined || newest === undefined) {
@@ -94,10 +92,8 @@ function startProblems(versions: readonly (string | null)[], known: readonly str
 }
 
 /**
- * Adds the Kubernetes upgrades to the path, each as late as possible: right before the first Talos step that requires
- * it.
- *
- * @param versions - the Kubernetes version of each node; null if unknown
+ * Adds each Kubernetes upgrade as late as possible, right before the first Talos step that requires it.
+ * @param versions - the Kubernetes version of each node, or null if unknown
  */
 export function withKubernetes(
   steps: readonly TalosStep[],
@@ -127,13 +123,13 @@ export function withKubernetes(
   return { steps: all, problems };
 }
 
-/** An upgrade on the way to a version of Kubernetes. Each is planned and run for itself. */
+/** A stage is one upgrade towards a Kubernetes version. Each stage is planned and run separately. */
 export interface Stage {
   readonly kind: PathStep['kind'];
   readonly to: string;
 }
 
-/** The versions of each node; null if unknown. */
+/** Each list has one version per node, which is null if unknown. */
 interface Running {
   readonly talos: readonly (string | null)[];
   readonly kubernetes: readonly (string | null)[];
@@ -144,7 +140,7 @@ const sortedVersions = (versions: readonly (string | null)[]): readonly string[]
 
 const compareKnown = (a: string | null, b: string | null): number => compareVersions(a ?? '', b ?? '');
 
-/** The releases of Talos up to one that supports this Kubernetes; null if none is known. */
+/** Lists the Talos releases up to one that supports this Kubernetes version, or returns null if none is known. */
 function talosFor(kubernetes: string, talos: string, table: ReleaseTable): readonly string[] | null {
   const range = rangeOf(table, talos);
   if (range === null || !isNewer(kubernetes, range.newest)) return [];
@@ -154,8 +150,8 @@ function talosFor(kubernetes: string, talos: string, table: ReleaseTable): reado
 }
 
 /**
- * The way to a version of Kubernetes: one minor at a time, each after the Talos that it needs. Empty if it runs already. It
- * ends early where no release of Talos is known that supports the next minor.
+ * Plans one Kubernetes minor at a time, each after the Talos upgrades that it needs. The list is empty if the target is
+ * already running, and ends early if no known Talos release supports the next minor.
  */
 export function stagesTo(target: string, running: Running, table: ReleaseTable): readonly Stage[] {
   const known = sortedVersions(running.kubernetes);
@@ -165,7 +161,7 @@ export function stagesTo(target: string, running: Running, table: ReleaseTable):
   const stages: Stage[] = [];
   while (compareVersions(oldest, target) < 0) {
     const distance = minorDistance(minorOfKnown(oldest), minorOfKnown(target));
-    // No number of minors leads to another major.
+    // Minor upgrades never lead to another major version.
     if (!Number.isFinite(distance)) break;
     const to = distance <= 1 ? target : nextKubernetes({ oldest, newest }, table).to;
     const first = talosFor(to, talos, table);
@@ -180,7 +176,7 @@ export function stagesTo(target: string, running: Running, table: ReleaseTable):
   return stages;
 }
 
-/** What is typed for the first of these stages: for Kubernetes always the same, because each run plans the next step. */
+/** Lists commands up to the first Kubernetes stage, whose command names the final target and plans the next step. */
 export function commandsFor([first, ...rest]: readonly Stage[], target: string): readonly string[] {
   if (!first) return [];
   if (first.kind === 'kubernetes') return [talosTuiLine('upgrade-k8s', '--to', target)];

@@ -4,12 +4,11 @@ import { isFields } from '../fields.ts';
 import { compareMinors } from '../minors.ts';
 import { type KubernetesComponent as Component, removedByMinor as removals } from './removed-by-minor.ts';
 
-/** The newest minor whose removals are known. */
 export const lastKnownRemovals = Object.keys(removals).sort(compareMinors).at(-1) ?? '';
 
 const wordsIn = (text = ''): readonly string[] => text.split(/\s+/).filter((word) => word !== '');
 
-/** Where the settings of a component stand: in the main document, and in its own since Talos 1.14. */
+/** `path` locates a component's settings in the main document. `kind` is its own document since Talos 1.14. */
 const holders: Readonly<Record<Component, { readonly path: readonly string[]; readonly kind: string }>> = {
   'kube-apiserver': { path: ['cluster', 'apiServer'], kind: 'KubeAPIServerConfig' },
   'kube-controller-manager': { path: ['cluster', 'controllerManager'], kind: 'KubeControllerManagerConfig' },
@@ -18,24 +17,24 @@ const holders: Readonly<Record<Component, { readonly path: readonly string[]; re
   kubelet: { path: ['machine', 'kubelet'], kind: 'KubeletConfig' },
 };
 
-/** Something in a configuration that a new minor of Kubernetes no longer knows. */
+/** Describes something in a configuration that a newer Kubernetes minor no longer supports. */
 export interface RemovedUse {
-  /** null: a manifest, which Talos can then not apply. */
+  /** This is null for a manifest, which Talos will then be unable to apply. */
   readonly component: Component | null;
-  /** E.g. "this flag". */
+  /** This describes the removed feature, e.g. "this flag". */
   readonly what: string;
   readonly place: Pick<Difference, 'kind' | 'name' | 'path'>;
-  /** The minor that removes it. */
+  /** This minor removes the feature. */
   readonly minor: string;
 }
 
 type Documents = readonly ConfigurationDocument[];
 
-/** The items of a flag that holds a list: written as one text, or several times. */
+/** A list flag may be written as one comma-separated text, or given several times. */
 const itemsOf = (value: unknown): readonly string[] =>
   [value].flat().flatMap((one) => (typeof one === 'string' ? one.split(',') : []));
 
-/** The settings of a component, which stand at this place. */
+/** `kind` and `path` give the location of `settings` in the configuration. */
 function usesIn(
   component: Component,
   settings: unknown,
@@ -75,7 +74,7 @@ function usesIn(
   ];
 }
 
-/** The kinds of the objects in a manifest, as "policy/v1beta1 PodDisruptionBudget". */
+/** Returns entries such as "policy/v1beta1 PodDisruptionBudget". */
 function kindsIn(manifest: unknown): readonly string[] {
   if (typeof manifest !== 'string') return [];
   return manifest.split(/^---.*$/m).flatMap((text) => {
@@ -100,20 +99,15 @@ function manifestsIn(documents: Documents): readonly { readonly place: RemovedUs
   ];
 }
 
-/** The minors after one, up to another. */
+/** `from` is exclusive and `to` is inclusive. */
 const minorsBetween = (from: string, to: string): readonly string[] =>
   Object.keys(removals).filter((minor) => compareMinors(minor, from) > 0 && compareMinors(minor, to) <= 0);
 
-/** The resources that disappear with all their objects, as "scheduling.k8s.io/v1alpha2/workloads". */
+/** Lists the resources that disappear with all their objects, e.g. "scheduling.k8s.io/v1alpha2/workloads". */
 export const lostResources = (from: string, to: string): readonly string[] =>
   minorsBetween(from, to).flatMap((minor) => removals[minor]?.lost ?? []);
 
-/**
- * What a configuration still uses, and what Kubernetes loses on its way.
- *
- * @param from - the minor that runs
- * @param to - the new one
- */
+/** Finds what the configuration still uses but Kubernetes removes between the running minor `from` and `to`. */
 export function removedUses(documents: Documents, from: string, to: string): readonly RemovedUse[] {
   const manifests = manifestsIn(documents).flatMap(({ place, text }) => kindsIn(text).map((kind) => ({ place, kind })));
   return minorsBetween(from, to).flatMap((minor) => [
@@ -127,6 +121,6 @@ export function removedUses(documents: Documents, from: string, to: string): rea
   ]);
 }
 
-/** The same in words, e.g. "kube-apiserver 1.33 does not know this flag: cluster.apiServer.extraArgs.cloud-config". */
+/** An example is "kube-apiserver 1.33 does not know this flag: cluster.apiServer.extraArgs.cloud-config". */
 export const removedText = ({ component, what, place, minor }: RemovedUse): string =>
   `${component ?? 'Kubernetes'} ${minor} does not know ${what}: ${placeText(place)}`;

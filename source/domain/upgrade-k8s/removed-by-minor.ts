@@ -6,26 +6,26 @@ export type KubernetesComponent =
   | 'kubelet';
 
 interface Removals {
-  /** Flags, by component: with one of them it does not start. */
+  /** A component does not start if it is given one of its removed flags. */
   readonly flags?: Partial<Readonly<Record<KubernetesComponent, string>>>;
-  /** Feature gates: no component that is told of one starts. */
+  /** No component starts if it is given one of these feature gates. */
   readonly gates?: string;
-  /** Admission plugins. */
+  /** These are admission plugins. */
   readonly plugins?: string;
-  /** Kinds that no longer exist in this version of their API, as "policy/v1beta1 PodDisruptionBudget". */
+  /** These kinds no longer exist in the given API version, e.g. "policy/v1beta1 PodDisruptionBudget". */
   readonly apis?: readonly string[];
-  /** Those without a newer version: their objects are lost. By path, as "scheduling.k8s.io/v1alpha2/workloads". */
+  /** These resources have no newer version, so their objects are lost, e.g. "scheduling.k8s.io/v1alpha2/workloads". */
   readonly lost?: readonly string[];
 }
 
-/** The flags of klog, which all components had. */
+/** All components used to accept these flags. */
 const logging = `add-dir-header alsologtostderr log-backtrace-at log-dir log-file log-file-max-size logtostderr
   one-output skip-headers skip-log-headers stderrthreshold`;
 
 /**
- * What each minor of Kubernetes no longer knows. A test compares 1.30 to 1.34 with what the real programs printed. The other gates are
- * from Kubernetes' "Feature Gates (removed)" and the feature lists in its source, the other flags and all of 1.37 from its release
- * notes, and the APIs from its "Deprecated API Migration Guide".
+ * A test compares 1.30 to 1.34 with the output of the real programs. The other gates come from Kubernetes' "Feature
+ * Gates (removed)" and the feature lists in its source. The other flags and all of 1.37 come from its release notes,
+ * and the APIs from its "Deprecated API Migration Guide".
  */
 export const removedByMinor: Readonly<Record<string, Removals>> = {
   '1.25': {

@@ -3,33 +3,33 @@ import type { StaticPod } from '../tabs/containers.ts';
 import { listed } from '../words.ts';
 import { isPodOf, type KubernetesPart, kubernetesParts } from './pods.ts';
 
-/** What the API server of one control plane answers at `/readyz`. */
+/** Holds the response of one control plane's API server at `/readyz`. */
 export type Readyz =
   | { readonly kind: 'serving' }
-  /** It responds, and is not ready. `checks`: those that fail, e.g. "etcd". */
+  /** The server responds but is not ready. `checks` lists the failing checks, e.g. "etcd". */
   | { readonly kind: 'failing'; readonly checks: readonly string[] }
-  /** No response: it is down, or this computer cannot reach it. */
+  /** The server did not respond, because it is down or this computer cannot reach it. */
   | { readonly kind: 'silent'; readonly problem: string }
-  /** There is no kubeconfig, or a certificate is refused. That says nothing about the server. */
+  /** There is no kubeconfig, or a certificate was refused, so the state of the server is unknown. */
   | { readonly kind: 'unasked'; readonly problem: string };
 
-/** What is known about the API server of one control plane. `unasked`: only its pod can tell. */
+/** `unasked` means that `/readyz` gave no information, so only the pod shows the state of the server. */
 export type ApiServerState = { readonly kind: 'serving' } | { readonly kind: 'down' | 'unasked'; readonly why: string };
 
-/** A server that cannot reach etcd gives up after some 20 s. In ms. */
+/** A server that cannot reach etcd exits after about 20 s, so a recent restart proves nothing yet. */
 const freshMs = 60_000;
 
-/** A server that ran for longer than this, in ms, was not in a crash loop. */
+/** A server that ran for longer than this was not in a crash loop. */
 const crashLoopMs = 600_000;
 
-/** While it starts, a dozen checks fail. */
+/** A dozen checks fail while a server starts, which is too many to list. */
 const mostChecks = 3;
 
 interface Evidence {
   readonly readyz: Readyz;
-  /** It has responded to this computer before, so its silence is not the network's fault. */
+  /** If the server has responded to this computer before, the network is not to blame for its silence. */
   readonly hasResponded: boolean;
-  /** undefined if they cannot be read. */
+  /** This is undefined if the pods cannot be read. */
   readonly pods: readonly StaticPod[] | undefined;
   readonly now: number;
 }
@@ -50,8 +50,8 @@ export function apiServerStateOf({ readyz, hasResponded, pods, now }: Evidence):
 }
 
 /**
- * Whether other control planes can rely on this API server. One that crashes again and again serves in between, so it
- * does not count shortly after a failed start.
+ * Decides whether other control planes can rely on this API server. A crash-looping server serves between crashes, so
+ * it does not count shortly after a failed start.
  */
 export function reliabilityOf(
   server: ApiServerState,
@@ -69,13 +69,13 @@ export function reliabilityOf(
     : { state: 'serving', reason: null };
 }
 
-/** The part of the control plane that a static pod runs; undefined for a pod of the user. */
+/** Returns undefined for a static pod that the user defined. */
 export const partOfPod = (pod: Pick<StaticPod, 'id'>): KubernetesPart | undefined =>
   kubernetesParts.find((part) => part !== 'kubelet' && isPodOf(pod, part));
 
 export const podName = ({ id }: Pick<StaticPod, 'id'>): string => id.split('/').at(-1) ?? id;
 
-/** What is missing until the static pods of a new configuration run. @param pods - undefined if they cannot be read */
+/** `pods` is undefined if the static pods cannot be read. */
 export function unreadyPods(pods: readonly StaticPod[] | undefined): readonly string[] {
   if (pods === undefined) return ['its static pods cannot be read'];
   const unready = pods.filter(({ isReady, phase }) => isReady !== true && phase !== 'Succeeded');
@@ -83,39 +83,39 @@ export function unreadyPods(pods: readonly StaticPod[] | undefined): readonly st
 }
 
 /**
- * How long everything must stay well, in seconds. The kubelet notices a new static pod within 20 s, and Talos asks it for the
- * status every 15 s: until then, the old pods seem to be ready. A new scheduler or kubelet also restarts the API server beside it.
+ * Everything must stay healthy for this long. The kubelet notices a new static pod within 20 s, and Talos polls its
+ * status every 15 s, so until then the old pods seem ready. A new scheduler or kubelet also restarts the API server on
+ * its node.
  */
 const steadySeconds: Readonly<Record<KubernetesPart | 'configuration', number>> = {
   'kube-apiserver': 30,
   'kube-controller-manager': 30,
   'kube-scheduler': 30,
-  // Kubernetes calls a node Ready until its kubelet has been silent for 50 s.
+  // Kubernetes reports a node as Ready until its kubelet has been silent for 50 s.
   kubelet: 60,
-  // No new image tells that the pod was replaced.
+  // There is no new image to show that the pod was replaced.
   configuration: 45,
 };
 
-/** Without /readyz only an exit shows a bad server. With its restart before, this still fits into a trial of 5 minutes. */
+/** Without /readyz, only an exit reveals a bad server. The restart and this wait still fit into a 5-minute trial. */
 const unaskedSeconds = 120;
 
-/** Since when the same processes have run well. */
+/** Records since when the same processes have been running healthily. */
 export interface SteadyTime {
   readonly processes: string;
   readonly since: number;
 }
 
-/** A restart between two looks starts the time again. */
+/** A restart between two observations starts a new period. */
 export function steadyAfter(last: SteadyTime | null, pods: readonly StaticPod[], now: number): SteadyTime {
   const processes = JSON.stringify(pods.map(({ id, restarts, running }) => [id, restarts, running?.container]));
   return last?.processes === processes ? last : { processes, since: now };
 }
 
 /**
- * Why a node that seems well does not count yet; empty once it does.
- *
+ * Explains why a node that seems healthy must still be watched. The result is empty once the wait is over.
  * @param server - null if the step does not wait for an API server
- * @param steadyMs - how long it has been well
+ * @param stableMs - how long the node has been healthy
  */
 export function steadyWait(
   changed: KubernetesPart | 'configuration',
@@ -130,18 +130,14 @@ export function steadyWait(
   return [server ? `its API server is serving, and its pods ${wait}` : `the node and its pods ${wait}`];
 }
 
-/** For a plan, about the API servers that only their pods speak for. */
+/** A plan shows this warning for API servers that can be checked only through their pods. */
 export const unaskedWarning = (names: readonly string[], why: string): string =>
   `the API server of ${listed(names)} cannot be checked from here, so each step there waits for ${unaskedSeconds} s without a restart: ${why}`;
 
-/** Longer lines are mostly a dump of values. */
+/** Longer lines are mostly dumps of values. */
 const longestLogLine = 300;
 
-/**
- * Why a program stopped, as far as that is known.
- *
- * @param line - the last one of its log; that of a container starts with time, stream and a flag
- */
+/** @param line - the last log line; in a container's log it starts with the time, the stream and a flag */
 export function exitWords(name: string, code: number | null, line: string | null): string {
   const ended = code === null ? `${name} failed` : `${name} exited with code ${code}`;
   const text = line?.replace(/^\S+ std(?:out|err) [FP] /, '').trim();

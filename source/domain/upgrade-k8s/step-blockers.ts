@@ -7,11 +7,10 @@ import { hasVersion, type KubernetesUpgrade, whyNotFrom } from './images.ts';
 import { isAhead, isPodOf, unreadyOf } from './pods.ts';
 import type { ApiServerState } from './serving.ts';
 
-/** What runs on a control plane now. */
 export interface ControlPlaneNow {
   readonly name: string;
   readonly address: string | null;
-  /** undefined if they cannot be read. */
+  /** This is undefined if the pods cannot be read. */
   readonly pods: readonly StaticPod[] | undefined;
   readonly server: ApiServerState;
 }
@@ -28,7 +27,7 @@ const isNode = (plane: ControlPlaneNow, { name, address }: StepNode): boolean =>
 const hasServer = ({ pods = [] }: ControlPlaneNow, version: string): boolean =>
   pods.some((pod) => isPodOf(pod, 'kube-apiserver') && pod.images.some((image) => hasVersion(image, version)));
 
-/** Why a part cannot go on from what runs: a configuration without its image does not tell. */
+/** Checks the running images, because a configuration that names no image does not show the version. */
 function againstRunning({ to, part }: KubernetesUpgrade, { name, pods = [] }: ControlPlaneNow): readonly string[] {
   if (part === undefined) return [];
   const images = pods.filter((pod) => isPodOf(pod, part)).flatMap((pod) => pod.images);
@@ -36,7 +35,7 @@ function againstRunning({ to, part }: KubernetesUpgrade, { name, pods = [] }: Co
   return versions.flatMap((version) => whyNotFrom(version, part, to) ?? []).map(({ reason }) => `${name}: ${reason}`);
 }
 
-/** The other control planes whose API servers are down or unknown; none if that of the node is down itself. */
+/** Unknown servers count as down. The result is empty if the node's own API server is down. */
 export function othersDown(all: readonly ControlPlaneNow[], node: StepNode): readonly string[] {
   const own = all.find((plane) => isNode(plane, node));
   if (node.role === 'worker' || own?.server.kind === 'down') return [];
@@ -45,7 +44,7 @@ export function othersDown(all: readonly ControlPlaneNow[], node: StepNode): rea
   return all.filter((plane) => plane !== own && isDown(plane)).map(({ name }) => name);
 }
 
-/** An API server that serves never restarts while another is down. A new scheduler or kubelet restarts it, too. */
+/** A serving API server is never restarted while another is down. A new scheduler or kubelet also restarts it. */
 export function whyNoRestart(
   { part }: KubernetesUpgrade,
   all: readonly ControlPlaneNow[],
@@ -56,7 +55,7 @@ export function whyNoRestart(
   return `this step restarts the API server of ${node.name} while the one on ${listed(down)} is not serving: wait, or skip to the step that repairs it and run this again afterwards`;
 }
 
-/** Control planes whose API server is down, and gets another image in this upgrade. */
+/** Returns the control planes whose API server is down and gets a different image in this upgrade. */
 export const serversToRepair = (to: string, all: readonly ControlPlaneNow[]): readonly ControlPlaneNow[] =>
   all.filter((plane) => plane.server.kind === 'down' && !hasServer(plane, to));
 
@@ -73,10 +72,9 @@ function ailmentsOn({ to, part }: KubernetesUpgrade, plane: ControlPlaneNow): re
 }
 
 /**
- * What blocks the next step. All control planes must be well, unless the upgrade repairs them: with an older patch, or with
- * another image for an API server that is down.
- *
- * @param node - whose step it is; null: of the whole upgrade
+ * All control planes must be healthy, unless the upgrade repairs them with an older patch, or with a different image
+ * for an API server that is down.
+ * @param node - the node of the step, or null to check the whole upgrade
  */
 export function stepBlockers(
   upgrade: KubernetesUpgrade,

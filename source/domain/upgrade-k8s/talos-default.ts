@@ -8,27 +8,27 @@ import { releaseOf } from '../releases.ts';
 import { listed } from '../words.ts';
 import type { KubernetesPart } from './pods.ts';
 
-/** A node that boots another Talos. */
+/** Describes a node that will boot a different Talos version. */
 interface TalosChange {
   readonly address: string;
   readonly to: string;
 }
 
-/** A Kubernetes component on a node. */
+/** Describes a Kubernetes component on one node. */
 interface Component {
   readonly part: KubernetesPart;
   readonly address: string;
-  /** Without an image in the configuration, it runs the default version of the node's Talos. */
+  /** If the configuration names no image, the component runs the default version of the node's Talos. */
   readonly isDefault: boolean;
-  /** null if unknown. */
+  /** This is null if the version is unknown. */
   readonly minor: string | null;
 }
 
-/** What another Talos does to the components of one node. */
+/** Describes how a different Talos version affects the Kubernetes components of one node. */
 interface DefaultChange {
   readonly kind: 'patch' | 'next minor' | 'skew' | 'skips' | 'back' | 'unknown';
   readonly parts: readonly KubernetesPart[];
-  /** Follows the names of the nodes. */
+  /** The message is shown after the names of the nodes. */
   readonly message: string;
 }
 
@@ -48,10 +48,10 @@ function componentsOf(input: PlanInput): readonly Component[] {
   });
 }
 
-/** How many minors a component may be behind an API server, by Kubernetes' version skew policy. */
+/** Kubernetes' version skew policy limits how many minors a component may be behind an API server. */
 const allowedLag = (part: KubernetesPart): number => (part === 'kubelet' ? 3 : 1);
 
-/** How the changed components break that policy; null if they do not. */
+/** Describes how the changed components break the version skew policy, or returns null if they do not. */
 function skewOf(all: readonly Component[], changed: readonly Component[]): string | null {
   for (const server of all.filter(({ part }) => part === 'kube-apiserver')) {
     for (const { part, minor } of changed.includes(server) ? all : changed) {
@@ -75,7 +75,7 @@ function judged(from: string | null, to: string | null, skew: string | null): re
   return ['next minor', `${change} without a trial or a check for removed flags and APIs`];
 }
 
-/** The nodes on which another Talos changes Kubernetes. Each is judged by what the earlier ones leave. */
+/** Finds the nodes whose new Talos changes Kubernetes. Each is assessed as if the earlier ones were done. */
 export function defaultChanges<T extends TalosChange>(
   input: PlanInput,
   nodes: readonly T[],

@@ -10,7 +10,7 @@ import { removedText, removedUses } from './removals.ts';
 
 type Documents = readonly ConfigurationDocument[];
 
-/** The version in the tag of an image; null if it has none. */
+/** Returns null if the tag of the image is not a version. */
 function imageVersion(image: string | null): string | null {
   const tag = withoutVariant(parseImage(image ?? '')?.tag ?? '');
   return isVersion(tag) ? tag.replace(/^v?/, 'v') : null;
@@ -18,7 +18,7 @@ function imageVersion(image: string | null): string | null {
 
 const partsOn = (role: Role | null): readonly KubernetesPart[] => (role === 'worker' ? ['kubelet'] : kubernetesParts);
 
-/** The tag of each component's image on a node; null where the configuration sets no image. */
+/** A component's tag is null if the configuration sets no image for it. */
 export const imageTagsIn = (documents: Documents, role: Role) =>
   partsOn(role).map((part) => {
     const image = imageIn(documents, part);
@@ -26,8 +26,9 @@ export const imageTagsIn = (documents: Documents, role: Role) =>
   });
 
 /**
- * Where a node keeps its own Kubernetes image, whatever the folder says: without one, Talos runs its default version, which may be
- * several minors away. If only the folder names an image, the node gets it if that is the version it runs, or on request.
+ * Lists the locations at which a node keeps its own Kubernetes image instead of the folder's. Without an image, Talos
+ * runs its default version, which may be several minors away. If only the folder names an image, the node gets it only
+ * on request, or if it already runs that version.
  */
 export function ownImagePlaces(
   folder: Documents,
@@ -42,16 +43,16 @@ export function ownImagePlaces(
   });
 }
 
-/** A new configuration for a node that comes from a folder or an edit, not from upgrade-k8s. */
+/** Describes a new node configuration that comes from a folder or an edit, not from upgrade-k8s. */
 export interface VersionQuestion {
   readonly before: Documents;
   readonly after: Documents;
   readonly role: Role | null;
-  /** The version of its kubelet; null if unknown. */
+  /** This is the node's kubelet version, or null if it is unknown. */
   readonly running: string | null;
-  /** The version of each other control plane; null if unknown. */
+  /** Lists the version of each other control plane, with null for an unknown one. */
   readonly others: readonly (string | null)[];
-  /** The user has edited the version, or asked for that of the folder. */
+  /** This is true if the user has edited the version, or asked for the folder's version. */
   readonly isWanted: boolean;
 }
 
@@ -81,7 +82,7 @@ function isOneMinorBack({ from, to }: VersionChange): boolean {
   return next === old - 1;
 }
 
-/** A node may follow the other control planes to their minor: that repairs one that is behind or ahead. */
+/** A node may move to the minor of the other control planes, which repairs a node that is behind or ahead. */
 function whyNotMinor({ from, to }: VersionChange, { after, role, others }: VersionQuestion): VersionAnswer | null {
   const [old, minor] = [minorOf(from ?? ''), minorOf(to ?? '')];
   if (old === null || minor === null || old === minor) return null;
@@ -102,7 +103,10 @@ function whyNotMinor({ from, to }: VersionChange, { after, role, others }: Versi
     : { problem: removed.map(removedText).join('; '), remedy: 'remove that from the configuration' };
 }
 
-/** Whether a new configuration may change the Kubernetes version of a node. Only upgrade-k8s brings the cluster a new minor. */
+/**
+ * Checks whether a new configuration may change a node's Kubernetes version. Only upgrade-k8s may move the cluster to a
+ * new minor.
+ */
 export function checkVersions(question: VersionQuestion): VersionAnswer {
   const changes = versionChanges(question);
   if (changes.length === 0) return { notes: [] };
@@ -135,7 +139,7 @@ export function checkVersions(question: VersionQuestion): VersionAnswer {
       };
 }
 
-/** Why a machine with this configuration must not join a cluster that runs this version; null if it may. */
+/** Explains why a machine with this configuration must not join a cluster of this version, or returns null. */
 export function whyNotJoining(documents: Documents, role: Role, cluster: string): string | null {
   const minor = minorOf(cluster);
   for (const part of minor === null ? [] : partsOn(role)) {

@@ -4,37 +4,36 @@ import type { ImageChoice, ImageRefusal } from '../preflight/plan.ts';
 import { compareVersions } from '../versions.ts';
 import { type RunningImage, unknownBoard } from './running-image.ts';
 
-/** An image given by the user, compared with what the node runs. */
+/** Holds an image that the user gave, together with what the node runs. */
 interface Given {
   readonly text: string;
   readonly reference: ImageReference;
-  /** null: a custom image, whose name does not show its content. */
+  /** This is null for a custom image, whose name does not reveal its content. */
   readonly installer: Installer | null;
-  /** The version after this step, otherwise the one in the tag. null: unknown. */
+  /** This is the version after this step, or else the version in the tag. It is null if neither is known. */
   readonly version: string | null;
-  /** The final version of the cluster. An image without a version in its tag is for this one. null: unknown. */
+  /** This is the cluster's final version, if known. An image without a version tag is assumed to have it. */
   readonly targetVersion: string | null;
   readonly running: RunningImage;
 }
 
 const leaveOut = 'omit --image to derive the image from what the node runs';
 
-/** @param key - null if the image cannot work in any case */
+/** @param key - null if the image cannot possibly work, so that the refusal cannot be overridden */
 function refusal(reason: string, remedy: string, key: string | null): ImageRefusal {
   return { reason, remedy, canOverride: key !== null, ...(key !== null && { key }) };
 }
 
-/** The version in the tag; null for "latest", a digest alone, or any other tag. */
+/** Returns null for "latest", a digest alone, or any other tag that is not a version. */
 function versionOf({ tag }: ImageReference): string | null {
   return tag !== null && isVersion(tag) ? tag : null;
 }
 
-/** The image's schematic; a stock image has the empty one. null: a custom image. */
+/** Returns the empty schematic for the default image, and null for a custom image. */
 function amountsTo(installer: Installer | null): string | null {
   return installer && (installer.schematic ?? emptySchematic);
 }
 
-/** What happens to the installed extensions. */
 function extensionsAfter({ installer, running }: Given): ImageChoice['extensionsAfter'] {
   const { extensions, schematic, isOwnBuild } = running;
   const after = amountsTo(installer);
@@ -56,7 +55,7 @@ function givenRefusals(given: Given): readonly ImageRefusal[] {
   ].filter((one) => one !== null);
 }
 
-/** A custom image may extend the version: "v1.13.9-zfs" counts as v1.13.9. */
+/** A custom image may add a suffix to the version, so "v1.13.9-zfs" counts as v1.13.9. */
 function isOfVersion(tag: string, version: string, installer: Installer | null): boolean {
   if (compareVersions(tag, version) === 0) return true;
   const bare = (text: string) => text.replace(/^v/, '');
@@ -74,8 +73,8 @@ function versionRefusal(given: Given): ImageRefusal | null {
 }
 
 /**
- * The version of an untagged image is unknown. Assume the target, and never use it for an earlier step, because it
- * would skip that step.
+ * An untagged image is assumed to have the target version. It is never used for an earlier step, because it would skip
+ * that step.
  */
 function untaggedRefusal(given: Given): ImageRefusal | null {
   const { version, targetVersion } = given;
@@ -98,7 +97,7 @@ function stepRemedy({ targetVersion }: Given, version: string): string {
     : `go to ${version} first: --to ${version} without --image, or with an image of that version`;
 }
 
-/** Names for which no image exists. */
+/** Rejects names under which no image is published. */
 function nameRefusal({ reference, installer, version, running }: Given): ImageRefusal | null {
   if (installer === null || version === null) return null;
   if (installer.isStock && reference.registry === 'ghcr.io' && isFrom('1.14', version)) {
@@ -118,7 +117,7 @@ function nameRefusal({ reference, installer, version, running }: Given): ImageRe
   return null;
 }
 
-/** Content of the node that may be missing from the image. */
+/** Rejects an image that may lack extensions or other content that the node has now. */
 function contentRefusal(given: Given): ImageRefusal | null {
   const { installer, running } = given;
   const { extensions, schematic, isOwnBuild } = running;
@@ -190,7 +189,7 @@ function secureBootRefusal({ installer, running }: Given): ImageRefusal | null {
       );
 }
 
-/** An equal schematic has no overlay either, because 1.6 did not support them. */
+/** An image with the node's current schematic has no overlay, because Talos 1.6 did not support overlays. */
 function boardRefusal({ installer, version, running }: Given): ImageRefusal | null {
   const { board, schematic } = running;
   if (board === null || version === null || isFrom('1.7', version) === false) return null;
@@ -205,10 +204,8 @@ function boardRefusal({ installer, version, running }: Given): ImageRefusal | nu
 }
 
 /**
- * Checks an image given by the user.
- *
- * @param stepVersion - the version after this step; null if unknown
- * @param targetVersion - what the image is for if its tag does not say; null if unknown
+ * @param stepVersion - the version after this step, or null if unknown
+ * @param targetVersion - the version to assume if the tag has none, or null if unknown
  */
 export function givenImage(
   running: RunningImage,
@@ -254,7 +251,7 @@ function versionNotes({ reference, version }: Given): readonly string[] {
   return [`unknown from its ${name} whether the image is ${version}`];
 }
 
-/** The name of a custom image does not show its content. */
+/** Returns null for a custom image, because its name does not reveal its content. */
 function contentNotes({ installer, version, running }: Given): readonly string[] {
   if (installer !== null) return [];
   const { secureBoot, platform, mayBootUki } = running;

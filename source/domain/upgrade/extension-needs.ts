@@ -1,13 +1,13 @@
-/** What an extension needs besides being in the image. The facts are from the services and READMEs of siderolabs/extensions. */
+/** Lists what an extension needs besides being in the image. Source: the services and READMEs of siderolabs/extensions. */
 export interface ExtensionNeeds {
-  /** The name of the ExtensionServiceConfig that its service waits for. */
+  /** The extension's service waits for the ExtensionServiceConfig with this name. */
   readonly serviceConfig?: string;
   readonly modules?: readonly string[];
-  /** One of these extensions must be there, too. */
+  /** One of these extensions must also be installed. */
   readonly oneOf?: readonly string[];
-  /** Its service waits for the modules or the other extension, so the boot does not finish without them. */
+  /** If set, the service waits for the modules or the other extension, so booting hangs without them. */
   readonly waits?: true;
-  /** Its service waits for a device that we cannot check. */
+  /** The extension's service waits for this device, whose presence cannot be checked. */
   readonly device?: string;
 }
 
@@ -47,7 +47,7 @@ export const extensionNeeds: ReadonlyMap<string, ExtensionNeeds> = new Map<strin
   ['hyperv-guest-agent', { modules: ['hv_utils'], device: 'a Hyper-V virtual machine' }],
 ]);
 
-/** By extension, the CSI drivers and storage systems that cannot attach volumes without it. */
+/** Each pattern matches the CSI drivers and storage systems that need the extension to attach volumes. */
 export const neededByStorage: ReadonlyMap<string, RegExp> = new Map([
   ['iscsi-tools', /longhorn|iscsi|synology|truenas|democratic-csi|qnap|^jiva\.|^cstor\./],
   ['util-linux-tools', /longhorn/],

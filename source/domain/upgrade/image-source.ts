@@ -15,18 +15,18 @@ const isPublic = (reference: ImageReference): boolean =>
   (reference.registry === 'ghcr.io' && reference.repository.startsWith('siderolabs/'));
 
 /**
- * The install image, if it shows where the images of schematics are. Its own schematic may be outdated, because an
- * upgrade does not change the configuration.
+ * Returns the configured install image if it shows where schematic images are hosted. The schematic in its name may be
+ * outdated, because an upgrade does not change the configuration.
  */
 function templateOf({ configured, factoryHost }: RunningImage): ImageReference | null {
   const reference = configured?.reference;
   if (!reference || schematicIn(reference) === null) return null;
-  // The public factory is no mirror, so it cannot have served an image that another factory built.
+  // The public factory is not a mirror, so it cannot have served an image that another factory built.
   const isBuiltElsewhere = factoryHost !== null && factoryHost !== publicFactory;
   return isPublic(reference) && isBuiltElsewhere ? null : reference;
 }
 
-/** The image of a schematic at the source of the running image; null if no valid name results. */
+/** Returns the schematic's image on the registry of the running image, or null if the name is invalid. */
 export function imageAtSource(running: RunningImage, schematic: string, version: string): string | null {
   const template = templateOf(running);
   if (template === null) return factoryImage(running.factoryHost ?? publicFactory, schematic, running, version);
@@ -39,7 +39,7 @@ export function imageAtSource(running: RunningImage, schematic: string, version:
 const isSignerUnknown = (running: RunningImage): boolean =>
   running.secureBoot === true && running.factoryHost === null && templateOf(running) === null;
 
-/** Says where a schematic is pulled from if the install image names another source. */
+/** Returns notes on where the schematic is pulled from if the install image names another source. */
 export function sourceNotes(running: RunningImage): readonly string[] {
   const { configured, factoryHost } = running;
   if (configured === null || templateOf(running) !== null) return [];
@@ -49,20 +49,20 @@ export function sourceNotes(running: RunningImage): readonly string[] {
   ];
 }
 
-/** Why this registry may not be the source of the running image; null if nothing suggests that. */
+/** Explains why this registry may not be the running image's source. Returns null if nothing suggests that. */
 function doubtAbout(running: RunningImage, registry: string | null): string | null {
   const { configured, isConfigurationRead } = running;
   if (!isConfigurationRead) return 'its machine configuration could not be read';
   if (configured?.reference && !isPublic(configured.reference) && configured.reference.registry !== registry) {
     return `the install image in its configuration is ${configured.text}`;
   }
-  // A configuration that names Sidero Labs' own registry gives no sign of another source, so that only gets a note.
+  // A configuration that names Sidero Labs' own registry suggests no other source, so it only gets a note.
   return isSignerUnknown(running) && !configured?.reference
     ? 'it is unknown which factory signed its current image'
     : null;
 }
 
-/** Asks before a node gets an image from a registry that may not be its own. */
+/** Returns a refusal, which the user can override, if the registry may not be the one the node uses. */
 export function sourceRefusal(running: RunningImage, image: string): ImageRefusal | null {
   const registry = parseImage(image)?.registry ?? null;
   const doubt = doubtAbout(running, registry);

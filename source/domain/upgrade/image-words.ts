@@ -17,19 +17,18 @@ const fates: Readonly<Record<ImageChoice['extensionsAfter'], string>> = {
   none: 'none',
 };
 
-/** The origin of the image, as text. */
 export function howText({ image, how, edits }: ImageChoice): string {
   if (image !== null && edits) return `its schematic with your change: ${editsText(edits)}`;
   return hows[image === null ? 'none' : how];
 }
 
-/** E.g. "i915 20251125: kept". */
+/** Returns text such as "i915 20251125: kept". */
 export function extensionsText({ extensions, extensionsAfter, edits }: ImageChoice): string {
   if (edits) return `afterwards ${extensionsAfterEdits(extensions, edits).join(', ') || 'none'}`;
   return extensions.length === 0 ? 'none' : `${extensions.join(', ')}: ${fates[extensionsAfter]}`;
 }
 
-/** E.g. "613e… → ce4c…"; null if it does not change. */
+/** Returns text such as "613e… → ce4c…", or null if the schematic does not change. */
 export function schematicChange({ schematicBefore, schematicAfter }: ImageChoice): string | null {
   if (schematicBefore === schematicAfter) return null;
   return `${schematicBefore ?? 'none'} → ${schematicAfter ?? 'unknown'}`;

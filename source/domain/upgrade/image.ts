@@ -18,7 +18,6 @@ const stockRegistry: ImageReference = {
   digest: null,
 };
 
-/** An image derived from what a node runs; `image` is null if there is none. */
 interface Made {
   readonly image: string | null;
   readonly how: ImageChoice['how'];
@@ -26,17 +25,17 @@ interface Made {
   readonly notes: readonly string[];
 }
 
-/** Stock images end with 1.13 (release notes of 1.14). */
+/** The default installer image is not published after Talos 1.13 (release notes of 1.14). */
 const isGone = (version: string) => isFrom('1.14', version) === true;
 
-/** The stock image is for metal. A UKI contains its platform, so it would switch the node to metal. */
+/** The default image is for metal. A UKI contains its platform, so it would switch the node to metal. */
 function wouldTurn({ platform, mayBootUki }: RunningImage, version: string): boolean {
   return isFrom('1.10', version) === true && mayBootUki && platform !== 'metal';
 }
 
 /**
- * The install image, if it may be a custom image without extensions (with an overlay or kernel modules) and the upgrade
- * would replace it with something other than its next tag; otherwise null.
+ * Returns the install image if it may be a custom build without extensions (with an overlay or kernel modules) and the
+ * upgrade would replace it with something other than its next tag. Otherwise returns null.
  */
 function ownBuildReplaced(running: RunningImage, version: string): string | null {
   const { configured, schematic } = running;
@@ -45,7 +44,7 @@ function ownBuildReplaced(running: RunningImage, version: string): string | null
   return isGone(version) || wouldTurn(running, version) ? configured.text : null;
 }
 
-/** For a node without schematic and extensions: the stock image, as long as it exists. */
+/** A node with no schematic or extensions gets the default image if possible, else the empty schematic. */
 function makeStock(running: RunningImage, version: string): Made {
   const { platform } = running;
   if (!isGone(version) && !wouldTurn(running, version)) {
@@ -71,7 +70,7 @@ function installerRegistry(reference: ImageReference | null): string | null {
   return reference && installerOf(reference)?.isStock ? reference.registry : null;
 }
 
-/** Uses the repository of the install image, unless that is a factory's: then it is not the image that runs. */
+/** Uses the install image's repository, unless it is a factory image and so cannot be the running one. */
 function stockImage(
   { configured, isConfigurationRead }: RunningImage,
   version: string,
@@ -95,7 +94,7 @@ function stockImage(
 }
 
 /**
- * The image derived from what the node runs, or why there is none.
+ * Derives the image from what the node runs, or reports why there is none.
  * @param version - the version after this step
  */
 function madeImage(running: RunningImage, version: string | null): ImageChoice {
@@ -117,7 +116,7 @@ function madeImage(running: RunningImage, version: string | null): ImageChoice {
   };
 }
 
-/** The image of the node's schematic with the user's edits. */
+/** Chooses the image of the node's schematic with the user's edits applied. */
 function editedImage(running: RunningImage, version: string | null, changes: readonly SchematicChange[]): ImageChoice {
   const change = changeFor(changes, running.schematic);
   const kept = madeImage(running, version);
@@ -140,7 +139,7 @@ function refusal(reason: string, remedy: string): ImageRefusal {
   return { reason, remedy, canOverride: false };
 }
 
-/** Why there is no image. Cannot be overridden, because there is nothing to install. */
+/** Explains why no image can be derived. The user cannot override this, as there is nothing to install. */
 function obstacle(running: RunningImage, version: string | null): ImageRefusal | null {
   const { extensions, isOwnBuild, schematic, platform, secureBoot } = running;
   if (version === null) return refusal('the target version is unknown', 'set it with --to');
@@ -207,12 +206,10 @@ function makeFor(running: RunningImage, version: string): Made {
 }
 
 /**
- * The installer image for one node: the given one after checking it, otherwise one derived from what the node runs.
- *
- * While required data is still being read, there is neither an image nor a blocker, and a note names that data.
- *
- * @param version - the version after this step; null if only an image without a version in its tag was given
- * @param given - an image given by the user; null if none
+ * Chooses a node's installer image: the user's image after checking it, or else one derived from what the node runs.
+ * While required data is still being read, the result has no image and no blocker, and a note names that data.
+ * @param version - the version after this step; null if the user gave only an image without a version in its tag
+ * @param given - the image that the user gave, if any
  * @param targetVersion - the final version after all steps; null if unknown
  */
 export function chooseImage(input: {
@@ -228,7 +225,7 @@ export function chooseImage(input: {
   const pending = pendingImageFact(node, survey);
   if (pending !== null) return unreadChoice(running, [`reading ${pending}`]);
   if (schematics) return editedImage(running, version, schematics);
-  // No image helps there, and the reason is the same.
+  // A container cannot be upgraded with any image, so it always gets the same refusal.
   const isUseless = running.platform === 'container';
   return given === null || isUseless ? madeImage(running, version) : givenImage(running, version, targetVersion, given);
 }
@@ -247,10 +244,8 @@ function unreadChoice({ schematic, extensions }: RunningImage, notes: readonly s
 }
 
 /**
- * Whether a node already runs the result of the step: the same version and, if an image or edits were given, also the same
- * schematic and secure boot variant. null if unknown.
- *
- * @param stepVersion - the version after this step
+ * Checks whether a node already runs the step's version and, if an image or edits were given, also their schematic and
+ * secure boot variant. Returns null if that is unknown.
  */
 export function isAtTarget(input: {
   readonly node: NodeRecord;
@@ -279,7 +274,7 @@ function hasEdits(
   return extensions === null ? null : !isOwnBuild && changeFor(changes, schematic)?.edits.length === 0;
 }
 
-/** The name of a custom image does not show its content. */
+/** Returns null for a custom image, because its name does not reveal its content. */
 function runsInstaller(running: RunningImage, installer: Installer | null): boolean | null {
   const { schematic, extensions, isOwnBuild, secureBoot } = running;
   if (installer === null || extensions === null) return null;

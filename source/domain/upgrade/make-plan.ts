@@ -15,20 +15,19 @@ import { chooseImage, isAtTarget } from './image.ts';
 import { isDowngrade } from './path.ts';
 import { currentStep, nextTalosStep, pathFor, targetVersionOf } from './targets.ts';
 
-/** What to compare nodes with. */
 interface Goal {
-  /** The planned step, or the one after Kubernetes; null if there is none. */
+  /** This is the next Talos step, even if a Kubernetes upgrade comes first. */
   readonly step: TalosStep | null;
-  /** The version of that step, otherwise the target's; null if both are unknown. */
+  /** This is the step's version, or else the target version. It is null if both are unknown. */
   readonly version: string | null;
 }
 
-/** Whether a node runs something newer than the step. Never true when going back to an older patch. */
+/** Always returns false for a downgrade to an older patch. */
 function isNewer(running: string, wanted: string, step: TalosStep | null): boolean {
   return !isDowngrade(step) && compareVersions(running, wanted) > 0;
 }
 
-/** What to do with a node. One that runs the version but may run another image is `not known` until that is clear. */
+/** A node that runs the target version is `not known` until it is clear whether it also runs the target image. */
 function partOf(input: PlanInput, { step, version }: Goal, node: NodeRecord): NodePart {
   const { target, leftOut } = input.choices;
   const running = talosVersionOf(node);
@@ -41,7 +40,6 @@ function partOf(input: PlanInput, { step, version }: Goal, node: NodeRecord): No
   return isThere ? 'at target' : 'upgrade';
 }
 
-/** Why a node is not upgraded. */
 function reasonFor(part: Exclude<NodePart, 'upgrade'>, version: string | null, goal: Goal): string {
   switch (part) {
     case 'left out':
@@ -56,7 +54,7 @@ function reasonFor(part: Exclude<NodePart, 'upgrade'>, version: string | null, g
   }
 }
 
-/** Fields that every node has, upgraded or not. */
+/** Builds the fields that every node's plan has, whether or not the node is upgraded. */
 function baseOf({ production }: PlanInput, node: NodeRecord, part: NodePart): NodePlan {
   const role = roleOfNode(node);
   const version = talosVersionOf(node);
@@ -101,10 +99,8 @@ function upgradedNode(input: PlanInput, step: TalosStep, node: NodeRecord, place
 }
 
 /**
- * The plan for each node: first those to upgrade, in order, then the others as listed.
- *
- * @param step - the step planned now; null if Kubernetes comes first: nodes waiting for it are `upgrade` without image
- * and command
+ * Returns a plan for each node: first the nodes to upgrade, in upgrade order, then the others in list order.
+ * @param step - null if Kubernetes comes first; the waiting nodes are then `upgrade` without an image or command
  */
 function planNodes(input: PlanInput, step: TalosStep | null, goal: Goal): readonly NodePlan[] {
   const parts = new Map(input.nodes.map((node) => [node, partOf(input, goal, node)]));
@@ -131,7 +127,7 @@ function planNodes(input: PlanInput, step: TalosStep | null, goal: Goal): readon
   return [...upgraded, ...others];
 }
 
-/** True if every node is known to be at the target or to stay as it is. */
+/** Returns true if every node is known to be at the target or to stay as it is. */
 function isNothingToDo(path: UpgradePath, nodes: readonly NodePlan[]): boolean {
   const isBlocked = path.problems.some(({ status }) => status === 'blocked');
   const isSettled = nodes.every(({ part }) => part !== 'upgrade' && part !== 'not known');
@@ -145,7 +141,7 @@ function verdictOf(path: UpgradePath, nodes: readonly NodePlan[], checks: readon
   return nodes.some(({ part }) => part === 'upgrade') ? 'ready' : 'nothing to do';
 }
 
-/** The plan for the current cluster and the user's choices. */
+/** Builds the upgrade plan from the current cluster state and the user's choices. */
 export function makePlan(input: PlanInput): Plan {
   const path = pathFor(input);
   const step = currentStep(path);

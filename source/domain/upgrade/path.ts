@@ -7,23 +7,22 @@ import { withKubernetes } from '../upgrade-k8s/path.ts';
 import { compareVersions } from '../versions.ts';
 import { counted } from '../words.ts';
 
-/** The Talos upgrades on the path. They end before the target if the rest is unknown. */
+/** The steps stop short of the target if the rest of the path is unknown. */
 interface Hops {
   readonly steps: readonly TalosStep[];
   readonly problems: readonly Finding[];
 }
 
-/** The versions to install in between, and warnings about gaps in the release table. */
 interface Stations {
   readonly versions: readonly string[];
   readonly problems: readonly Finding[];
-  /** False if a version in between is unknown. */
+  /** This is false if an intermediate version is unknown. */
   readonly reachesTarget: boolean;
 }
 
 const extendTable = (minor: string) => `add the latest patch of Talos ${minor} to the releases in config.json`;
 
-/** First the latest patch of the running minor, then that of each minor in between (Talos docs, Upgrading Talos). */
+/** Lists the latest patch of the running minor, then of each minor in between (Talos docs, Upgrading Talos). */
 function stationsBetween(from: string, target: string, table: ReleaseTable): Stations {
   const [source, goal] = [minorOf(from), minorOf(target)];
   if (source === null || goal === null || source === goal) {
@@ -50,14 +49,14 @@ function stationsBetween(from: string, target: string, table: ReleaseTable): Sta
   return { versions, problems, reachesTarget: true };
 }
 
-/** The etcd minors before and after; null if they are equal or one is unknown. */
+/** Returns the etcd minor versions before and after, or null if they are equal or one is unknown. */
 function etcdChange(from: string, to: string, table: ReleaseTable): TalosStep['etcd'] {
   const [before, after] = [releaseOf(table, from)?.etcd ?? null, releaseOf(table, to)?.etcd ?? null];
   if (before === null || after === null || before === after) return null;
   return { from: before, to: after };
 }
 
-/** Blocks if the running Talos is too old for the installer of the step. */
+/** Returns a blocker if the running Talos is too old for the step's installer. */
 function sourceProblem({ from, to }: TalosStep, table: ReleaseTable): readonly Finding[] {
   const oldest = releaseOf(table, to)?.oldestSource ?? null;
   const source = minorOf(from);
@@ -65,15 +64,14 @@ function sourceProblem({ from, to }: TalosStep, table: ReleaseTable): readonly F
   return [blocked(`${to} cannot be installed from ${from}: it needs Talos ${oldest} or newer`, null)];
 }
 
-/** True for a step to an older patch. Talos cannot go back to an older minor. */
+/** Returns true for a step to an older patch. Talos cannot go back to an older minor. */
 export function isDowngrade(step: Pick<TalosStep, 'from' | 'to'> | null): boolean {
   return step !== null && compareVersions(step.to, step.from) < 0;
 }
 
 /**
- * The path between two Talos versions. No step crosses more than one minor.
- *
- * @param controlPlane - the oldest version of a control plane, because workers have no etcd; null if there is none
+ * Returns the steps between two Talos versions. No step crosses more than one minor version.
+ * @param controlPlane - the oldest control plane version (workers have no etcd); null if there is none
  */
 export function hopsBetween(
   from: string,
@@ -94,20 +92,19 @@ export function hopsBetween(
   return { steps, problems: [...problems, ...steps.flatMap((step) => sourceProblem(step, table))] };
 }
 
-/** Input for a path. Versions are one per node, null if unknown. */
+/** Each version list has one entry per node, which is null if that node's version is unknown. */
 interface PathQuestion {
   readonly talosVersions: readonly (string | null)[];
-  /** Those of the control planes; missing: all may be one. */
+  /** If this is omitted, any node may be a control plane. */
   readonly controlPlaneVersions?: readonly (string | null)[];
   readonly kubernetesVersions: readonly (string | null)[];
-  /** With the leading v; null if none was given. */
+  /** The version includes the leading "v". It is null if the user gave none. */
   readonly target: string | null;
   readonly releases: ReleaseTable;
 }
 
 const isKnown = (version: string | null): version is string => version !== null && isVersion(version);
 
-/** Why there is no path at all; null if there may be one. */
 function refusal(target: string | null, oldest: string | undefined): Finding | null {
   if (target === null) {
     return blocked('the target version is unknown', 'set it with --to, e.g. --to v1.13.9');
@@ -123,7 +120,6 @@ function refusal(target: string | null, oldest: string | undefined): Finding | n
   );
 }
 
-/** Warnings about the target version itself. */
 function targetWarnings(target: string, oldest: string, table: ReleaseTable): readonly Finding[] {
   const latest = releaseOf(table, target)?.latest;
   const isListed = latest !== undefined && compareVersions(target, latest) <= 0;
@@ -144,7 +140,7 @@ function targetWarnings(target: string, oldest: string, table: ReleaseTable): re
   return warnings.filter((one) => one !== null);
 }
 
-/** Warnings about the running versions: some are unknown or newer than the target. */
+/** Warns if some running versions are unknown or newer than the target. */
 function sourceWarnings(versions: readonly (string | null)[], target: string): readonly Finding[] {
   const known = versions.filter(isKnown);
   const unknown = versions.length - known.length;
@@ -159,8 +155,8 @@ function sourceWarnings(versions: readonly (string | null)[], target: string): r
 }
 
 /**
- * The path to the target: starting from the oldest running version, the latest patch of its minor, then of each minor
- * in between, with the Kubernetes upgrades they require.
+ * Computes the path from the oldest running version to the target: the latest patch of its minor, then that of each
+ * minor in between, along with the Kubernetes upgrades that they require.
  */
 export function computePath(question: PathQuestion): UpgradePath {
   const { talosVersions, controlPlaneVersions = talosVersions, kubernetesVersions, target, releases } = question;

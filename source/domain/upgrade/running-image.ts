@@ -4,33 +4,33 @@ import { isFrom } from '../minors.ts';
 import type { NodeRecord } from '../node.ts';
 import type { NodeSurvey } from '../preflight/survey.ts';
 
-/** The running installation, as far as the next image depends on it. */
+/** Holds the properties of a node's running installation that determine its next image. */
 export interface RunningImage {
-  /** E.g. "v1.13.3"; null if unknown. */
+  /** The version has the form "v1.13.3". */
   readonly version: string | null;
   readonly platform: string | null;
   readonly schematic: string | null;
-  /** E.g. "amd-ucode 20251125"; null if they could not be read. */
+  /** Each entry has the form "amd-ucode 20251125". The list is null if it could not be read. */
   readonly extensions: readonly string[] | null;
-  /** True if it has extensions but no schematic: the factory cannot rebuild this image. */
+  /** This is true if the image has extensions but no schematic, so the factory cannot rebuild it. */
   readonly isOwnBuild: boolean;
-  /** Whether it needs the secure boot variant; null if unknown. */
+  /** This is true if the node needs the secure boot variant, and null if that is unknown. */
   readonly secureBoot: boolean | null;
-  /** False if it boots with GRUB. A UKI contains its platform (siderolabs/talos: 1.10 and newer). */
+  /** This is false if the node boots with GRUB. A UKI contains its platform (siderolabs/talos, 1.10 and newer). */
   readonly mayBootUki: boolean;
-  /** The board in Talos 1.6 and older, e.g. "rpi_generic"; `not known` if it may be one. null: not a board. */
+  /** Talos 1.6 and older name a board, e.g. "rpi_generic". This is `unknownBoard` if unclear and null if there is none. */
   readonly board: string | null;
-  /** The install image in the machine configuration, with its text; null if there is none or it was not read. */
+  /** This is the install image in the machine configuration. It is null if there is none or it was not read. */
   readonly configured: { readonly text: string; readonly reference: ImageReference | null } | null;
   readonly isConfigurationRead: boolean;
-  /** Host of the factory that built it; null if the node does not report it. */
+  /** This is the host of the factory that built the image, or null if the node does not report it. */
   readonly factoryHost: string | null;
 }
 
-/** The value if it may be a board but the kernel command line could not be read. */
+/** This value is used if the node may be a board but its kernel command line could not be read. */
 export const unknownBoard = 'not known';
 
-/** The data that {@link runningImage} needs from this node, each with its name as text. */
+/** Lists the readings that {@link getRunningImage} needs from this node, each with a display name. */
 function neededReadings(
   node: NodeRecord,
   survey: NodeSurvey,
@@ -47,13 +47,13 @@ function neededReadings(
   return readings.flatMap(([name, reading, isNeeded]) => (isNeeded ? [[name, reading] as const] : []));
 }
 
-/** Data for {@link runningImage} that is still being read, as text; null if nothing is. */
+/** Returns the name of a reading that {@link getRunningImage} is still waiting for, if any. */
 export function pendingImageFact(node: NodeRecord, survey: NodeSurvey): string | null {
   const pending = neededReadings(node, survey).find(([, { status }]) => status === 'loading');
   return pending?.[0] ?? null;
 }
 
-/** Outdated data that {@link runningImage} uses because the last read failed, as text with the reason. */
+/** Lists the outdated readings that {@link getRunningImage} uses, each with the error of its last read. */
 export function staleImageFacts(
   node: NodeRecord,
   survey: NodeSurvey,
@@ -79,7 +79,7 @@ export function runningImage(node: NodeRecord, survey: NodeSurvey): RunningImage
     extensions: read?.list.map((extension) => `${extension.name} ${extension.version}`.trim()) ?? null,
     isOwnBuild: isOwnBuild(read?.list.length ?? 0, schematic),
     secureBoot: flavour(security?.secureBoot ?? null, schematic, configured?.reference ?? null),
-    // Before 1.10 only secure boot used a UKI (documentation of 1.10, "systemd-boot").
+    // Before 1.10, only secure boot used a UKI (Talos 1.10 documentation, "systemd-boot").
     mayBootUki: security?.bootedWithUki ?? isFrom('1.10', version) !== false,
     board: boardOf(lastValue(survey.kernelArguments), version, info?.architecture ?? null),
     configured,
@@ -106,7 +106,7 @@ function flavour(
   installImage: ImageReference | null,
 ): boolean | null {
   const installer = installImage && schematic !== null ? installerOf(installImage) : null;
-  // An upgrade to another schematic leaves the install image as it is, so that still shows the layout of the disk.
+  // An upgrade to another schematic does not change the install image, so it still indicates the disk layout.
   const installed = installer && (running === false || installer.schematic === schematic) ? installer.secureBoot : null;
   return running === false ? (installed ?? false) : (running ?? installed);
 }
@@ -130,11 +130,9 @@ function hostWithPort(url: string): string | null {
 }
 
 /**
- * The factory image of a schematic for a node. Factory names: before 1.10 "installer[-secureboot]", since then
- * "PLATFORM-installer[-secureboot]".
- *
- * @param place - the part before the name, e.g. "factory.talos.dev" or "harbor.lan/talos"
- * @returns null if a part is not valid in a reference
+ * Returns the factory image of a schematic for a node, or null if the result is not a valid reference. The factory's
+ * image name is "installer[-secureboot]" before 1.10 and "PLATFORM-installer[-secureboot]" since then.
+ * @param location - the part before the name, e.g. "factory.talos.dev" or "harbor.lan/talos"
  */
 export function factoryImage(
   place: string,

@@ -10,24 +10,20 @@ import { compareVersions } from '../versions.ts';
 import { isAtTarget } from './image.ts';
 import { computePath, hopsBetween } from './path.ts';
 
-/** The target version: the given one, otherwise the image's tag; null if neither has one. */
+/** Returns the version that the user gave, or else the image's tag if that is a version. */
 export function targetVersionOf({ version, image }: UpgradeTarget): string | null {
   if (version !== null || image === null) return version;
   const tag = parseImage(image)?.tag ?? null;
   return tag !== null && isVersion(tag) ? tag : null;
 }
 
-/** Nodes the user has not excluded. If all are excluded, all count, so that there is still a path to show. */
+/** If the user has excluded every node, this returns all of them, so that there is still a path to show. */
 function travelling({ nodes, choices }: PlanInput): readonly NodeRecord[] {
   const going = nodes.filter(({ address }) => !choices.leftOut.includes(address));
   return going.length > 0 ? going : nodes;
 }
 
-/**
- * The path of some nodes to a version.
- *
- * @param all - Kubernetes is upgraded for the whole cluster, so nodes that stay also hold it back
- */
+/** @param all - Kubernetes is upgraded cluster-wide, so nodes that are not upgraded also hold it back */
 export function upgradePath(
   nodes: readonly NodeRecord[],
   all: readonly NodeRecord[],
@@ -43,9 +39,7 @@ export function upgradePath(
   });
 }
 
-/**
- * The path to the target. If only the image changes, there is no version step, but the reinstallation still needs one.
- */
+/** If only the image changes, the path has no version step, so a reinstallation step is added. */
 export function pathFor(input: PlanInput): UpgradePath {
   const target = targetVersionOf(input.choices.target);
   const nodes = travelling(input);
@@ -54,7 +48,7 @@ export function pathFor(input: PlanInput): UpgradePath {
   return { ...path, steps: reinstallation(input, nodes, target) };
 }
 
-/** The step to another image of the running version; none if no node needs it. */
+/** Returns a step that installs another image of the running version, if any node needs that. */
 function reinstallation(input: PlanInput, nodes: readonly NodeRecord[], version: string): readonly PathStep[] {
   const { target } = input.choices;
   const isNeeded = nodes.some((node) => {
@@ -64,38 +58,36 @@ function reinstallation(input: PlanInput, nodes: readonly NodeRecord[], version:
   return isNeeded ? [{ kind: 'talos', from: version, to: version, why: 'target', etcd: null }] : [];
 }
 
-/** The step to plan now: the first of the path. null if Kubernetes comes first or there is nothing to do. */
+/** Returns the path's first step, or null if Kubernetes comes first or there is nothing to do. */
 export function currentStep(path: UpgradePath): TalosStep | null {
   const [first] = path.steps;
   return first?.kind === 'talos' ? first : null;
 }
 
-/** The step that nodes are compared with: the next one for Talos, even if Kubernetes comes first. */
+/** Nodes are compared with this step, even if a Kubernetes upgrade comes first. */
 export function nextTalosStep(path: UpgradePath): TalosStep | null {
   return path.steps.find((step) => step.kind === 'talos') ?? null;
 }
 
-/** A version offered by the wizard. */
 export interface TargetSuggestion {
   readonly version: string;
   readonly minor: string;
-  /** Number of Talos upgrades to get there. */
+  /** This is the number of Talos upgrades needed to reach the version. */
   readonly steps: number;
   readonly isNewestStable: boolean;
-  /** What it is, e.g. "latest patch of 1.12". */
+  /** The note describes the version, e.g. "latest patch of 1.12". */
   readonly note: string;
 }
 
-/** Number of Talos upgrades to get to a version; null if the table has no path. */
+/** Returns null if the release table has no path to the target. */
 function stepsTo(from: string, target: string, releases: ReleaseTable): number | null {
   const { steps, problems } = hopsBetween(from, target, releases);
   return problems.some(({ status }) => status === 'blocked') ? null : steps.length;
 }
 
 /**
- * Versions to choose from: the latest patch of the oldest running minor, that of the next minor, and the newest stable
- * release. Only versions newer than the oldest running one; no pre-releases, no duplicates, nearest first.
- *
+ * Suggests the latest patch of the oldest running minor, that of the next minor, and the newest stable release, nearest
+ * first. Pre-releases, duplicates and versions that are not newer than the oldest running one are omitted.
  * @param talosVersions - one per node; null if unknown
  */
 export function targetsFor(
@@ -123,23 +115,19 @@ export function targetsFor(
   });
 }
 
-/** The target if the user gives none. */
 interface DefaultTarget {
   readonly version: string;
-  /** False: the cluster already runs it, and there is nothing newer to upgrade to. */
+  /** This is false if the cluster already runs the version and there is nothing newer to upgrade to. */
   readonly isNewer: boolean;
 }
 
-/**
- * The newest release the cluster can reach, otherwise the newest running version that was not withdrawn; null if no
- * version is known.
- */
+/** Returns the newest reachable release, or else the newest running version that was not withdrawn, if any is known. */
 export function defaultTarget(talosVersions: readonly (string | null)[], releases: ReleaseTable): DefaultTarget | null {
   const reached = targetsFor(talosVersions, releases).at(-1);
   if (reached) return { version: reached.version, isNewer: true };
   const running = talosVersions.filter((version) => version !== null && isVersion(version)) as string[];
   running.sort(compareVersions);
-  // With the oldest version as the target, no node changes.
+  // The fallback is the oldest version, because no node changes with that target.
   const newest = running.findLast((version) => !isWithdrawn(releases, version)) ?? running[0];
   return newest === undefined ? null : { version: newest, isNewer: false };
 }

@@ -11,7 +11,7 @@ import {
 import type { Action, Before, Observation, Replacement, RunTask, StepEnd, StepVerdict } from '../types.ts';
 import type { ActionWords, Kind, Turn } from './kind.ts';
 
-/** Makes a configuration on trial permanent. */
+/** The `keep` action makes a trial configuration permanent. */
 export const keepWords: ActionWords = {
   noun: 'permanent configuration change',
   participle: 'configured',
@@ -42,18 +42,18 @@ export const applyKind: Kind<Extract<RunTask, { readonly kind: 'apply' }>> = {
     });
     if (verdict.condition === 'reverted') {
       const why = (step.whyNotKept ?? []).map((reason) => `during the trial: ${reason}`);
-      // It may hang after a new image, and the old one does not help.
+      // The kubelet may hang after getting a new image, even once the old image is back.
       const needsReboot = task.upgrade !== undefined && now.servicesDown?.includes('kubelet') === true;
       const stuck = 'its kubelet does not run with the previous image either: reboot it';
       return needsReboot ? { ...verdict, reasons: [...why, stuck], needsReboot } : { ...verdict, reasons: why };
     }
     const { lacks = [] } = now;
     if (lacks.length === 0) return verdict;
-    // A new image or static pod is not kept before it runs well: until then, the trial protects the node.
+    // A new image or static pod is not kept until it is healthy. Until then, the trial protects the node.
     if (verdict.condition === 'on trial') return waiting('on its way', lacks);
     return verdict.condition === 'configured' ? waiting('not well', lacks) : verdict;
   },
-  /** It is to be kept while it is on trial, and needs a reboot once it is staged. */
+  /** A configuration on trial must be kept next, and a staged one needs a reboot. */
   follows(condition, { action, end, isRevertChosen }) {
     if (end === null || action !== 'apply' || isRevertChosen) return null;
     if (condition === 'on trial') return 'keep';
@@ -69,7 +69,7 @@ export const applyKind: Kind<Extract<RunTask, { readonly kind: 'apply' }>> = {
   says: { untouched: () => ['Untouched: the new configuration was not applied.'] },
 };
 
-/** Its static pods are not well, but the user may know better: they may have been broken before the trial. */
+/** The static pods are unhealthy, but the user may still keep the trial, as they may have been broken before. */
 export function isKeptBack({ own: { before, seen, condition } }: Turn): boolean {
   const { pods, to } = before?.configuration ?? {};
   return condition === 'on its way' && pods !== undefined && seen?.configuration?.active === to;
@@ -82,10 +82,9 @@ export function isApplied({ own: { before, seen, condition } }: Turn): boolean {
   return condition === 'not as planned' && wanted !== undefined && active === wanted && disk === wanted;
 }
 
-/** How far the last command about the configuration got. */
 export interface ApplyStanding {
   readonly action: Action;
-  /** null while talosctl may be running. */
+  /** This is null while talosctl may still be running. */
   readonly end: StepEnd | null;
   readonly isTrialOver: boolean;
 }
@@ -93,20 +92,20 @@ export interface ApplyStanding {
 interface Judged {
   readonly before: Before;
   readonly now: Observation;
-  /** Whether it has an etcd member. */
+  /** This is true if the node has an etcd member. */
   readonly isMember: boolean;
-  /** Its pods were evicted for it, so its cordon is ours. */
+  /** If true, the run drained the node for this step, so the cordon is its own. */
   readonly isDrained?: boolean;
   readonly step: ApplyStanding;
 }
 
-/** Which configuration is where. A disk that cannot be read (before Talos 1.10) is believed to be as it was. */
+/** This identifies a configuration. If the disk is unreadable (before Talos 1.10), its content is inferred. */
 type Place = 'new' | 'old' | 'other';
 
 const placeOf = ({ from, to }: Replacement, digest: string): Place =>
   digest === to ? 'new' : digest === from ? 'old' : 'other';
 
-/** The result for a node with a new configuration, from what it has active and on its disk now. */
+/** The verdict depends on which configuration is active and which one is on the disk. */
 export function verdictOfApply(judged: Judged): StepVerdict {
   const { before, now, step } = judged;
   if (!now.answers) return notResponding(now);
@@ -124,10 +123,10 @@ export function verdictOfApply(judged: Judged): StepVerdict {
   return kept === 'new' ? staged(judged) : unchanged(step);
 }
 
-/** What somebody else has made of the configuration, and what follows from it; null: nobody has touched it. */
+/** Describes how somebody else has changed the configuration and what that means, or returns null. */
 function othersChange({ method }: Replacement, used: Place, kept: Place, step: ApplyStanding): string | null {
   const isOnTrial = method === 'trial' && step.action === 'apply';
-  // Whatever is applied for good during a trial is based on the trial, and writes it to the disk.
+  // Any permanent change made during a trial builds on the trial, and so writes it to the disk.
   if (used === 'new' && kept === 'new' && isOnTrial && step.end !== null) {
     return 'somebody else has applied a configuration, which made the new one permanent: it does not revert. Keep it, or apply the previous one again';
   }
@@ -140,7 +139,7 @@ function othersChange({ method }: Replacement, used: Place, kept: Place, step: A
     : 'somebody else has another configuration on trial: after it, yours stays active until the next reboot';
 }
 
-/** Only what was applied for good changes the disk. */
+/** Only a successful permanent change writes to the disk. */
 function assumedDisk({ method }: Replacement, { action, end }: ApplyStanding): Place {
   const isWritten = action !== 'apply' || method !== 'trial';
   return isWritten && isCodeZero(end) ? 'new' : 'old';
@@ -148,7 +147,7 @@ function assumedDisk({ method }: Replacement, { action, end }: ApplyStanding): P
 
 function settled({ before, now, isMember, isDrained }: Judged, { method }: Replacement): StepVerdict {
   const ailments = ailmentsOf(before, { isMember }, now);
-  // Applying at once cordons nothing: whoever did that has a reason.
+  // An immediate apply sets no cordon, so any cordon is somebody else's and is left alone.
   const cordon = method === 'staged' || isDrained ? cordonReasons(before, now) : [];
   if (ailments.length === 0 && cordon.length > 0 && isLeftCordoned(before, now)) {
     return waiting('left cordoned', cordon);
@@ -157,7 +156,7 @@ function settled({ before, now, isMember, isDrained }: Judged, { method }: Repla
   return { condition: 'configured', reasons: [], isFinal: true };
 }
 
-/** Any other command ends the timer of a trial, even one that is refused. */
+/** Any other command stops the trial's timer, even if that command is refused. */
 function onTrial({ action, end, isTrialOver }: ApplyStanding): StepVerdict {
   if (end === null) return waiting('on its way', []);
   const isEndless = isTrialOver || (action !== 'apply' && !isCodeZero(end));
@@ -180,7 +179,7 @@ function staged({ before, now, step: { action, end } }: Judged): StepVerdict {
 
 function unchanged({ action, end, isTrialOver }: ApplyStanding): StepVerdict {
   if (end === null) return waiting('on its way', []);
-  // Only what was seen on trial, or cut off, can be over.
+  // After a failed apply, the configuration counts as reverted only if its trial is known to be over.
   if (action === 'apply' && !isCodeZero(end) && !isTrialOver) {
     // If talosctl's exit code is unknown, its request may still take effect.
     return { condition: 'untouched', reasons: [], isFinal: end.kind === 'code' };

@@ -13,28 +13,27 @@ import type {
   StepVerdict,
 } from '../types.ts';
 
-/** The current step of a run. */
 export interface Turn {
   readonly task: RunTask;
   readonly node: RunNode;
   readonly own: NodeState;
 }
 
-/** What is started on a node, in words. */
+/** This describes an action that is started on a node, mainly for use in messages. */
 export interface ActionWords {
-  /** E.g. "upgrade of intel". */
+  /** The noun is used as in "upgrade of intel". */
   readonly noun: string;
-  /** E.g. "intel is being upgraded". */
+  /** The participle is used as in "intel is being upgraded". */
   readonly participle: string;
-  /** E.g. "another talos-tui is rebooting nodes of homelab". */
+  /** The gerund is used as in "another talos-tui is rebooting nodes of homelab". */
   readonly gerund: string;
-  /** What typing the name of the node does, e.g. "reboot it". */
+  /** This says what typing the node's name will do, e.g. "reboot it". */
   readonly purpose: string;
-  /** Whether the node goes down. */
+  /** This is true if the action takes the node down. */
   readonly takesDown: boolean;
 }
 
-/** A step in progress, and what was seen of its node. */
+/** This holds a step in progress and the latest observation of its node. */
 export interface Judged<Task extends RunTask = RunTask> extends Turn {
   readonly task: Task;
   readonly step: Step;
@@ -42,48 +41,47 @@ export interface Judged<Task extends RunTask = RunTask> extends Turn {
   readonly now: Observation;
 }
 
-/** A heading, and sentences that explain it. */
 export type Said = readonly [heading: string, ...sentences: string[]];
 
-/** How a node got into its condition. */
+/** This records how a node got into its condition. */
 export interface Course {
-  /** The last action that was started on it. */
+  /** This is the last action that was started on the node. */
   readonly action: Action;
-  /** What the last upgrade left on the disk. */
+  /** This says what the last upgrade left on the disk. */
   readonly installed: Installed;
-  /** What was last seen of it. */
+  /** This is the last observation of the node. */
   readonly seen: Observation | null;
 }
 
-/** An action that finishes or takes back what has failed. */
+/** A repair finishes or undoes a step that has failed. */
 interface Repair {
-  /** What typing the name of the node does, if that is not just the action. */
+  /** Says what typing the node's name will do, if that differs from the action's default text. */
   purpose?(node: RunNode): string;
-  /** What happens then, e.g. "reboots it". */
+  /** Says what happens after the confirmation, e.g. "reboots it". */
   does(turn: Turn): string;
 }
 
 /**
- * A kind of step: all in which it differs from the others. A new one is such a declaration, its name in the table below,
- * and its line in the schema of the journal.
+ * This holds everything that is specific to one kind of step. To add a kind, define it, list it in
+ * `stepDefinitionByKind`, and add it to the journal's schema.
  */
 export interface Kind<Task extends RunTask = RunTask> extends ActionWords {
-  /** The condition of a node that is done. */
+  /** A node is done once it reaches this condition. */
   readonly wanted: Condition;
-  /** Whether an etcd snapshot comes before the first node. */
+  /** Whether an etcd snapshot is taken before the first node. */
   needsPreparation(task: Task, node: RunNode): boolean;
-  /** Whether the machine stays down afterwards: powered off or wiped. Default: no. */
+  /** Whether the machine stays powered off or wiped afterwards. The default is false. */
   staysAway?(task: Task): boolean;
-  /** The result so far. The node decides, never talosctl. */
+  /** Returns the verdict so far, based on the state of the node and never on what talosctl claims. */
   judge(judged: Judged<Task>): StepVerdict;
-  /** What has to be started next before the node is done; null: nothing. */
+  /** Returns the action that must be started next before the node is done, or null if there is none. */
   follows?(condition: Condition, step: Step): Action | null;
-  /** False if another try would change nothing. */
+  /** Returns false if another attempt would change nothing. */
   mayRetry?(turn: Turn): boolean;
-  /** Whether the previous installation can be booted. Default: no. */
+  /** Whether the previous installation can be booted. The default is false. */
   mayRollBack?(state: RunState, turn: Turn): boolean;
   readonly repairs?: { readonly [Name in Action]?: Repair };
-  /** Texts for conditions that mean something else here. */
+  /** These override the default texts of conditions that mean something else for this kind. */
   readonly says?: { readonly [Name in Condition]?: (node: RunNode, course: Course) => Said };
 }
 

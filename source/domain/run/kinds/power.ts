@@ -18,7 +18,6 @@ type Power = Exclude<PowerStepTask, { readonly kind: 'apply' }>;
 
 type Of<Name extends Power['kind']> = Extract<Power, { readonly kind: Name }>;
 
-/** The same for all that only reboots a machine or takes it down. */
 const shared = {
   takesDown: true,
   needsPreparation: () => false,
@@ -54,11 +53,10 @@ export const shutdownKind: Kind<Of<'shutdown'>> = {
   staysAway: () => true,
 };
 
-/** Whether a rollback has led to a newer version. */
 export const wentForward = (from: string, seen: Observation | null): boolean =>
   compareVersions(seen?.version ?? from, from) > 0;
 
-/** Where a rollback went, e.g. "went back to v1.13.3"; null if the version is unknown. */
+/** Returns e.g. "went back to v1.13.3", or null if the version is unknown. */
 export function rollbackResult(from: string, seen: Observation | null): string | null {
   if (!seen?.version) return null;
   if (seen.version === from) return `runs ${from}`;
@@ -90,28 +88,24 @@ export const resetKind: Kind<Of<'reset'>> = {
   staysAway: (task) => !comesBack(task),
 };
 
-/** How far talosctl got. */
 export interface PowerStanding {
-  /** null while it may be running. */
+  /** This is null while talosctl may still be running. */
   readonly end: StepEnd | null;
-  /** True if the server refused before anything started. */
+  /** This is true if the server refused the command before anything started. */
   readonly isRefused: boolean;
-  /** talosctl reported that the node completed everything. */
+  /** This is true if talosctl reported that the node completed the whole sequence. */
   readonly isSequenceDone: boolean;
 }
 
 interface PowerJudged {
   readonly before: Before;
   readonly now: Observation;
-  /** Whether it has an etcd member. */
+  /** This is true if the node has an etcd member. */
   readonly isMember: boolean;
   readonly step: PowerStanding;
 }
 
-/**
- * The result for a node that was rebooted, shut down, rolled back or reset. It is based on the node's current state.
- * talosctl's report only counts if the node is down and can no longer report.
- */
+/** The verdict is based on the node's current state. talosctl's report counts only if the node is down. */
 export function verdictOfPower(task: Power, judged: PowerJudged): StepVerdict {
   switch (task.kind) {
     case 'reboot':
@@ -133,11 +127,11 @@ function comingBack(judged: PowerJudged, after: (judged: PowerJudged) => StepVer
   return hasRebooted(before, now) === true ? after(judged) : withoutBoot(judged);
 }
 
-/** Everything must be as before, except the boot. */
+/** After a reboot, everything except the boot itself must be as before. */
 function afterReboot({ before, now, isMember }: PowerJudged): StepVerdict {
   if (now.version === null) return waiting('not well', ['its version is unknown', ...stageReasons(now)]);
   const isFinal = now.stage === 'running';
-  // The confirmation has named the default, if that was another version.
+  // Booting into the default version is expected, because the confirmation announced it.
   if (now.version !== before.version && now.version !== before.defaultVersion) {
     const reason = `runs ${now.version} instead of ${before.version}: this boot completed an earlier upgrade, or Talos rolled back`;
     return { condition: 'not as planned', reasons: [reason], isFinal };
@@ -145,7 +139,7 @@ function afterReboot({ before, now, isMember }: PowerJudged): StepVerdict {
   return wellAs('rebooted', before, now, isMember);
 }
 
-/** Talos does not report its other installation, so this only checks that the node runs another one than its former default. */
+/** Talos does not report its other installation, so this only checks that the former default is not running. */
 function afterRollback({ before, now, isMember }: PowerJudged): StepVerdict {
   if (now.version === null) return waiting('not well', ['its version is unknown', ...stageReasons(now)]);
   const next = otherDefault(now);
@@ -162,7 +156,7 @@ function afterRollback({ before, now, isMember }: PowerJudged): StepVerdict {
   if (before.schematic !== null && now.extensions === null && now.schematic === null) {
     return waiting('not well', ['its schematic is unknown', ...stageReasons(now)]);
   }
-  // If no schematic was known before, it may just not have been read.
+  // If no schematic was known before, a difference proves nothing, as it may simply not have been read.
   if (before.schematic !== null && now.schematic !== before.schematic) {
     return wellAs('rolled back', before, now, isMember);
   }
@@ -216,7 +210,7 @@ function goingAway(
   return waiting('does not answer', ['not responding; its progress is unknown']);
 }
 
-/** A graceful reset must remove the etcd member. Unknown does not prove that it did. */
+/** A graceful reset must remove the etcd member. An unknown member state does not prove that it did. */
 function memberLeft(
   { graceful }: { graceful: boolean },
   { isMember }: PowerJudged,
@@ -230,9 +224,7 @@ function memberLeft(
   ];
 }
 
-/**
- * It runs as before, or stopped half way if nobody refused: its etcd member may have left, or services may be stopped.
- */
+/** Unless the command was refused, the node may have stopped halfway, without its etcd member or some services. */
 function withoutBoot({ before, now, step, isMember }: PowerJudged): StepVerdict {
   const { end, isRefused } = step;
   if (!isRefused && (end === null || now.stage !== 'running')) return waiting('on its way', stageReasons(now));

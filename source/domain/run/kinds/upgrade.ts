@@ -38,7 +38,7 @@ export const upgradeKind: Kind = {
     const verdict = verdictOf(before, expectedOf(node, action), now, { end, installed });
     return action === 'rollback' ? verdictOfRollback(node, verdict, now) : verdict;
   },
-  // The installer would keep the default installation, and delete the one that works.
+  // If the failed version is still the default, a retry would keep it and delete the working installation.
   mayRetry: (turn) => !runsNewSystem(turn) && !isNewStillDefault(turn),
   mayRollBack,
   repairs: {
@@ -78,22 +78,21 @@ function expectedOf(node: RunNode, action: Action): Expected {
 
 export interface Expected {
   readonly version: string;
-  /** null: the image has none, or it is unknown. */
+  /** This is null if the image has no schematic or its schematic is unknown. */
   readonly schematic: string | null;
   readonly extensions: readonly string[];
   readonly isMember: boolean;
 }
 
-/** How far talosctl got. */
 export interface StepStanding {
-  /** null while it may be running. */
+  /** This is null while talosctl may still be running. */
   readonly end: StepEnd | null;
   readonly installed: Installed;
 }
 
 /**
- * The result for a node, from its current state and never from talosctl's report: talosctl prints "post check passed"
- * even if Talos went back to the old system (cozystack/talm#175).
+ * The verdict is based on the node's current state, never on talosctl's report, because talosctl prints "post check
+ * passed" even if Talos went back to the old system (cozystack/talm#175).
  */
 export function verdictOf(before: Before, expected: Expected, now: Observation, step: StepStanding): StepVerdict {
   if (!now.answers) return notResponding(now);
@@ -155,7 +154,7 @@ function systemFaults(expected: Expected, now: Observation): readonly string[] {
   ];
 }
 
-/** What must be known before the node counts as upgraded. */
+/** These facts must be known before the node counts as upgraded. */
 function untoldOf(expected: Expected, now: Observation): readonly string[] {
   return [
     ...(expected.schematic !== null && now.schematic === null ? ['its schematic is unknown'] : []),
@@ -166,7 +165,7 @@ function untoldOf(expected: Expected, now: Observation): readonly string[] {
 const isWell = (before: Before, expected: Expected, now: Observation): boolean =>
   ailmentsOf(before, expected, now).length === 0;
 
-/** The node still runs the old system, and talosctl is gone. */
+/** Handles a node that still runs the old system after talosctl has exited. */
 function withoutBoot(
   before: Before,
   expected: Expected,
@@ -191,7 +190,7 @@ function withoutBoot(
   return { condition: 'untouched', reasons, isFinal: !isLeftCordoned(before, now) };
 }
 
-/** Translates the verdict for a rollback, which is meant to end on the old version. */
+/** Reinterprets an upgrade verdict for a rollback, which is meant to end on the old version. */
 function verdictOfRollback(node: RunNode, verdict: StepVerdict, now: Observation): StepVerdict {
   const { condition, reasons } = verdict;
   switch (condition) {
@@ -205,7 +204,7 @@ function verdictOfRollback(node: RunNode, verdict: StepVerdict, now: Observation
         isFinal: true,
       };
     case 'untouched':
-      // It was refused, so nothing comes any more.
+      // The rollback was refused, so nothing more will happen.
       return { condition: 'not as planned', reasons: ['was not rolled back', ...reasons], isFinal: true };
     case 'rolled back':
     case 'perhaps installed':
@@ -225,7 +224,7 @@ const hasOnlyNewSchematic = (node: RunNode, seen: Observation | null): boolean =
 const runsNewSchematic = ({ node, own }: Turn): boolean =>
   hasOnlyNewSchematic(node, own.seen) && own.before?.schematic !== node.schematic;
 
-/** An upgrade would only install the system that is already running. */
+/** If so, another upgrade would only install the system that is already running. */
 function runsNewSystem(turn: Turn): boolean {
   const { node, own } = turn;
   const runsTarget = own.seen?.version === node.toVersion && node.fromVersion !== node.toVersion;
@@ -233,8 +232,8 @@ function runsNewSystem(turn: Turn): boolean {
 }
 
 /**
- * Talos boots the installation that is not the default. That is the old version only if the new one runs or is the default;
- * otherwise it is the one that did not boot, or an even older one.
+ * A rollback boots the non-default installation. That is the old version only if the new one is running or is the
+ * default. Otherwise it is the one that failed to boot, or an even older one.
  */
 function mayRollBack(state: RunState, turn: Turn): boolean {
   if (isNewStillDefault(turn)) return true;
@@ -266,8 +265,8 @@ function runsOld(node: NodeState | undefined): boolean {
 }
 
 /**
- * Whether a control plane with this version certainly runs the old etcd, for a step that changes the etcd minor. A step
- * never skips a Talos minor, and etcd only changes with a Talos minor.
+ * Whether a control plane with this version is sure to run the old etcd, in a step that changes the etcd minor. A step
+ * never skips a Talos minor, and etcd changes only with a Talos minor.
  */
 export function hasOldEtcd(version: string, step: Pick<TalosStep, 'from'> | null): boolean {
   if (step === null) return false;

@@ -7,7 +7,7 @@ import { type CoreObjects, emptyStorageState, type StorageSystem } from './syste
 /** To support another system, declare it in a file of its own and add it here. */
 export const declaredSystems: readonly StorageSystem[] = [longhorn, ceph, postgres];
 
-/** @param objects - what the system's lists have parsed, by resource name */
+/** `objects` holds the parsed items of the system's lists, by resource name. */
 export function judgeSystem(
   system: StorageSystem,
   objects: Readonly<Record<string, readonly unknown[]>>,

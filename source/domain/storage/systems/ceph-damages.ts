@@ -3,10 +3,10 @@ import type { Damage } from '../types.ts';
 import type { CephCluster } from './ceph-objects.ts';
 import { type CoreObjects, isServing, type StoragePod } from './system.ts';
 
-/** One CephCluster with the objects in its namespace. */
+/** This holds one CephCluster with the objects in its namespace. */
 export interface CephParts {
   readonly cluster: CephCluster;
-  /** "Ceph", and the name of the cluster if there are several. */
+  /** The title is "Ceph", followed by the cluster's name if there are several. */
   readonly title: string;
   readonly isOnlyCluster: boolean;
   readonly osds: readonly StoragePod[];
@@ -16,9 +16,12 @@ export interface CephParts {
 type Check = CephCluster['checks'][number];
 
 const unavailable = /^(PG_AVAILABILITY|OBJECT_UNFOUND|MDS_ALL_DOWN)$/;
-/** Not every PG_ check: an overdue scrub costs no copy, and can last for days. Without a manager, Ceph's figures are stale. */
+/**
+ * Other PG_ checks are left out because an overdue scrub loses no copy and can last for days. MGR_DOWN counts because
+ * Ceph's figures are stale without a manager.
+ */
 const degraded = /^(PG_(DEGRADED|DAMAGED|RECOVERY_FULL|BACKFILL_FULL)|(OSD|OSD_\w+|MON|MGR)_DOWN|FS_DEGRADED)$/;
-/** These are about keys, settings, versions and tools. Any other error may be about data, so it is waited for. */
+/** These codes concern keys, settings, versions and tools. Any other error may concern data, so a run waits for it. */
 const notAboutData =
   /^(AUTH|MGR_MODULE|CEPHADM|UPGRADE|DASHBOARD|TELEMETRY|RECENT|MON_DISK)_|^(DAEMON_OLD_VERSION|OSD_OUT_OF_ORDER_FULL)$/;
 
@@ -28,7 +31,7 @@ const showDetails = 'run `ceph health detail` in the Rook toolbox';
 
 function gravityOf({ code, severity }: Check, { isExternal }: CephCluster): Damage['gravity'] {
   if (unavailable.test(code)) return 'unavailable';
-  // No node of this cluster holds a copy of an external one's data.
+  // No node of this cluster holds a copy of an external Ceph cluster's data.
   if (isExternal) return 'notice';
   return degraded.test(code) || (severity === 'HEALTH_ERR' && !notAboutData.test(code)) ? 'degraded' : 'notice';
 }
@@ -68,13 +71,13 @@ function reportedDamages(parts: CephParts): readonly Damage[] {
   });
 }
 
-/** Rook may miss one check, and needs this long to restart on another node. */
+/** Rook may miss one status check, and needs this long to restart on another node. */
 const restartMs = 3 * 60_000;
 
 /** Only the running operator writes the status, so it freezes while the operator is down. */
 function whyOutdated({ id, checkedAt, intervalMs }: CephCluster, now: number): string | null {
   if (checkedAt === null || now - checkedAt <= 2 * intervalMs + restartMs) return null;
-  // An age would change with every read, and a wait would take that for progress.
+  // The message gives a time, not an age. An age would change with every read, which a wait would take for progress.
   const time = new Date(checkedAt).toISOString().slice(0, 16).replace('T', ' ');
   return `the status of ${id} is too old, from ${time} UTC`;
 }
@@ -85,7 +88,7 @@ function whyUnknown(cluster: CephCluster, now: number): string | null {
   if (isUnwatched) return `the status check of the CephCluster ${id} is disabled`;
   if (health === '') return `the CephCluster ${id} has no health status yet`;
   if (checkedAt === null) return `the status of ${id} has no time, so it may be old`;
-  // Rook's own entry, when `ceph status` fails.
+  // Rook adds this entry itself when `ceph status` fails.
   const failure = checks.find(({ code }) => code === 'error');
   return whyOutdated(cluster, now) ?? (failure ? `Rook cannot get the status of ${id}: ${failure.message}` : null);
 }
@@ -142,7 +145,7 @@ function stoppedOsds(parts: CephParts, isStatusKnown: boolean): readonly Damage[
   });
 }
 
-/** @param now - by the cluster's clock, in ms since the epoch */
+/** `now` is in ms since the epoch, by the cluster's clock. */
 export function cephDamages(parts: CephParts, now: number): readonly Damage[] {
   const { cluster, title } = parts;
   const problem = whyUnknown(cluster, now);

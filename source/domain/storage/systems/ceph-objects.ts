@@ -3,13 +3,13 @@ import { type ObjectField, objectNames } from './field.ts';
 
 const unitsMs: Readonly<Record<string, number>> = { h: 3_600_000, m: 60_000, s: 1000, ms: 1 };
 
-/** Converts one of Go's durations, e.g. "1m30s", to ms. An empty one is 0. */
+/** Converts a Go duration, e.g. "1m30s", to ms. An empty string gives 0. */
 function intervalMs(text: string): number {
   const parts = [...text.matchAll(/([\d.]+)(ms|[hms])/g)];
   return parts.reduce((sum, [, count, unit = '']) => sum + Number(count) * (unitsMs[unit] ?? 0), 0);
 }
 
-/** Rook's `defaultStatusCheckInterval`. */
+/** This is `defaultStatusCheckInterval` in Rook. */
 const defaultIntervalMs = 60_000;
 
 function parseCluster(object: ObjectField) {
@@ -35,18 +35,18 @@ function parseCluster(object: ObjectField) {
   };
 }
 
-/** @param specs - finds the pools in the object's spec */
+/** `findPools` returns the pools in an object's spec. */
 const poolsAt = (specs: (spec: ObjectField) => readonly ObjectField[]) => ({
   parse: (object: ObjectField) =>
     specs(object.at('spec')).map((pool) => ({
       ...objectNames(object),
-      /** 0 if it is erasure coded. */
+      /** The size is 0 if the pool is erasure coded. */
       size: pool.at('replicated.size').number(),
       spansHosts: pool.at('failureDomain').text() !== 'osd',
     })),
 });
 
-/** The fields are those of Rook, pkg/apis/ceph.rook.io/v1. */
+/** The fields follow pkg/apis/ceph.rook.io/v1 in Rook. */
 export const cephLists = {
   cephclusters: { parse: parseCluster },
   cephblockpools: poolsAt((spec) => [spec]),

@@ -1,11 +1,11 @@
 import { isFields } from '../../fields.ts';
 
-/** An object has another shape than its operator documents. */
+/** This is thrown if a Kubernetes object does not have the shape that its operator documents. */
 export class ShapeError extends Error {}
 
 /**
- * A place in a Kubernetes object. Go leaves out empty values, so a missing one reads as empty.
- * Every method throws ShapeError for a value of another type.
+ * Reads a field of a Kubernetes object. Go omits empty values, so a missing field reads as empty. Every method throws
+ * `ObjectShapeError` if the value has the wrong type.
  */
 export class ObjectField {
   readonly #value: unknown;
@@ -16,12 +16,12 @@ export class ObjectField {
     this.#path = path;
   }
 
-  /** @param path - e.g. "spec.nodeID" */
+  /** Returns the field at a dotted path, e.g. "spec.nodeID". */
   at(path: string): ObjectField {
     return path.split('.').reduce<ObjectField>((field, name) => field.key(name), this);
   }
 
-  /** For a name that contains dots, such as that of a label. */
+  /** Returns a direct child. Use this for names that contain dots, such as label names. */
   key(name: string): ObjectField {
     return new ObjectField(this.#fields()[name], `${this.#path}.${name}`);
   }
@@ -51,7 +51,7 @@ export class ObjectField {
     return typeof value === 'boolean' ? value : this.#expected('a boolean');
   }
 
-  /** @param byDefault - for a missing or empty value */
+  /** Returns `fallback` if the value is missing or empty. */
   oneOf<const T extends string>(known: readonly T[], byDefault: T): T {
     const value = this.text() || byDefault;
     const found = known.find((one) => one === value);
@@ -79,14 +79,13 @@ export class ObjectField {
   }
 }
 
-/** The name and namespace of an object. `id` is NAMESPACE/NAME. */
 export function objectNames(object: ObjectField) {
   const namespace = object.at('metadata.namespace').text();
   const name = object.at('metadata.name').required().text();
   return { namespace, name, id: `${namespace}/${name}` };
 }
 
-/** "True", "False" or "Unknown"; empty if the object has no such condition. */
+/** Returns "True", "False" or "Unknown", or an empty string if the object has no such condition. */
 export function conditionStatus(object: ObjectField, type: string, path = 'status.conditions'): string {
   const all = object.at(path).items();
   const found = all.find((condition) => condition.at('type').text() === type);

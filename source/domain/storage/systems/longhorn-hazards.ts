@@ -3,15 +3,15 @@ import { counted, listed } from '../../words.ts';
 import type { Hazard } from '../types.ts';
 import type { DrainPolicy, LonghornVolume } from './longhorn-objects.ts';
 
-/** What decides whether Longhorn lets a node go. */
+/** These settings and facts decide whether Longhorn allows a node to be drained. */
 export interface DrainRules {
   readonly policy: DrainPolicy;
-  /** Whether two replicas of a volume may be on one node, unless the volume says otherwise. */
+  /** If true, two replicas of a volume may share a node, unless the volume overrides the setting. */
   readonly sharesNodes: boolean;
   readonly cordoned: ReadonlySet<string>;
-  /** Nodes that can take a new replica. */
+  /** These nodes can take a new replica. */
   readonly targets: readonly string[];
-  /** NAMESPACE/NAME of an instance manager's budget, by node. */
+  /** Maps each node to the NAMESPACE/NAME of its instance manager's disruption budget. */
   readonly budgets: ReadonlyMap<string, string>;
 }
 
@@ -27,7 +27,7 @@ const holds = (kind: string, message: string, remedy: string): Finding => ({
 
 const setPolicy = (policy: DrainPolicy): string => `set Longhorn's node-drain-policy to ${policy}`;
 
-/** Free space, zones and tags are not checked, so Longhorn may still find no place. */
+/** Free space, zones and tags are not checked, so Longhorn may still find no node for the replica. */
 function canMove(volume: LonghornVolume, node: string, { targets, sharesNodes }: DrainRules): boolean {
   const { isStrictLocal, softAntiAffinity, replicas } = volume;
   const mayShare = softAntiAffinity === 'enabled' || (softAntiAffinity !== 'disabled' && sharesNodes);
@@ -35,7 +35,7 @@ function canMove(volume: LonghornVolume, node: string, { targets, sharesNodes }:
   return !isStrictLocal && targets.some((target) => target !== node && isFree(target));
 }
 
-/** The node has all good replicas of the volume. */
+/** Assesses a node that holds all the good replicas of the volume. */
 function lastCopy({ subject, wanted, state, goodOn }: LonghornVolume, node: string): Finding {
   if (goodOn.length >= wanted) {
     const message = `${subject} is unavailable while ${node} is down: it has no replica on another node`;
@@ -54,8 +54,8 @@ function lastCopy({ subject, wanted, state, goodOn }: LonghornVolume, node: stri
 }
 
 /**
- * Why the budget stays for a replica that has no good one on a schedulable node. Follows
- * `canDeleteInstanceManagerPDB` of longhorn-manager. It is the same for both data engines.
+ * Explains why Longhorn keeps its disruption budget if a volume has no good replica on a schedulable node. This follows
+ * `canDeleteInstanceManagerPDB` in longhorn-manager, and applies to both data engines.
  */
 function unprotected(volume: LonghornVolume, node: string, rules: DrainRules): Finding | null {
   const { subject, goodOn, attachedTo, isStrictLocal } = volume;
@@ -88,7 +88,7 @@ function staysAttached(volume: LonghornVolume): Finding | null {
   if (isAttachedManually) {
     return holds('attached', `${refusal} was attached manually`, 'detach the volume in the Longhorn UI');
   }
-  // Longhorn's restore controller keeps it attached to the node that owns it, and a cordon does not change the owner.
+  // The restore controller keeps a standby volume attached to its owner node, even after a cordon.
   if (isStandby) {
     const remedy = 'activate or delete the standby volume, or take the node down without a drain';
     return holds('attached', `${refusal} is a standby volume, which stays attached`, remedy);
@@ -97,7 +97,7 @@ function staysAttached(volume: LonghornVolume): Finding | null {
   return holds('attached', `${refusal} is used by a DaemonSet`, 'stop the pod of the DaemonSet on this node first');
 }
 
-/** `moves`: the policy has Longhorn copy the replica to another node first. */
+/** In the result, `moves` is true if the policy makes Longhorn copy the replica to another node first. */
 function judgeReplica(volume: LonghornVolume, node: string, rules: DrainRules) {
   const { goodOn, replicas } = volume;
   const isLast = goodOn.length > 0 && goodOn.every((one) => one === node);

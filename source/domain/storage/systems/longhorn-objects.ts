@@ -11,7 +11,7 @@ function parseVolume(object: ObjectField) {
     subject: pvc === '' ? name : `${claim.at('namespace').text()}/${pvc}`,
     wanted: object.at('spec.numberOfReplicas').required().number(),
     isStrictLocal: object.at('spec.dataLocality').text() === 'strict-local',
-    /** Erasure coded: it has shards instead of replicas, so only its robustness is known. */
+    /** An erasure-coded volume has shards instead of replicas, so only its robustness is known. */
     isSharded: object.at('spec.dataLayout.type').text() === 'sharded',
     softAntiAffinity: object.at('spec.replicaSoftAntiAffinity').text(),
     state: object.at('status.state').text(),
@@ -19,7 +19,7 @@ function parseVolume(object: ObjectField) {
     attachedTo: object.at('status.currentNodeID').text(),
     isUnschedulable: conditionStatus(object, 'Scheduled') === 'False',
     isStandby: object.at('status.isStandby').flag(),
-    // A standby volume restores for as long as it exists.
+    // A standby volume is always restoring, so it is excluded.
     isRestoring: object.at('status.restoreRequired').flag() && !object.at('status.isStandby').flag(),
     isCloning: object.at('status.cloneStatus.state').text() === 'initiated',
     // A shared volume is attached where its share manager runs, and a drain moves that pod.
@@ -36,7 +36,7 @@ function parseReplica(object: ObjectField) {
   return {
     volume: object.at('spec.volumeName').required().text(),
     node: object.at('spec.nodeID').text(),
-    /** The UUID of its disk. */
+    /** This is the UUID of the replica's disk. */
     disk: object.at('spec.diskID').text(),
     isIntact: wasHealthy && !hasFailed && object.at('metadata.deletionTimestamp').text() === '',
     /** A replica that has never been complete holds nothing that Longhorn protects. */
@@ -62,7 +62,7 @@ function parseSetting(object: ObjectField): { policy?: DrainPolicy; sharesNodes?
   return name === 'replica-soft-anti-affinity' ? { sharesNodes: value.text() === 'true' } : {};
 }
 
-/** The fields are those of longhorn-manager, k8s/pkg/apis/longhorn/v1beta2. */
+/** The fields come from k8s/pkg/apis/longhorn/v1beta2 in longhorn-manager. */
 export const longhornLists = {
   volumes: { parse: parseVolume },
   replicas: { parse: parseReplica },
@@ -117,8 +117,8 @@ export type LonghornObjects = ObjectsOf<typeof longhornLists>;
 type Replica = LonghornObjects['replicas'][number];
 
 /**
- * What keeps a replica from being read, apart from its own state. Longhorn marks a replica as failed only while its volume is
- * attached, so that of a detached volume still looks healthy on a wiped or missing disk.
+ * Longhorn marks a replica as failed only while its volume is attached. The replica of a detached volume therefore
+ * still looks healthy on a wiped or missing disk, so its node and disk must be checked too.
  */
 function missingPart(
   { node, disk }: Replica,
@@ -133,7 +133,6 @@ function missingPart(
   return own.disks.some(({ id, isReady }) => isReady && (disk === '' || id === disk)) ? null : 'disk';
 }
 
-/** The volumes, each with what the other objects say about it. */
 export function joinVolumes(objects: LonghornObjects, { nodes }: CoreObjects) {
   const replicasOf = Map.groupBy(objects.replicas, ({ volume }) => volume);
   const enginesOf = Map.groupBy(objects.engines, ({ volume }) => volume);
@@ -154,9 +153,8 @@ export function joinVolumes(objects: LonghornObjects, { nodes }: CoreObjects) {
       return {
         ...volume,
         replicas,
-        /** The node of each replica that can serve the data now. */
         goodOn: good.map(({ node }) => node),
-        /** In percent. */
+        /** Each number is the progress of one rebuild, in percent. */
         rebuilds: (enginesOf.get(volume.name) ?? []).flatMap(({ rebuilds }) => rebuilds),
         isAttachedManually: manual.has(volume.name),
       };

@@ -29,7 +29,7 @@ function detachedDamage({ name, subject, wanted, goodOn, replicas }: LonghornVol
     const remedy = 'bring back the disks of its replicas, or restore a backup';
     return { ...about('no-disk'), gravity: 'unavailable', message, remedy };
   }
-  // Longhorn attaches a volume to rebuild it, so waiting for a detached one would never end.
+  // Longhorn rebuilds only attached volumes, so waiting for a detached one would never end.
   const message = `the detached Longhorn volume ${subject} has ${goodOn.length} of ${wanted} good replicas`;
   if (intact.some((replica) => replica.missing === 'disk')) {
     const remedy = 'check the disks of its replicas in Longhorn, then attach the volume to rebuild them';
@@ -64,7 +64,7 @@ function damageOf(volume: LonghornVolume): Damage | null {
   return { ...about('unknown'), gravity: 'degraded', message, remedy: null };
 }
 
-/** Includes the replicas on a node that is down: that is the node which people replace. */
+/** Replicas on a node that is down are included, because that is the node that users replace. */
 function copiesOf({ subject, replicas, goodOn }: LonghornVolume): readonly DataCopy[] {
   const nodes = new Set(replicas.filter(({ isUsed }) => isUsed).map(({ node }) => node));
   return [...nodes].map((node) => ({
@@ -101,7 +101,7 @@ function busyWith(volumes: readonly LonghornVolume[], { backups }: LonghornObjec
 
 const nodeLabel = 'longhorn.io/node';
 
-/** Longhorn lifts their budgets once no volume is attached anywhere. */
+/** Longhorn lifts the disruption budgets of these sidecars once no volume is attached anywhere. */
 const csiSidecars = ['csi-attacher', 'csi-provisioner'];
 
 function judge(objects: LonghornObjects, core: CoreObjects): Partial<StorageState> {
@@ -110,7 +110,7 @@ function judge(objects: LonghornObjects, core: CoreObjects): Partial<StorageStat
   const managers = core.budgets.filter(
     ({ selector }) => selector?.matchLabels['longhorn.io/component'] === 'instance-manager',
   );
-  // Only the drain of a cluster's single node detaches every volume.
+  // A drain detaches every volume only in a single-node cluster.
   const sidecars = core.budgets.filter(
     ({ namespace, name }) =>
       core.nodes.length === 1 && csiSidecars.includes(name) && namespace === managers[0]?.namespace,
@@ -140,7 +140,7 @@ export const longhorn: StorageSystem<typeof longhornLists> = {
   group: 'longhorn.io',
   version: 'v1beta2',
   lists: longhornLists,
-  // Its instance managers have their budgets before the first volume exists.
+  // Settings count too, because the instance managers have budgets before the first volume exists.
   foundBy: ['volumes', 'settings'],
   pods: null,
   judge,

@@ -12,7 +12,7 @@ function parseCluster(object: ObjectField) {
   return {
     ...objectNames(object),
     wanted,
-    // As in the operator's `reconcilePodDisruptionBudget`.
+    // These conditions follow the operator's `reconcilePodDisruptionBudget`.
     guardsPrimary: hasBudgets && !(waitsForNode && wanted === 1),
     guardsReplicas: hasBudgets && !waitsForNode && wanted >= 3,
     /** The operator replaces an instance whose volume ties it to a cordoned node. */
@@ -32,7 +32,10 @@ function parseCluster(object: ObjectField) {
   };
 }
 
-/** Each provisioner of local volumes has its own key: kubernetes.io/hostname, openebs.io/nodename, topology.topolvm.io/node. */
+/**
+ * Each provisioner of local volumes uses its own label, e.g. kubernetes.io/hostname, openebs.io/nodename or
+ * topology.topolvm.io/node.
+ */
 const nodeKey = /[/.](hostname|node|nodename|nodeid|name)$/;
 
 function parseVolume(object: ObjectField) {
@@ -45,12 +48,12 @@ function parseVolume(object: ObjectField) {
   return {
     claim: `${claim.at('namespace').text()}/${claim.at('name').text()}`,
     isReleased: object.at('status.phase').text() === 'Released',
-    /** null if other nodes can use it too. */
+    /** This is null if the volume is not tied to a single node. */
     node: nodes.length === 1 ? (nodes[0]?.text() ?? null) : null,
   };
 }
 
-/** The fields are those of CloudNativePG, api/v1. */
+/** The fields come from api/v1 in CloudNativePG. */
 export const postgresLists = {
   clusters: { parse: parseCluster },
   persistentvolumes: { api: '/api/v1', isOptional: true, parse: parseVolume },
@@ -67,7 +70,6 @@ export const postgresLists = {
 
 export type PostgresObjects = ObjectsOf<typeof postgresLists>;
 
-/** The databases, each with its instances. */
 export function joinDatabases({ clusters, persistentvolumes }: PostgresObjects, { pods }: CoreObjects) {
   // Poolers and jobs carry the cluster's label, too.
   const podsOf = Map.groupBy(
@@ -87,7 +89,7 @@ export function joinDatabases({ clusters, persistentvolumes }: PostgresObjects, 
         node,
         isReady: pod !== undefined && isServing(pod),
         isFenced: cluster.fenced.includes(name) || cluster.fenced.includes('*'),
-        /** The node whose disk has its data; null for network storage. An unknown volume counts as local. */
+        /** This is null for network storage. An unknown volume counts as local. */
         dataOn: volume?.node === null ? null : (node ?? volume?.node ?? null),
       };
     });

@@ -4,7 +4,10 @@ import { type Database, joinDatabases, type PostgresObjects, postgresLists } fro
 import type { CoreObjects, StorageSystem } from './system.ts';
 
 const healthyPhase = 'Cluster in healthy state';
-/** All instances run, and an update waits for a person (`primaryUpdateStrategy: supervised`) or for its turn. */
+/**
+ * In these phases all instances run, and an update waits for its turn or for a user (`primaryUpdateStrategy:
+ * supervised`).
+ */
 const restingPhases = ['Waiting for user action', 'Cluster upgrade delayed'];
 
 function damageOf(database: Database): Damage | null {
@@ -40,8 +43,8 @@ const noBudgets = 'set spec.enablePDB to false';
 const spreadOut = `move an instance to another node, or ${noBudgets}`;
 
 /**
- * Why the operator will not move the primary off this node after the cordon. Follows its `setPrimaryOnSchedulableNode`,
- * which also applies to replica clusters and to supervised updates.
+ * Explains why the operator will not move the primary off this node after the cordon. This follows the operator's
+ * `setPrimaryOnSchedulableNode`, which also applies to replica clusters and supervised updates.
  */
 function primaryObstacle(database: Database, node: string, cordoned: ReadonlySet<string>): Obstacle | null {
   const { wanted, ready, instances, primary } = database;
@@ -70,7 +73,7 @@ function primaryObstacle(database: Database, node: string, cordoned: ReadonlySet
   return null;
 }
 
-/** The budget lets one replica go, and one with a local volume cannot start anywhere else. */
+/** The budget allows one replica to be evicted, but a replica with a local volume cannot start elsewhere. */
 function replicaObstacle({ instances, primary, recreatesInstances }: Database, node: string): Obstacle | null {
   const tied = instances.filter(({ name, dataOn }) => name !== primary && dataOn === node);
   if (tied.length < 2 || recreatesInstances) return null;

@@ -8,7 +8,7 @@ import { programFor, skewOf } from '../../preflight/planned-commands.ts';
 import type { Finding, TalosctlProgram } from '../../preflight/survey.ts';
 import { type CheckRule, conclude, type Draft, targetsOf } from './check.ts';
 
-/** Required for upgrading, pulling an image and getting the kubeconfig (docs/dev/talos.md, "Reading"). */
+/** Upgrading, pulling an image and getting the kubeconfig all need this role (docs/dev/talos.md, "Reading"). */
 const needed = 'os:admin';
 
 function roleFindings({ readOnly, roles }: PlanInput): readonly Finding[] {
@@ -43,14 +43,14 @@ function roleFindings({ readOnly, roles }: PlanInput): readonly Finding[] {
   return findings;
 }
 
-/** May this talosconfig and this session upgrade at all? */
+/** Checks whether this talosconfig and this session may upgrade at all. */
 export const accessCheck: CheckRule = (input) =>
   conclude(
     { id: 'access', title: 'Access', passed: `the talosconfig has ${needed}`, findings: roleFindings(input) },
     input,
   );
 
-/** A talosctl with the nodes it upgrades. */
+/** Pairs a talosctl binary with the nodes that it upgrades. */
 interface Use {
   readonly program: TalosctlProgram;
   readonly nodes: readonly NodePlan[];

@@ -10,19 +10,19 @@ import { type CheckRule, conclude, drainModeOf, targetsOf } from './check.ts';
 const what = 'the boot loader';
 const boardArgument = 'talos.board=';
 
-/** What happens to the arguments: only the upgrade API of Talos 1.13 and newer drops them (T#13967). */
+/** Only the upgrade API of Talos 1.13 and newer drops the extra kernel arguments (T#13967). */
 function outcomeOf(node: NodePlan): string {
   if (node.command?.command.includes('--legacy') ?? true) return 'upgraded with --legacy, which keeps them';
   if (drainModeOf(node) === 'node') return 'this talosctl uses the older upgrade API, which keeps them';
   return 'the upgrade removes them';
 }
 
-/** Platforms on which Talos installs itself. On others it ignores these settings. */
+/** Talos installs itself on these platforms. On others it ignores the install settings. */
 const installingPlatforms: readonly string[] = ['metal', 'equinixMetal'];
 
 /**
- * Installers of Talos 1.12 and newer validate the machine configuration first and refuse one with both settings,
- * whatever boot loader the node has (Talos source: Config.Validate in v1alpha1_validation.go).
+ * Installers of Talos 1.12 and newer reject a machine configuration with both settings, whichever boot loader the node
+ * has (Config.Validate in Talos' v1alpha1_validation.go).
  */
 function refusedFinding(node: NodePlan, survey: NodeSurvey, input: PlanInput): readonly Finding[] {
   const { name, address, to } = node;
@@ -42,7 +42,7 @@ function refusedFinding(node: NodePlan, survey: NodeSurvey, input: PlanInput): r
   ];
 }
 
-/** A UKI contains its kernel arguments; GRUB gets them from the configuration. */
+/** A UKI contains its kernel arguments, whereas GRUB gets them from the configuration. */
 function grubFinding(node: NodePlan, survey: NodeSurvey): readonly Finding[] {
   const { name, address, from } = node;
   const configuration = lastValue(survey.configuration);
@@ -61,7 +61,7 @@ function boardFinding({ name, address, from, to, image }: NodePlan, survey: Node
     ?.find((word) => word.startsWith(boardArgument))
     ?.slice(boardArgument.length);
   const isAffected = isFrom('1.7', from) === false && isFrom('1.7', to) !== false;
-  // The check `images` refuses other images for a board. The content of a custom image is unknown.
+  // The `images` check rejects other images for a board, but the content of a custom image is unknown.
   if (!board || board === 'none' || !isAffected || image?.how !== 'given') return [];
   return [
     finding(
@@ -73,7 +73,7 @@ function boardFinding({ name, address, from, to, image }: NodePlan, survey: Node
   ];
 }
 
-/** From 1.15 on Talos loads the modules of IPVS only if told to (its release notes). */
+/** From 1.15 on, Talos loads the IPVS modules only if they are configured (Talos 1.15 release notes). */
 function ipvsFinding({ name, address, from, to }: NodePlan, { survey }: PlanInput): readonly Finding[] {
   const configurations = Object.values(survey.nodes).map(({ configuration }) => lastValue(configuration));
   const isLoaded = lastValue(surveyOf(survey, address).configuration)?.kernelModules?.includes('ip_vs');
@@ -85,8 +85,8 @@ function ipvsFinding({ name, address, from, to }: NodePlan, { survey }: PlanInpu
 }
 
 /**
- * Talos 1.15 has version 4 of containerd's configuration, which ignores settings in their old place without an error, and no runtime
- * `nvidia` (its release notes).
+ * Talos 1.15 uses version 4 of containerd's configuration, which silently ignores settings in their old location, and
+ * it has no `nvidia` runtime (Talos 1.15 release notes).
  */
 function containerdFindings({ name, address, from, to }: NodePlan, input: PlanInput): readonly Finding[] {
   if (isFrom('1.15', from) !== false || isFrom('1.15', to) !== true) return [];
@@ -125,20 +125,20 @@ function defaultFindings({ address, name }: NodePlan, input: PlanInput): readonl
 const isNewApi = ({ from }: NodePlan) => isFrom('1.13', from) !== false;
 const isChecked = ({ to }: NodePlan) => isFrom('1.12', to) !== false;
 
-/** What to read and from which nodes. For the others it makes no difference. */
+/** Each fact is read only from the nodes for which it makes a difference. */
 const facts = [
   { fact: 'security', isNeeded: isNewApi },
   { fact: 'configuration', isNeeded: isChecked },
   { fact: 'kernelArguments', isNeeded: ({ from }: NodePlan) => isFrom('1.7', from) !== true },
 ] as const;
 
-/** Does the boot loader keep its kernel arguments, and does a board get its firmware? */
+/** Checks that the boot loader keeps its kernel arguments, and that a board gets its firmware. */
 export const bootLoaderCheck: CheckRule = (input, draft) => {
   const targets = targetsOf(draft);
   const asked = facts.map(({ fact, isNeeded }) =>
     answersOf<unknown>(targets.filter(isNeeded), input, (address) => surveyOf(input.survey, address)[fact]),
   );
-  // A default entry that cannot be read is no finding.
+  // A default entry that cannot be read does not produce a finding.
   const defaults = answersOf(targets, input, (address) => surveyOf(input.survey, address).defaultVersion);
   const reading = targets.filter((node) => [...asked, defaults].some((answers) => answers.reading.includes(node)));
   return conclude(

@@ -8,7 +8,7 @@ import type { Finding } from '../../preflight/survey.ts';
 import { counted } from '../../words.ts';
 import { type CheckRule, conclude, type Draft, targetsOf } from './check.ts';
 
-/** For image, reboot and checks; the drain is extra. */
+/** This covers the image pull, the reboot and the checks, but not the drain. */
 const perNode = 10 * minute;
 const atLeast = 60 * minute;
 
@@ -16,7 +16,7 @@ function dayAndTime(at: number): string {
   return `${new Date(at).toISOString().slice(0, 16).replace('T', ' ')} UTC`;
 }
 
-/** What the doctor finds, and whether the certificate expires before the upgrade. */
+/** Reports the doctor's talosconfig findings, and blocks if the certificate expires before the upgrade ends. */
 function expiryFindings(input: PlanInput, draft: Draft): readonly Finding[] {
   const { certificateNotAfter: notAfter, now, choices } = input;
   if (notAfter === null) {
@@ -40,7 +40,7 @@ function expiryFindings(input: PlanInput, draft: Draft): readonly Finding[] {
   });
 }
 
-/** Does the client certificate stay valid until the upgrade is done? */
+/** Checks that the client certificate stays valid until the upgrade is done. */
 export const certificateCheck: CheckRule = (input, draft) => {
   const { certificateNotAfter: notAfter } = input;
   const passed = notAfter === null ? '' : `the client certificate is valid until ${dayAndTime(notAfter)}`;

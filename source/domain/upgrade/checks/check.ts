@@ -4,26 +4,24 @@ import { type CheckFindings, checkFrom } from '../../preflight/finding.ts';
 import type { Check, CheckId, NodePlan, PlanInput, TalosStep, UpgradePath } from '../../preflight/plan.ts';
 import type { DownNode } from '../../preflight/policy.ts';
 
-/** Input for the checks besides the cluster: the step, and the plan for each node. */
+/** The checks receive the upgrade step and the plan for each node, besides the state of the cluster. */
 export interface Draft {
   readonly path: UpgradePath;
   readonly step: TalosStep | null;
-  /** Nodes to upgrade, in order; then the others. */
+  /** The nodes to upgrade come first, in order, followed by the others. */
   readonly nodes: readonly NodePlan[];
 }
 
-/** A check is a pure function. */
+/** A check must be a pure function. */
 export type CheckRule = (input: PlanInput, draft: Draft) => Check;
 
 export const conclude = (found: CheckFindings<CheckId>, input: PlanInput): Check =>
   checkFrom(found, input.choices.overrides);
 
-/**
- * Who drains a node: talosctl (Talos 1.13 and newer), the node itself (older Talos, or an older talosctl), or nobody.
- */
+/** talosctl drains a node from Talos 1.13 on. With an older Talos or talosctl, the node drains itself. */
 type DrainMode = 'talosctl' | 'node' | 'nobody';
 
-/** From the command; without one, from the node's version. */
+/** The mode follows from the command or, if there is none, from the node's version. */
 export function drainModeOf({ command, from }: NodePlan): DrainMode {
   if (command === null) return isFrom('1.13', from) ? 'talosctl' : 'node';
   if (command.command.includes('--drain=false')) return 'nobody';
@@ -40,7 +38,7 @@ export function listDownNodes({ nodes, etcd }: PlanInput, draft: Draft): readonl
   });
 }
 
-/** Nodes to upgrade in this step, in order. */
+/** Returns the nodes to upgrade in this step, in order. */
 export function targetsOf({ nodes }: Draft): readonly NodePlan[] {
   return nodes.filter(({ part }) => part === 'upgrade');
 }

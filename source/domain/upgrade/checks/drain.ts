@@ -13,9 +13,9 @@ import { type CheckRule, conclude, type Draft, drainModeOf, targetsOf } from './
 const what = 'the cordon';
 
 /**
- * A node that drains itself keeps a cordon it did not set (Talos source: Client.Uncordon without force,
- * NodeApplyController.ApplyCordoned). talosctl 1.13 and newer uncordons every node it drained (docs/dev/talos.md,
- * "Upgrades").
+ * A node that drains itself keeps a cordon that it did not set (Client.Uncordon without force and
+ * NodeApplyController.ApplyCordoned in Talos). talosctl 1.13 and newer uncordons every node that it drained
+ * (docs/dev/talos.md, "Upgrades").
  */
 function targetFinding(node: NodePlan, input: PlanInput): Finding {
   const { name, address, command } = node;
@@ -43,7 +43,7 @@ function leftFinding(node: NodePlan, input: PlanInput): Finding {
   });
 }
 
-/** Which nodes are cordoned, and will they stay cordoned? */
+/** Checks which nodes are cordoned, and whether they will stay cordoned. */
 export const cordonsCheck: CheckRule = (input, { nodes }) => {
   const { reading, unread } = answersOf(nodes, input, (address) => kubernetesOf(input, address));
   const cordoned = foundOn(nodes, 'cordon', input);
@@ -75,7 +75,7 @@ const ownDrain = 'only one node; it still drains itself, for up to 5 minutes';
 
 const base = { id: 'drain', title: 'Drain' } as const;
 
-/** talosctl cannot drain without the Kubernetes API. A node that drains itself does not need our access. */
+/** talosctl cannot drain without the Kubernetes API. A node that drains itself does not depend on our access. */
 function unreachable(targets: readonly NodePlan[], why: string): readonly Finding[] {
   const isKilled = (node: NodePlan) => drainModeOf(node) !== 'node';
   const prefix = `the Kubernetes API cannot be reached from here (${why})`;
@@ -100,8 +100,9 @@ function unreachable(targets: readonly NodePlan[], why: string): readonly Findin
 }
 
 /**
- * talosctl 1.13 and newer installs first and then drains. If the drain fails, the new Talos is installed and starts
- * with the next reboot, whoever triggers it (docs/dev/talos.md, "Upgrades"). An older node is drained first, and the run asks if that fails.
+ * talosctl 1.13 and newer installs before it drains. If the drain fails, the new Talos starts with the next reboot,
+ * whoever triggers it (docs/dev/talos.md, "Upgrades"). An older node is drained first, and the run asks the user if
+ * that fails.
  */
 function blockedFindings(
   node: NodePlan,
@@ -123,7 +124,7 @@ function blockedFindings(
   );
 }
 
-/** The node reports that it is not registered in Kubernetes (skipNodeRegistration), so it gets no pods. */
+/** A node that reports no registration in Kubernetes (skipNodeRegistration) gets no pods. */
 function isUnregistered(input: PlanInput, { address }: NodePlan): boolean {
   const told = kubernetesOf(input, address);
   return told.status === 'ok' && told.value === null;
@@ -183,5 +184,5 @@ function find(input: PlanInput, draft: Draft): Omit<CheckFindings<'drain'>, 'id'
   };
 }
 
-/** Can the pods leave the nodes before they go down? */
+/** Checks that the pods can leave each node before it goes down. */
 export const drainCheck: CheckRule = (input, draft) => conclude({ ...base, ...find(input, draft) }, input);

@@ -16,7 +16,7 @@ function tunnelFindings(input: PlanInput, targets: readonly NodePlan[]): readonl
   return [finding('warning', reason, 'make sure that it does not end at the node itself')];
 }
 
-/** Is there an endpoint for each node that stays up while the node is down? */
+/** Checks that each node has an endpoint that stays up while the node is down. */
 export const endpointCheck: CheckRule = (input, draft) => {
   const targets = targetsOf(draft);
   const shared = checkEndpoints(input, targets, upgradePolicy);
@@ -54,7 +54,7 @@ function hostFinding(host: string, targets: readonly NodePlan[], input: PlanInpu
   ];
 }
 
-/** Does kubectl keep working during the upgrade? */
+/** Checks that kubectl keeps working during the upgrade. */
 export const clusterEndpointCheck: CheckRule = (input, draft) => {
   const { reading, unread } = answersOf(draft.nodes, input, (address) => surveyOf(input.survey, address).configuration);
   const known = listClusterEndpoints(input, draft.nodes);

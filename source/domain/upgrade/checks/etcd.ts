@@ -22,7 +22,7 @@ export const etcdCheck: CheckRule = (input, draft) => {
 
 const hasEtcd = ({ role }: Pick<NodePlan, 'role'>): boolean => role !== 'worker';
 
-/** Control planes that keep the old etcd. As long as there is one, a rollback is possible. */
+/** A rollback is possible for as long as one control plane keeps the old etcd. */
 function stayingBehind(after: string, { releases }: PlanInput, { nodes }: Draft): readonly NodePlan[] {
   return nodes.filter(({ part, from, ...node }) => {
     if (!hasEtcd(node) || (part !== 'left out' && part !== 'not known')) return false;

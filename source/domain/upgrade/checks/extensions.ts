@@ -10,7 +10,7 @@ import { type CheckRule, conclude, targetsOf } from './check.ts';
 
 const editsOf = ({ image }: NodePlan) => image?.edits ?? [];
 
-/** What an extension lacks on this node after the change. @param configuration - null if it could not be read */
+/** `configuration` is null if it could not be read. */
 function needFindings(
   node: NodePlan,
   extension: string,
@@ -42,7 +42,7 @@ function needFindings(
   return findings;
 }
 
-/** An extension that would be left without its driver, because it is new or because the driver is removed. */
+/** Reports an extension that would lack its driver, because the extension is new or the driver is removed. */
 function partnerFindings(node: NodePlan): readonly Finding[] {
   const edits = editsOf(node);
   const after = extensionsAfterEdits(node.image?.extensions ?? [], edits).map(extensionName);
@@ -75,7 +75,7 @@ function storageFindings(node: NodePlan, { survey }: PlanInput): readonly Findin
   });
 }
 
-/** GRUB takes its kernel arguments from the machine configuration, unless that tells it otherwise. */
+/** GRUB takes its kernel arguments from the machine configuration, unless grubUseUKICmdline is set. */
 function argumentFindings(node: NodePlan, { survey }: PlanInput): readonly Finding[] {
   const { security, configuration } = surveyOf(survey, node.address);
   const { bootedWithUki, secureBoot } = lastValue(security) ?? {};
@@ -86,13 +86,13 @@ function argumentFindings(node: NodePlan, { survey }: PlanInput): readonly Findi
   return [overridable('arguments', reason, fix, node)];
 }
 
-/** Does each node have what its new extensions need, and can the cluster do without the removed ones? */
+/** Checks that each node has what its new extensions need, and that the cluster needs none of the removed ones. */
 export const extensionsCheck: CheckRule = (input, draft) => {
   const targets = targetsOf(draft).filter((node) => editsOf(node).length > 0);
   const configurationOf = (address: string) => surveyOf(input.survey, address).configuration;
   const removing = targets.filter((node) => removedOfStorage(node).length > 0);
   const storage = answersOf(removing, input, () => input.survey.cluster.kubernetes);
-  // A node only has edits once its configuration was read or has failed.
+  // A node has edits only after the read of its configuration has succeeded or failed.
   const findings = targets.flatMap((node) => [
     ...editedExtensions(editsOf(node), true).flatMap((extension) =>
       needFindings(node, extension, lastValue(configurationOf(node.address))),

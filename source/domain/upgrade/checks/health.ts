@@ -6,7 +6,7 @@ import { type CheckRule, conclude } from './check.ts';
 
 const remedy = 'look into what it reports; this check never blocks';
 
-/** What does `talosctl health` report, as the health page judges it? This check never blocks. */
+/** Reports the result of `talosctl health`, assessed as on the health page. This check never blocks. */
 export const healthCheck: CheckRule = (input, draft) => {
   const { health } = input.survey.cluster;
   const report = lastValue(health);

@@ -10,7 +10,6 @@ import { type CheckRule, conclude, targetsOf } from './check.ts';
 
 const what = 'the data that determines the image';
 
-/** A shortened id that is easy to recognise. */
 const short = (schematic: string | null): string => schematic?.slice(0, 12) ?? 'none';
 
 function changesOf(choice: ImageChoice): readonly string[] {
@@ -26,7 +25,7 @@ function changesOf(choice: ImageChoice): readonly string[] {
   return changes;
 }
 
-/** True if the image comes from a different registry than the installed one, according to the configuration. */
+/** Checks whether the image comes from a different registry than the configured install image. */
 function isRegistryNew({ address, image: choice }: NodePlan, { survey }: PlanInput): boolean {
   const configuration = lastValue(surveyOf(survey, address).configuration);
   if (configuration === null) return true;
@@ -36,7 +35,7 @@ function isRegistryNew({ address, image: choice }: NodePlan, { survey }: PlanInp
   return before !== undefined && before !== after;
 }
 
-/** What changes, and what users should know about it; empty if nothing changes. */
+/** Lists the changes to the image, and notes about them. The result is empty if nothing changes. */
 function noticeOf(node: NodePlan, input: PlanInput): readonly string[] {
   if (!node.image?.image) return [];
   const changes = changesOf(node.image);
@@ -54,7 +53,7 @@ function refusalFindings({ name, address, image: choice }: NodePlan): readonly F
   );
 }
 
-/** Merges equal texts about several nodes. */
+/** Identical notices about several nodes are merged into one finding. */
 function noticeFindings(nodes: readonly NodePlan[], input: PlanInput): readonly Finding[] {
   const notices = nodes.map((node) => ({ node, words: noticeOf(node, input) }));
   const distinct = [...new Set(notices.flatMap(({ words }) => words))];
@@ -66,7 +65,7 @@ function noticeFindings(nodes: readonly NodePlan[], input: PlanInput): readonly 
   );
 }
 
-/** The data behind the image choice may be outdated: we would not notice if somebody upgraded the node since. */
+/** If the data behind the image choice is stale, an upgrade by somebody else would go unnoticed. */
 function staleFindings({ name, address }: NodePlan, input: PlanInput): readonly Finding[] {
   const node = input.nodes.find((candidate) => candidate.address === address);
   if (!node) return [];
@@ -77,7 +76,7 @@ function staleFindings({ name, address }: NodePlan, input: PlanInput): readonly 
 
 const settled: Loaded<null> = { status: 'ok', value: null, at: 0 };
 
-/** Groups these nodes by the data behind their image: read, still being read, or unreadable. */
+/** Groups the nodes by whether the data behind their image is read, still being read, or unreadable. */
 function imageAnswers(targets: readonly NodePlan[], input: PlanInput): Answers<null> {
   return answersOf(targets, input, (address) => {
     const node = input.nodes.find((candidate) => candidate.address === address);
@@ -85,7 +84,7 @@ function imageAnswers(targets: readonly NodePlan[], input: PlanInput): Answers<n
   });
 }
 
-/** Is there an image for every node that keeps its extensions and settings? */
+/** Checks that every node has an image that keeps its extensions and settings. */
 export const imagesCheck: CheckRule = (input, draft) => {
   const targets = targetsOf(draft).filter(({ image }) => image !== null);
   const { told, reading, unread } = imageAnswers(targets, input);
@@ -112,7 +111,7 @@ export const imagesCheck: CheckRule = (input, draft) => {
   );
 };
 
-/** State of the image pull on a node; null if it was not requested. */
+/** Returns null if no pull of the planned image was requested. */
 function pullOf({ address, image }: NodePlan, { survey }: PlanInput): Pull | null {
   const entry = survey.pulls[address];
   return entry && entry.image === image?.image ? entry.pull : null;
@@ -133,7 +132,7 @@ function reading(pulling: readonly NodePlan[], asked: readonly NodePlan[]): stri
   return readingText('the images', asked);
 }
 
-/** Does the image exist, and has every node pulled it before the first one goes down? */
+/** Checks that the image exists, and that every node has pulled it before the first one goes down. */
 export const imagePulledCheck: CheckRule = (input, draft) => {
   const upgraded = targetsOf(draft);
   const targets = upgraded.filter(({ image }) => image?.image);
@@ -153,13 +152,13 @@ export const imagePulledCheck: CheckRule = (input, draft) => {
     {
       id: 'image-pulled',
       title: 'Image pull',
-      // No warning: there is nothing to do, and a pull that fails stops the run while all nodes are up.
+      // A missing image is not a warning, because the run pulls it and stops on failure while all nodes are up.
       passed:
         missing.length === 0
           ? `the image is on ${all}`
           : `the run pulls it on ${all} before ${targets.length === 1 ? 'it' : 'the first one'} goes down`,
       isNeeded: targets.length > 0,
-      // The check `images` says why they have no image.
+      // The `images` check explains why these nodes have no image.
       ...(imageless.length > 0 ? { skipped: 'no image to pull' } : {}),
       findings: [...failedFindings(targets, input), ...unreadFindings('the images', answers.unread)],
       reading: reading(

@@ -17,7 +17,10 @@ import { type CheckRule, conclude, type Draft, targetsOf } from './check.ts';
 
 const what = 'the Kubernetes state';
 
-/** Can be overridden: without a CNI no node is ever Ready. If the machine is stuck, that is the cause. */
+/**
+ * This can be overridden, because no node is ever Ready without a CNI. A stuck machine gets only a warning, because
+ * being stuck is the cause.
+ */
 function notReadyFinding(input: PlanInput, node: NodePlan): Finding {
   const { name, address } = node;
   const reason = `${name} is not Ready in Kubernetes`;
@@ -38,7 +41,7 @@ function absentFindings(absent: readonly NodePlan[], nodes: readonly NodePlan[])
   );
 }
 
-/** Node objects without a known machine: left from an earlier name, or never checked, because nobody listed them. */
+/** A Node object without a known machine is left over from an earlier name, or belongs to an unlisted node. */
 function strangerFindings(nodes: readonly NodePlan[], input: PlanInput): readonly Finding[] {
   const listed = lastValue(input.survey.cluster.kubernetes)?.nodes ?? [];
   const known = new Set(nodes.map((node) => kubernetesName(input, node)));
@@ -58,7 +61,7 @@ function strangerFindings(nodes: readonly NodePlan[], input: PlanInput): readonl
   ];
 }
 
-/** Is every node Ready in Kubernetes? */
+/** Checks that every node is Ready in Kubernetes. */
 export const kubernetesCheck: CheckRule = (input, { nodes }) => {
   const { told, reading, unread } = answersOf(nodes, input, (address) => kubernetesOf(input, address));
   const absent = told.filter(({ value }) => value === null).map(({ node }) => node);
@@ -70,7 +73,7 @@ export const kubernetesCheck: CheckRule = (input, { nodes }) => {
       findings: [
         ...foundOn(nodes, 'kubernetes', input).map((node) => notReadyFinding(input, node)),
         ...absentFindings(absent, nodes),
-        // While some names are unknown, any node in Kubernetes could be one of those.
+        // While some node names are unknown, any Node object could belong to one of those nodes.
         ...(unread.length + reading.length > 0 ? [] : strangerFindings(nodes, input)),
         ...unreadFindings(what, unread),
       ],
@@ -80,7 +83,6 @@ export const kubernetesCheck: CheckRule = (input, { nodes }) => {
   );
 };
 
-/** The plan has the exact command. */
 function kubernetesFirst({ from, to, why }: KubernetesStep): Finding {
   const reason = `upgrade Kubernetes ${from} to ${to} first: ${why}`;
   return finding('blocked', reason, `run ${talosTuiLine('upgrade-k8s', '--to', to)}, then plan again`);
@@ -94,8 +96,8 @@ function isWithin(version: string, { oldest, newest }: MinorRange): boolean {
 const rangeText = ({ oldest, newest }: MinorRange): string => `Kubernetes ${oldest} to ${newest}`;
 
 /**
- * Check every kubelet, not just the oldest one that the path is based on. A patch upgrade within the running minor
- * makes nothing worse, and may lead to a Talos that supports it.
+ * Checks every kubelet, not just the oldest one that the path is based on. A patch upgrade within the running minor
+ * only warns, because it makes nothing worse and may lead to a Talos that supports the version.
  */
 function outOfRange(input: PlanInput, { from, to }: TalosStep, range: MinorRange): readonly Finding[] {
   const isSameMinor = minorOf(from) === minorOf(to);
@@ -111,7 +113,6 @@ function outOfRange(input: PlanInput, { from, to }: TalosStep, range: MinorRange
     );
 }
 
-/** Nodes that never reported a version. */
 function unknownKubernetes(input: PlanInput, { nodes }: Draft): readonly Finding[] {
   const factsOf = factsAt(input);
   const { told, reading } = answersOf(nodes, input, (address) => factsOf(address).kubernetesVersion);
@@ -138,7 +139,7 @@ function defaultFindings(input: PlanInput, nodes: readonly NodePlan[], to: strin
     input,
     nodes.map((node) => ({ ...node, to })),
   );
-  // Skew can be overridden: it ends with the run, and a cluster that is half upgraded has it already.
+  // Skew can be overridden, because it ends with the run and a half-upgraded cluster already has it.
   const skews = changes.filter(({ kind }) => kind === 'skew');
   const others = Map.groupBy(
     changes.filter(({ kind }) => kind !== 'skew'),

@@ -9,7 +9,7 @@ import { allOf } from '../../words.ts';
 import { pendingImageFact } from '../running-image.ts';
 import { type CheckRule, conclude } from './check.ts';
 
-/** A node that runs the target version, but may run another image. */
+/** A node that already runs the target version may still run a different image. */
 function imageOf(input: PlanInput, node: NodeRecord): NodeOutcome {
   const { address, facts } = node;
   if (input.choices.target.image === null) return null;

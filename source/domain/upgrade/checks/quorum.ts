@@ -9,7 +9,7 @@ import { counted } from '../../words.ts';
 import { type CheckRule, conclude, type Draft, drainModeOf, listDownNodes, targetsOf } from './check.ts';
 
 /**
- * talosctl 1.13 and newer drains only if told to. An older Talos always drains itself, even if no node can take its
+ * talosctl 1.13 and newer drains only on request. An older Talos always drains itself, even if no node can take its
  * pods.
  */
 function onlyMemberRemedy(node: NodePlan): string {
@@ -17,7 +17,7 @@ function onlyMemberRemedy(node: NodePlan): string {
   return `an etcd snapshot is taken first, ${drain}, and you confirm by typing its name`;
 }
 
-/** Each leader change needs an election, during which etcd accepts no writes. One is enough. */
+/** etcd accepts no writes during an election, so the leader is upgraded last and changes only once. */
 function leaderFindings(input: PlanInput, draft: Draft): readonly Finding[] {
   const controlPlanes = targetsOf(draft).filter(({ role }) => role === 'controlplane');
   if (controlPlanes.length < 2 || !input.etcd.members) return [];

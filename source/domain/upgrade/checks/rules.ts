@@ -33,7 +33,7 @@ function leftBehind({ step, nodes }: Draft): readonly Finding[] {
   });
 }
 
-/** The position in the path, e.g. "v1.6.4 → v1.6.8: one step at a time, this is 1 of 9". */
+/** Describes the position in the path, e.g. "v1.6.4 → v1.6.8: step 1 of 9". */
 function passedText({ path }: Draft): string {
   const [first] = path.steps;
   if (!first) return 'every node is at the target';
@@ -52,7 +52,7 @@ const pathCheck: CheckRule = (input, draft) => {
   return conclude({ id: 'path', title: 'Path', passed, findings, reading: readingText('the version', reading) }, input);
 };
 
-/** In the order of `checkIds`. */
+/** The rules are in the order of `checkIds`. */
 export const rules: readonly CheckRule[] = [
   nodesCheck,
   pathCheck,

@@ -18,9 +18,9 @@ import { type CheckRule, conclude, targetsOf } from './check.ts';
 
 const megabyte = 1_000_000;
 const gigabyte = 1000 * megabyte;
-/** With less than this, an image may not fit. Nothing else has a limit of its own here. */
+/** With less free space, an image may not fit. This check has no other free-space limit of its own. */
 const tooLittle = gigabyte;
-/** A boot volume holds kernel and initramfs of two Talos versions (T#12551, "no space left on device"). */
+/** A boot volume holds the kernel and initramfs of two Talos versions (T#12551, "no space left on device"). */
 const smallBootVolume = 300 * megabyte;
 
 /** Talos 1.11 doubled the boot volume to 2000 MiB, because two installations with large extensions did not fit into 1000. */
@@ -36,11 +36,11 @@ function sizeText(bytes: number): string {
     : `${(bytes / gigabyte).toFixed(bytes < 100 * gigabyte ? 1 : 0)} GB`;
 }
 
-/** As the doctor judges it. */
+/** This uses the same threshold as the doctor. */
 const isFilling = ({ availableBytes: free, totalBytes: total }: Room): boolean =>
   fullnessOf({ device: '', usedPercent: total === 0 ? 100 : 100 * (1 - free / total) }) !== null;
 
-/** What fails if one of them is full. Images are on CRI if that exists, and the installer is an image. */
+/** Images, including the installer, are stored on the CRI volume if it exists. */
 const whenFull: Readonly<Record<OwnVolume | 'EPHEMERAL', string>> = {
   EPHEMERAL: 'the kubelet evicts pods and removes images',
   CRI: 'the kubelet removes images',
@@ -82,7 +82,7 @@ function ephemeralFinding(node: NodePlan, room: EphemeralRoom | null): readonly 
   ];
 }
 
-/** The boot volume: BOOT with GRUB, EFI with a UKI. If the boot loader is unknown, a BOOT volume means GRUB. */
+/** GRUB uses BOOT, and a UKI uses EFI. If the boot loader is unknown, a BOOT volume implies GRUB. */
 function bootVolumeOf(volumes: readonly BootVolume[], isUki: boolean | null): BootVolume | null {
   const isEfi = isUki ?? !volumes.some(({ label }) => label === 'BOOT');
   return volumes.find(({ label }) => label === (isEfi ? 'EFI' : 'BOOT')) ?? null;
@@ -105,7 +105,7 @@ function bootFinding(node: NodePlan, volumes: readonly BootVolume[], input: Plan
   return [finding('warning', reason, remedy, { address })];
 }
 
-/** Is there space for the image on EPHEMERAL? Of the boot volume Talos only reports the size, because it is not mounted. */
+/** Checks that the image fits on EPHEMERAL. The boot volume is not mounted, so Talos reports only its size. */
 export const spaceCheck: CheckRule = (input, draft) => {
   const targets = targetsOf(draft);
   const room = answersOf(targets, input, (address) => surveyOf(input.survey, address).ephemeral);

@@ -43,7 +43,7 @@ export const stagesCheck: CheckRule = (input, draft) => {
   return conclude({ id: 'stages', title: 'Stages', passed, findings, reading }, input);
 };
 
-/** Tolerated difference between the clocks of the node and this machine, in ms. */
+/** The clocks of the node and this computer may differ by this much. */
 const clockError = 60_000;
 
 function stageFinding({ name, address }: NodePlan, stage: string | undefined): readonly Finding[] {
@@ -60,9 +60,7 @@ function bootFinding(record: NodeRecord, name: string, now: number): readonly Fi
   return [finding('warning', reason, 'make sure nobody else is upgrading', { address })];
 }
 
-/**
- * An installer that is newer than the running version and not from this plan: somebody else pulled it for an upgrade.
- */
+/** A newer installer image that is not part of this plan suggests that somebody else is upgrading the node. */
 function imageFinding(node: NodePlan, input: PlanInput): readonly Finding[] {
   const { name, address, from, image } = node;
   const images = lastValue(surveyOf(input.survey, address).systemImages) ?? [];
@@ -90,7 +88,7 @@ export const otherUpgradeCheck: CheckRule = (input, draft) => {
   const findings = statuses.told.flatMap(({ node, value }) => {
     if (!speaking.has(node)) return [];
     const record = input.nodes.find(({ address }) => address === node.address);
-    // The check `stages` says why it is stuck.
+    // The `stages` check explains why the node is stuck.
     if (!record || stuckOf(record, input.now) !== null) return [];
     const stage = stageFinding(node, value.stage);
     // A machine that is changing its stage also booted recently, so report only one of the two.

@@ -2,7 +2,7 @@ import { kubernetesName } from '../../preflight/kubernetes-state.ts';
 import { outageFindings, storagePassed } from '../../preflight/storage.ts';
 import { type CheckRule, conclude, drainModeOf, targetsOf } from './check.ts';
 
-/** Does the data stay available while each node is down? */
+/** Checks that the data stays available while each node is down. */
 export const storageCheck: CheckRule = (input, draft) => {
   const outages = targetsOf(draft).map((node) => ({
     address: node.address,
