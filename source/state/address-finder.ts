@@ -12,15 +12,15 @@ import { type ClusterStore, update } from './store.ts';
 import { applyMoved } from './updates.ts';
 
 /**
- * Finds machines at other addresses: after a change by DHCP, if the first address is not reachable from here,
- * or if it was a virtual IP. A machine counts as found only if it confirms its identity.
+ * Finds a machine at another address if DHCP changed it, or if its first address is unreachable from here or was a
+ * virtual IP. A machine counts as found only if it confirms its identity.
  */
 export interface AddressFinder {
-  /** This node is not responding, or slow. @param failures - failed tries in a row */
+  /** Reports that a node is slow or not responding. `failures` counts consecutive failed attempts. */
   lost(address: string, failures: number): void;
-  /** Something waits for this node, so it is searched twice a minute, however long it has been away. */
+  /** Searches for a node that something is waiting for, twice a minute however long it has been offline. */
   seek(address: string): void;
-  /** The cluster's lists were read. */
+  /** Looks for better addresses after the cluster's member lists have been read. */
   review(): void;
   stop(): void;
 }
@@ -28,33 +28,32 @@ export interface AddressFinder {
 export interface AddressFinderOptions {
   readonly store: ClusterStore;
   readonly channel: Channel;
-  /** Of a question to one node, in ms. */
+  /** The timeout of a request to one node. */
   readonly timeoutMs: number;
-  /** Reads the cluster's lists again: a machine may have moved since. */
+  /** Reads the cluster's member lists again, because a machine may have moved. */
   readonly readLists: () => Promise<void>;
-  /** The node has this address from now on. */
+  /** This is called with the node's new address. */
   readonly onFound: (address: string) => void;
 }
 
-/** The most machines to search at once; each costs a process. */
+/** The number is limited because each search needs a process. */
 const searchesAtOnce = 4;
 const mostAddresses = 4;
-/** How often at most to read the lists again for silent nodes, in ms. */
+/** The member lists are re-read for unresponsive nodes at most this often. */
 const listsMs = 30_000;
-/** Between two searches for a node that something waits for, in ms. */
+/** This is the interval between searches for a node that something is waiting for. */
 const seekMs = 30_000;
 
-/** What the cluster lists. */
 export const listsOf = ({ members, etcdMembers, kubernetesNodes }: ClusterState): Lists => ({
   members: lastValue(members),
   etcdMembers: lastValue(etcdMembers),
   kubernetes: lastValue(kubernetesNodes),
 });
 
-/** Ever more rarely: after the first, second, fourth, eighth … try. */
+/** Searches back off: they run after the first, second, fourth, eighth failure, and so on. */
 const isTurn = (failures: number): boolean => (failures & (failures - 1)) === 0;
 
-/** A typed address is used as typed until the machine reports its identity. */
+/** An address that the user entered is kept until the machine reports its identity. */
 function mayMove(node: NodeRecord): boolean {
   return !node.sources.includes('configuration') || lastValue(node.facts.identity) !== null;
 }
@@ -62,17 +61,17 @@ function mayMove(node: NodeRecord): boolean {
 const isNamedByUser = ({ sources }: NodeRecord): boolean =>
   sources.includes('configuration') || sources.includes('talosconfig');
 
-/** Where to look for a machine that responds at an address which may not be its own. */
+/** Returns the addresses to try for a machine that responds at an address which may not be its own. */
 function betterAddresses(
   node: NodeRecord,
   { addresses, own, isDoubtful, isVirtual }: OtherAddresses,
 ): readonly string[] {
-  // A typed address may be the only one that leads there from here, but a virtual IP stands for its holder.
+  // An address that the user entered may be the only reachable one, so it is replaced only if it is a virtual IP.
   if (isNamedByUser(node) ? !isVirtual : !isDoubtful) return [];
   return isVirtual && own !== null ? [...new Set([own, ...addresses])] : addresses;
 }
 
-/** The machine's row gets its other address; if it has a row there already, this one was a second name of it. */
+/** If a row already exists at the new address, the old row was a duplicate and is removed. */
 function moved(state: ClusterState, from: string, to: string): ClusterState {
   const { ids, byId } = state.nodes;
   if (!byId[to]) return applyMoved(state, from, to);
@@ -88,7 +87,7 @@ export function createAddressFinder(options: AddressFinderOptions): AddressFinde
   const { store, channel, timeoutMs, readLists, onFound } = options;
   const limit = pLimit(searchesAtOnce);
   const searched = new Set<string>();
-  /** Better addresses that failed; not tried again while the machine responds at its current one. */
+  /** These addresses failed, and are not tried again while the machine responds at its current one. */
   const tried = new Set<string>();
   let listsAt = Number.NEGATIVE_INFINITY;
   const soughtAt = new Map<string, number>();
@@ -96,7 +95,6 @@ export function createAddressFinder(options: AddressFinderOptions): AddressFinde
 
   const nodeAt = (address: string): NodeRecord | undefined => store.getState().nodes.byId[address];
 
-  /** What the cluster lists now. */
   function readBook(): ReturnType<typeof addressBook> {
     const state = store.getState();
     return addressBook(selectNodes(state.nodes), listsOf(state));

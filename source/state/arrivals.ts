@@ -12,19 +12,19 @@ import type { ListName } from './updates.ts';
  * value takes one call for all of them instead of one per node.
  */
 export interface Arrivals {
-  /** A request to this node is open, so others may wait a little for it. */
+  /** Marks a request to this node as pending, so that other nodes may wait briefly for it. */
   expect(address: string): void;
-  /** That request has succeeded, failed or is slow, so others stop waiting for it. */
+  /** Marks the request as succeeded, failed or slow, so that other nodes stop waiting for it. */
   settle(address: string): void;
   add(address: string): void;
-  /** Resolves when nobody is expected any more, or after a while: silent nodes are asked again and again. */
+  /** Resolves when no request is pending, or after a timeout, because unresponsive nodes are retried forever. */
   whenSettled(): Promise<void>;
   stop(): void;
 }
 
 /**
- * The wait for nodes that are still missing, and the longer one while there are more: a fleet shows its first rows at
- * once, and is then read in few groups, because each costs a dozen calls.
+ * The first batch waits briefly, so a large cluster shows its first rows at once. Later batches wait longer while nodes
+ * are still pending, because each batch costs a dozen calls.
  */
 const shortestWindowMs = 150;
 const longestWindowMs = 2400;
@@ -69,10 +69,10 @@ export function createArrivals(flush: (addresses: readonly string[]) => void): A
   };
 }
 
-/** What the list of nodes shows besides role and name, in the order in which a user wants to see it. */
+/** The node list shows these facts besides role and name. They are ordered by importance to the user. */
 const shownFirst: readonly FactName[] = ['services', 'version', 'kubernetes'];
 
-/** The rest, for all nodes that have come meanwhile. */
+/** These facts are read afterwards, for all nodes that have responded in the meantime. */
 const shownLater: readonly FactName[] = [
   'machineType',
   'hostname',
@@ -84,18 +84,18 @@ const shownLater: readonly FactName[] = [
   'identity',
 ];
 
-/** Each talosctl keeps a processor busy while it starts: with more at once, the first answers come later. */
+/** Each talosctl occupies a CPU while it starts, so running more at once delays the first responses. */
 const arrivalReadsAtOnce = 4;
 
-/** How long the later readings wait for the status of etcd. */
+/** The later reads wait at most this long for the etcd status. */
 const etcdFirstMs = 1000;
 
-/** Above this many nodes, each `get` takes a second or more, because it asks them one after another. */
+/** Above this many nodes, each `get` takes a second or more, because it reads them one after another. */
 const manyNodes = 100;
 
 /**
- * A snapshot of many nodes takes from the list of members what workers have announced there, instead of asking them again.
- * Nothing is changed on the strength of a snapshot.
+ * A snapshot of a large cluster takes the workers' facts from the member list instead of reading each worker. This is
+ * safe because no change is ever based on a snapshot.
  */
 function noteAnnounced({ store, facts }: Pick<ArrivedReaderOptions, 'store' | 'facts'>, all: readonly string[]): void {
   const workers = all.flatMap((address) => {
@@ -105,7 +105,7 @@ function noteAnnounced({ store, facts }: Pick<ArrivedReaderOptions, 'store' | 'f
   facts.note('machineType', new Map(workers.map(([address]) => [address, 'worker'])));
   facts.note('etcdMemberId', new Map(workers.map(([address]) => [address, null])));
   facts.note('identity', new Map(workers));
-  // A member is listed with its domain, if it has one; only the node can tell where its own name ends.
+  // The list includes a member's domain if it has one, and only the node knows where its hostname ends.
   const members = (lastValue(store.getState().members) ?? []).filter(({ hostname }) => !hostname.includes('.'));
   const names = new Map(members.map(({ nodeId, hostname }) => [nodeId, hostname]));
   const named = workers.flatMap(([address, nodeId]) => {
@@ -121,32 +121,32 @@ interface ArrivedReaderOptions {
   readonly facts: FactReader;
   readonly lists: ListReader;
   readonly opening: Opening;
-  /** A list may have made nodes known. */
+  /** This is called after a list is read, because the list may have revealed new nodes. */
   readonly afterLists: () => void;
   readonly isSnapshot?: boolean;
 }
 
 /**
- * Reads everything about nodes that have just come. The role and the name first where the list of members does not have
- * them, as etcd's readings depend on the role.
+ * Reads all facts of nodes that have just responded. The role and name come first unless the member list has them,
+ * because the etcd reads depend on the role.
  */
 export function createArrivedReader(options: ArrivedReaderOptions) {
   const { store, arrivals, facts, lists, opening, afterLists } = options;
   const limit = pLimit(arrivalReadsAtOnce);
   let groups = 0;
-  /** Nodes of which the rest is still to be read. */
+  /** The deferred facts of these nodes have not been read yet. */
   const waiting = new Set<string>();
 
   const read = (fact: FactName, addresses: readonly string[], isPatient = false): Promise<boolean> =>
     limit(() => facts.read(fact, addresses, isPatient));
-  /** Those of which this is not known. */
+  /** Returns the addresses of the nodes for which `of` returns null. */
   const without = (addresses: readonly string[], of: (node: NodeRecord) => unknown): readonly string[] =>
     addresses.filter((address) => {
       const node = store.getState().nodes.byId[address];
       return node !== undefined && of(node) === null;
     });
 
-  /** Once for all groups that come at the same time. */
+  /** Reads the list once for all batches that arrive at the same time. */
   async function readList(name: ListName): Promise<void> {
     if (groups === 1 || store.getState()[name].status === 'loading') await lists.read(name);
   }
@@ -161,9 +161,9 @@ export function createArrivedReader(options: ArrivedReaderOptions) {
     const members = opened.members ? null : readList('members');
     void Promise.all([members, readList('clusterName')]).then(afterLists);
     await roles;
-    // Nothing waits for the list: without a quorum, each member takes seconds to refuse it.
+    // This is not awaited, because without quorum each member takes seconds to reject the request.
     void readList('etcdMembers').then(afterLists);
-    // The health of the cluster waits for it, and only a few nodes have it. A member that hangs must not hold up the rest.
+    // The cluster's health needs this status and few nodes have it, but a hanging member must not delay the rest.
     const etcd = Promise.race([facts.read('etcdStatus', addresses), pause(etcdFirstMs)]);
     await Promise.all([...shown, names, etcd]);
   }

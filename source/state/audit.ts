@@ -11,23 +11,19 @@ import { sanitizeLine } from '../text/sanitize.ts';
 import type { ClusterState } from './cluster.ts';
 import { selectNodes } from './selectors.ts';
 
-/** One change to a cluster, before or after it was made. Its words hold no secret. */
+/** A record of one change to a cluster, written before or after the change. It never contains a secret. */
 export type AuditEntry = Omit<AuditLine, 'at'>;
 
-/** The log of every command that changed something, of all runs and all clusters. */
+/** The log of every command that changed something, across all runs and clusters. */
 export interface Audit {
-  /**
-   * Writes a line for good.
-   *
-   * @throws AppError when it cannot; what is not noted must not be begun
-   */
+  /** Writes a line durably. @throws AppError on failure, in which case the change must not be started. */
   readonly note: (entry: AuditEntry) => void;
 }
 
-/** Never follows a symbolic link. */
+/** O_NOFOLLOW ensures that a symbolic link is never followed. */
 const appending = constants.O_RDWR | constants.O_APPEND | constants.O_CREAT | constants.O_NOFOLLOW;
 
-/** True if the file ends in the middle of a line, after a full disk or a power cut. */
+/** The file can end in the middle of a line after a full disk or a power cut. */
 function isCut(descriptor: number): boolean {
   const { size } = fstatSync(descriptor);
   const last = Buffer.alloc(1);
@@ -47,10 +43,8 @@ function append(stateFolder: string, file: string, line: string): void {
 }
 
 /**
- * `audit.jsonl` in the state folder: one JSON object a line. It is opened for each line, so that log rotation
- * works.
- *
- * @param now - in ms since 1970
+ * The log is `audit.jsonl` in the state folder, with one JSON object per line. It is reopened for each line so that log
+ * rotation works. `now` returns ms since the epoch.
  */
 export function openAudit(stateFolder: string, now: () => number = Date.now): Audit {
   const file = path.join(stateFolder, 'audit.jsonl');
@@ -86,10 +80,10 @@ const lineSchema = z.object({
   outcome: z.string(),
 });
 
-/** The newest part of a log that may be years old. */
+/** Only the end of the log is read, because it may cover years. */
 const readBytes = 512_000;
 
-/** What was changed in this cluster with this program, oldest first; empty if the log cannot be read. */
+/** Returns this program's changes to the cluster, oldest first, or nothing if the log cannot be read. */
 export function readChanges(stateFolder: string, cluster: WhichCluster): readonly PastChange[] {
   const lines = readEnd(path.join(stateFolder, 'audit.jsonl')).split('\n');
   return changesIn(
@@ -123,7 +117,7 @@ function readEnd(file: string): string {
   }
 }
 
-/** The name and the addresses of the etcd member that a command removes, because its id means nothing afterwards. */
+/** The name and addresses of a removed etcd member are logged, because its ID means nothing afterwards. */
 function removedMember(
   what: readonly string[],
   { etcdMembers }: Pick<ClusterState, 'etcdMembers'>,

@@ -5,10 +5,10 @@ import type { Reading, Via } from '../talosctl/reading.ts';
 import type { StreamCall, StreamEnd } from '../talosctl/runner.ts';
 import { type Endpoints, trustMs } from './endpoints.ts';
 
-/** talosctl stops dialling after 20 s, so a longer call, in ms, is connected or stuck. */
+/** talosctl stops dialling after 20 s, so a call that takes longer is either connected or stuck. */
 export const dialledMs = 25_000;
 
-/** Failures on this machine, before anything is sent. */
+/** These failures happen on this machine, before anything is sent. */
 const hereKinds: readonly FailureKind[] = [
   'talosctl-missing',
   'certificate-expired',
@@ -17,40 +17,38 @@ const hereKinds: readonly FailureKind[] = [
   'other',
 ];
 
-/** Readings through whichever endpoint works. */
+/** Reads from nodes through whichever endpoint works. */
 export interface Channel {
   readFact<K extends FactName>(
     fact: K,
     nodes: readonly string[],
     options?: { readonly signal?: AbortSignal; readonly timeoutMs?: number; readonly endpoint?: string },
   ): Promise<Reading<FactValues[K]>>;
-  /** Any other read of one node. */
+  /** Runs any other read on one node. */
   ask<T>(node: string, read: (node: string, via: Via) => Promise<Reading<T>>): Promise<Reading<T>>;
-  /** The same for several nodes in one call, with a time limit. */
+  /** Runs a read on several nodes in one call, with a timeout. */
   askAll<T>(
     nodes: readonly string[],
     read: (nodes: readonly string[], via: Via) => Promise<Reading<T>>,
     options: { readonly signal: AbortSignal; readonly timeoutMs?: number },
   ): Promise<Reading<T>>;
-  /** A stream from these nodes, through the endpoint in use. */
+  /** Opens a stream from these nodes through the current endpoint. */
   follow(nodes: readonly string[], stream: Stream): Promise<StreamEnd>;
 }
 
-/** A command that keeps running (`events`, `logs -f`): who gets its output, and until when. */
+/** A long-running command (`events`, `logs -f`), with its output handlers and abort signal. */
 export type Stream = Pick<StreamCall, 'command' | 'signal' | 'onBytes' | 'onErrors'>;
 
 export interface ChannelEvents {
-  /** Something came through an endpoint. */
+  /** This is called whenever an endpoint responds. */
   onAnswer(): void;
-  /** None of these endpoints responds; an empty list means that talosctl itself fails. */
+  /** This is called if none of the tried endpoints responds. An empty list means that talosctl itself failed. */
   onTrouble(failure: Failure, tried: readonly string[]): void;
 }
 
 /** Adds failover to the client: if an endpoint fails, the read is repeated through the next one. */
 export function createChannel(client: Client, endpoints: Endpoints, events: ChannelEvents): Channel {
-  /**
-   * @param isVital - false for optional reads: their failure does not mean that talosctl cannot do others.
-   */
+  /** `isRequired` is false for optional reads, whose failure does not mean that talosctl cannot do others. */
   function conclude<T>(reading: Reading<T>, endpoint: string, isVital = true): void {
     if (reading.endpointAnswered) {
       endpoints.answered(endpoint, Date.now());
@@ -62,13 +60,13 @@ export function createChannel(client: Client, endpoints: Endpoints, events: Chan
     if (local && isVital) events.onTrouble(local, []);
   }
 
-  /** True when the endpoint failed rather than a node behind it, as far as can be told. */
+  /** Returns whether the endpoint itself appears to have failed, rather than a node behind it. */
   function failedAtEndpoint<T>({ endpointFailure }: Reading<T>, endpoint: string): boolean {
     if (!endpointFailure) return false;
     return endpointFailure.certain || !endpoints.answeredSince(endpoint, Date.now() - trustMs);
   }
 
-  /** The reading through the first of these endpoints that does not fail itself, else through the first. */
+  /** Returns the reading from the first endpoint that works, or the first endpoint's reading if all fail. */
   async function through<T>(
     candidates: readonly string[],
     read: (endpoint: string) => Promise<Reading<T>>,
@@ -89,7 +87,7 @@ export function createChannel(client: Client, endpoints: Endpoints, events: Chan
     return first;
   }
 
-  /** The endpoint in use, and those that take its place. */
+  /** Returns the current endpoint, followed by its fallbacks. */
   function candidatesFor(nodes: readonly string[]): readonly string[] {
     const [first = ''] = nodes;
     const endpoint = endpoints.for(first);
@@ -101,7 +99,7 @@ export function createChannel(client: Client, endpoints: Endpoints, events: Chan
       const read = (one: string): ReturnType<typeof client.readFact<typeof fact>> =>
         client.readFact(fact, nodes, { endpoint: one, timeoutMs, ...(signal ? { signal } : {}) });
       if (endpoint === undefined) return through(candidatesFor(nodes), read);
-      // Only through this one; its failure says nothing about the endpoint in use.
+      // An explicit endpoint gets no failover, and its failure says nothing about the current endpoint.
       const reading = await read(endpoint);
       if (reading.endpointAnswered) conclude(reading, endpoint);
       return reading;

@@ -1,16 +1,14 @@
 import { type ClusterStore, update } from './store.ts';
 
-/** How often the one coarse clock moves, in ms. */
 const stepMs = 60_000;
-/** How often a suspend is looked for, in ms: until then, old data looks like new. */
+/** After a suspend, old data looks current until the next check. */
 const lookMs = 5000;
-/** If a look is this late, the machine was suspended. In ms. */
+/** If a check runs this late, the machine was suspended. */
 const sleptMs = 30_000;
 
 /**
- * Moves the store's clock once a minute.
- *
- * @param onWake - called after a suspend: open requests are lost, and all data is old.
+ * Advances the store's clock once a minute.
+ * @param onWake - called after a suspend, when pending requests are lost and all data is stale.
  */
 export function createClock(store: ClusterStore, onWake: () => void): { stop(): void } {
   let looked = Date.now();
@@ -19,7 +17,7 @@ export function createClock(store: ClusterStore, onWake: () => void): { stop(): 
     const now = Date.now();
     const hasSlept = now - looked > lookMs + sleptMs;
     looked = now;
-    // A clock that is set back goes on, too.
+    // The absolute difference keeps the clock ticking if the system time is set back.
     if (!hasSlept && Math.abs(now - moved) < stepMs) return;
     moved = now;
     update(store, (state) => ({ ...state, clock: now }));

@@ -10,71 +10,70 @@ import type { ReleaseTable } from '../domain/releases.ts';
 import type { StorageReading } from '../domain/storage/types.ts';
 import type { PodReport } from '../domain/tabs/pods.ts';
 
-/** The connection through a jump host. */
 export interface Jump {
-  /** As configured, "user@host". */
+  /** The destination as it is configured, such as "user@host". */
   readonly destination: string;
   readonly state:
     | { readonly kind: 'connecting' }
-    /** `roundTripMs`: there and back; null until it was measured. */
+    /** `roundTripMs` is null until it has been measured. */
     | { readonly kind: 'up'; readonly roundTripMs: number | null }
-    /** `retryInSeconds`: countdown to the next try; null if the user must act first. */
+    /** `retryInSeconds` counts down to the next attempt. It is null if the user must act first. */
     | { readonly kind: 'lost'; readonly failure: Failure; readonly retryInSeconds: number | null };
 }
 
 /** The current data about the cluster. Derived values are in selectors.ts. */
 export interface ClusterState {
-  /** The talosconfig's context in use. */
+  /** The talosconfig context in use. */
   readonly context: string;
-  /** From the CA of the talosconfig: it tells clusters of the same name apart. Null without a CA. */
+  /** This key comes from the talosconfig's CA and distinguishes clusters of the same name. It is null without a CA. */
   readonly clusterKey: string | null;
-  /** Everything that changes a node is disabled. */
+  /** If true, everything that changes a node is disabled. */
   readonly readOnly: boolean;
-  /** Marked as production: a single key never confirms a change. */
+  /** In a production cluster, a single key press never confirms a change. */
   readonly production: boolean;
-  /** The configured endpoints, and the one that is used now (null until one has answered). */
+  /** `endpoints` are the configured ones. `endpoint` is the one in use, or null until one has responded. */
   readonly endpoints: readonly string[];
   readonly endpoint: string | null;
   readonly nodes: Nodes;
   readonly clusterName: Loaded<string>;
   readonly members: Loaded<readonly Member[]>;
   readonly etcdMembers: Loaded<readonly EtcdMember[]>;
-  /** The Node objects; read seldom, and only with os:admin. */
+  /** The Node objects are read rarely, and only with os:admin. */
   readonly kubernetesNodes: Loaded<readonly KubernetesMachine[]>;
-  /** The storage systems; missing until they are read. */
+  /** This is undefined until the storage systems have been read. */
   readonly storage?: Loaded<readonly StorageReading[]>;
-  /** The pods of the node whose containers were shown last; missing until then. */
+  /** The pods of the node whose containers were shown last. This is undefined until any are shown. */
   readonly podReports?: Loaded<readonly PodReport[]>;
-  /** The graphs and gauges; only in the live view. */
+  /** The data for graphs and gauges, which only the live view has. */
   readonly meters?: Meters;
-  /** The known releases; missing in commands that show no notice about them. */
+  /** The known releases. Commands that show no release notice leave this undefined. */
   readonly releases?: ReleaseTable;
-  /** `doctor.muted`, and the IDs of single muted findings. */
+  /** The entries of `doctor.muted`, plus the IDs of individually muted findings. */
   readonly muted?: readonly string[];
-  /** The problems that only the doctor has read; missing until it has run. */
+  /** The problems that only the doctor detects. This is undefined until it has run. */
   readonly diagnosed?: readonly DoctorFinding[];
-  /** True in the live view until the API servers have been read once. */
+  /** In the live view, this is true until the API servers have been read once. */
   readonly isCheckingApi?: boolean;
-  /** When each node last answered anything, in ms since the epoch, by address. */
+  /** The time of each node's last response, in ms since the epoch, by address. */
   readonly answeredAt: Readonly<Record<string, number>>;
-  /** The new addresses of machines that have moved, by their old ones. */
+  /** This maps the old address of each machine that has moved to its new one. */
   readonly moved: Readonly<Record<string, string>>;
-  /** Why nothing can be read (talosctl missing, certificate expired, no endpoint responds). */
+  /** The reason why nothing can be read, such as a missing talosctl, an expired certificate or no endpoint. */
   readonly trouble: Failure | null;
-  /** Why a replaced talosconfig cannot be used; null if it can. */
+  /** The reason why a replaced talosconfig cannot be used, or null if it can. */
   readonly reloadFailure: Failure | null;
-  /** The state of the connection to the jump host; null without one. */
+  /** This is null if no jump host is used. */
   readonly jump: Jump | null;
-  /** The roles of the client certificate, as in `os:admin`; null if unknown. */
+  /** The roles of the client certificate, such as `os:admin`, or null if they are unknown. */
   readonly roles: readonly string[] | null;
-  /** When the client certificate ends, in ms since the epoch; null if unknown. */
+  /** The expiry of the client certificate in ms since the epoch, or null if it is unknown. */
   readonly certificateNotAfter: number | null;
   /**
-   * The one coarse clock, in ms since the epoch: it moves once a minute, so that what depends on the time
-   * (uptime, ages, lateness) changes seldom and all at once.
+   * A coarse clock in ms since the epoch. It advances once a minute, so that time-dependent values such as uptimes and
+   * ages change rarely and all at once.
    */
   readonly clock: number;
-  /** Counts full refreshes (by the user, or after a suspend); streams restart, too. */
+  /** Counts the full refreshes, by the user or after a suspend. Each one also restarts the streams. */
   readonly refreshed: number;
 }
 
@@ -82,7 +81,7 @@ export interface Start {
   readonly context: string;
   readonly clusterKey?: string | null;
   readonly readOnly: boolean;
-  /** Default: false. */
+  /** The default is false. */
   readonly production?: boolean;
   readonly endpoints: readonly string[];
   readonly nodes: readonly string[];
@@ -90,9 +89,9 @@ export interface Start {
   readonly source: NodeSource;
   readonly roles: readonly string[] | null;
   readonly certificateNotAfter: number | null;
-  /** In ms since the epoch. */
+  /** The time is in ms since the epoch. */
   readonly now: number;
-  /** From the last time, by address. */
+  /** The data saved about each node in the previous session, by address. */
   readonly remembered?: Readonly<Record<string, Remembered>>;
 }
 

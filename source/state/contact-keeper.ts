@@ -12,23 +12,23 @@ import { applyContacts, applyReading } from './updates.ts';
 
 /** Tracks which nodes respond. Only those are read in batches; the others are retried one by one. */
 export interface ContactKeeper {
-  /** Asks one node alone now. */
+  /** Probes a single node now. */
   ask(address: string): Promise<void>;
-  /** A batch could not reach this node, so from now on it is read alone. */
+  /** Reports that a batch could not reach this node, which is read on its own from then on. */
   lost(address: string, error: NodeFailure): void;
-  /** The same; resolves already when the answer takes long. */
+  /** Probes a single node, but resolves early if the response is slow. */
   askOrSlow(address: string): Promise<void>;
-  /** The result of reading these together. The silent ones will be tried alone. */
+  /** Records the result of a batch read. Nodes that did not respond will be tried individually. */
   heard(addresses: readonly string[], reading: ProbeResult): void;
-  /** True for a node that answers, but slowly. */
+  /** Returns whether the node responds, but slowly. */
   isSlow(address: string): boolean;
-  /** A batch of this node alone was answered: it may be fast again, or slow now. */
+  /** Records how long a single-node batch took, which decides whether the node counts as slow. */
   answeredAlone(address: string, durationMs: number): void;
-  /** Retries silent nodes now instead of after their pause. */
+  /** Retries unresponsive nodes now instead of after their delay. */
   askSilent(): void;
-  /** Nodes can be asked again, after a time in which not one could: those that were not asked meanwhile. */
+  /** Returns the nodes whose retries were paused while no node could be reached. */
   takeParked(): readonly string[];
-  /** To be told that a question to this node has been open for long, also one to many nodes. */
+  /** Reports that a request to this node, alone or in a batch, has been pending for a long time. */
   slow(address: string): void;
   stop(): void;
 }
@@ -39,39 +39,37 @@ export interface ContactKeeperOptions {
   readonly pace: Pace;
   readonly arrivals: Arrivals;
   readonly random: () => number;
-  /** This node does not answer, or takes long: its machine may have another address. */
+  /** This is called if a node is unresponsive or slow, because its machine may have another address. */
   readonly onLost: (address: string, failures: number) => void;
 }
 
-/** True for an error of any reading that says the node cannot be reached. */
 export function losesContact(error: NodeFailure): boolean {
   return error.connection || error.kind === 'talosctl-missing' || error.kind === 'jump-host';
 }
 
 /**
- * True when the machine status brought no answer of the node, for whatever reason: it is then not known to be
- * up. Not allowed is an answer; so is one that cannot be understood (the reading itself says so).
+ * Returns whether a machine status read got no response from the node, which is then not known to be up. A permission
+ * error or an unparsable reply counts as a response.
  */
 export function isSilence(error: NodeFailure): boolean {
   return !error.answered && error.kind !== 'parse';
 }
 
-/** How a node stands after one more failed try. */
 function contactAfter(state: ClusterState, node: NodeRecord, error: NodeFailure): Contact {
   return afterFailure(node.contact, failureBehind(state, node, error), Date.now());
 }
 
-/** The node's error; without any endpoint it may be as well as ever, and the error says so. */
+/** If no endpoint responds, the node itself may be fine, and the returned error says so. */
 function explained(state: ClusterState, node: NodeRecord, { errors }: ProbeResult): ReadonlyMap<string, NodeFailure> {
   const error = errors.get(node.address);
   return new Map(error && [[node.address, { ...error, ...failureBehind(state, node, error) }]]);
 }
 
-/** Reads everything of a node that is new, back or rebooted; `before` is its earlier state. */
+/** Returns true for a node that is new, back online or rebooted. `before` is its earlier state. */
 function isNews(before: NodeRecord, now: NodeRecord | undefined): boolean {
   const { state } = before.contact;
   const isBack = state === 'failing' || before.facts.machineType.status === 'loading';
-  // What was asked while it was slow was asked of the others only.
+  // The node was left out of the reads that ran while it was slow.
   const isUnread = state === 'waiting' && factNames.some((fact) => before.facts[fact].status === 'loading');
   return isBack || isUnread || hasBooted(before, now);
 }
@@ -97,7 +95,7 @@ export function createContactKeeper(options: ContactKeeperOptions): ContactKeepe
     else onLost(node.address, contact.failures);
   }
 
-  /** A failure of this one applies to all. */
+  /** While the whole cluster is unreachable, one node's failure also counts for the parked nodes. */
   function failParked(error: NodeFailure): void {
     const failed = retries.parked().flatMap((address) => {
       const node = nodeAt(address);
@@ -120,7 +118,7 @@ export function createContactKeeper(options: ContactKeeperOptions): ContactKeepe
     }
   }
 
-  /** These have responded. @param nodes - as they were before */
+  /** `nodes` holds the records as they were before the response. */
   function welcome(nodes: readonly NodeRecord[]): void {
     const contacts = new Map(nodes.map(({ address }) => [address, answering]));
     update(store, (state) => applyContacts(state, contacts));
@@ -148,7 +146,7 @@ export function createContactKeeper(options: ContactKeeperOptions): ContactKeepe
   }
 
   function ask(address: string): Promise<void> {
-    // One request counts as one try, however many callers wait for it.
+    // One request counts as one attempt, however many callers wait for it.
     const question = asking.get(address) ?? askOnce(address);
     asking.set(address, question);
     return question;
@@ -158,7 +156,7 @@ export function createContactKeeper(options: ContactKeeperOptions): ContactKeepe
     ask,
     lost(address, error) {
       const node = nodeAt(address);
-      // One silence counts as one failed try, however many reads it affected.
+      // One outage counts as one failed attempt, however many reads it affected.
       if (node && node.contact.state !== 'failing') fail(node, error);
     },
     askOrSlow: (address) => Promise.race([ask(address), prober.whenSlow(address)]),
@@ -166,9 +164,9 @@ export function createContactKeeper(options: ContactKeeperOptions): ContactKeepe
       const before = addresses.flatMap((address) => (values.has(address) ? (nodeAt(address) ?? []) : []));
       update(store, (state) => applyReading(state, 'machineStatus', values, new Map(), Date.now()));
       welcome(before);
-      // All of them before the first is settled: who comes together is read together.
+      // All nodes are added before the first is settled, so that nodes which arrive together are read together.
       for (const address of values.keys()) arrivals.settle(address);
-      // One that was given up says how long it waited, not how long an answer takes.
+      // The duration of an incomplete batch measures the timeout, not the response time, so it is ignored.
       if (values.size === addresses.length) pace.noteBatch('get machineStatus', durationMs, values.size);
     },
     isSlow: (address) => slowNodes.has(address),

@@ -23,7 +23,7 @@ export function createEndpointChoice(options: EndpointChoiceOptions): { improve(
       const better = endpoints.better((one) => !isForeignEndpoint(one, selectNodes(nodes), listed));
       const node = nodes.ids.find((id) => nodes.byId[id]?.contact.state === 'answering');
       if (better === null || node === undefined) return;
-      // Only one caller tries it at a time; after a failure, none does for a while.
+      // Distrusting it first means that only one caller tries it, and that none retries soon after a failure.
       endpoints.distrust(better);
       const reading = await channel.readFact('machineStatus', [node], { endpoint: better, timeoutMs });
       if (reading.values.size === 0) return;

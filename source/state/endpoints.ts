@@ -1,39 +1,38 @@
 import { hostOf } from '../domain/address.ts';
 
 /**
- * Which endpoint the next call goes through: exactly one at a time, and the next one when it fails.
- *
- * Until one has answered, a node that is itself an endpoint is asked through itself, so that a dead or
- * black-holed first endpoint delays nobody.
+ * Chooses the endpoint for the next call, and moves on to the next one when it fails. Until an endpoint has responded,
+ * a node that is itself an endpoint is read through itself, so that a dead or black-holed first endpoint causes no
+ * delay.
  */
 export interface Endpoints {
-  /** The endpoint in use; null until one has answered. */
+  /** Returns the endpoint in use, or null until one has responded. */
   current(): string | null;
-  /** The one to ask this node through. */
+  /** Returns the endpoint through which to read this node. */
   for(node: string): string;
-  /** Others to try for this node when `tried` gives nothing, in order. */
+  /** Returns the other endpoints to try for this node, in order, if `tried` fails. */
   alternatives(node: string, tried: string): readonly string[];
-  /** True when this endpoint has answered anything at or after this moment (ms since the epoch). */
+  /** Returns whether the endpoint has responded at or after this time, in ms since the epoch. */
   answeredSince(endpoint: string, moment: number): boolean;
   answered(endpoint: string, at: number): void;
-  /** The endpoint itself failed: another is used from now on. */
+  /** Records that the endpoint itself failed, so that another is used from now on. */
   failed(endpoint: string): void;
-  /** One that is as wished, where the one in use is not: worth a try; null when there is none. */
+  /** Returns a preferred endpoint to try if the current one is not preferred, or null if there is none. */
   better(isWished: (endpoint: string) => boolean): string | null;
-  /** It was tried and answers: it is used from now on. */
+  /** Switches to an endpoint that was tried and has responded. */
   use(endpoint: string): void;
-  /** It was tried and does not: it is not worth another try for a while, and for longer each time. */
+  /** Avoids a failed endpoint for a while, and for longer after each failure. */
   distrust(endpoint: string): void;
-  /** Other endpoints from now on; the one in use stays when it is among them. */
+  /** Replaces the list of endpoints. The current one stays in use if it is in the new list. */
   replace(endpoints: readonly string[]): void;
 }
 
-/** An endpoint that has answered within this time is believed to be up when a silence or an error leaves it open. In ms. */
+/** After an ambiguous timeout or error, an endpoint is assumed to be up if it responded within this time. */
 export const trustMs = 30_000;
-/** How long to avoid an endpoint that has failed; doubles each time. In ms. */
+/** A failed endpoint is avoided for this long. The time doubles with each failure. */
 const distrustMs = 300_000;
 const longestDistrustMs = 3_600_000;
-/** The first questions have their answers by then. In ms. */
+/** The first requests have been answered within this time. */
 const startMs = 1500;
 
 function firstOf(endpoints: readonly string[]): string {
@@ -55,7 +54,7 @@ export function createEndpoints(configured: readonly string[]): Endpoints {
     return [...all.slice(index + 1), ...all.slice(0, index)];
   };
 
-  /** The endpoint that is this node, even if its address is written differently. */
+  /** Finds the endpoint that is this node, even if its address is written differently. */
   const ownEndpoint = (node: string): string | undefined => all.find((endpoint) => hostOf(endpoint) === hostOf(node));
 
   function isTrusted(endpoint: string): boolean {
@@ -79,10 +78,10 @@ export function createEndpoints(configured: readonly string[]): Endpoints {
     answeredSince: (endpoint, moment) => (lastAnswer.get(endpoint) ?? -1) >= moment,
     answered(endpoint, at) {
       lastAnswer.set(endpoint, at);
-      // A replaced endpoint may still answer earlier requests.
+      // A replaced endpoint may still respond to earlier requests.
       if (!all.includes(endpoint)) return;
       firstAnswerAt ??= at;
-      // At the start, several are tried at once; the first in the list wins, not the fastest.
+      // Several endpoints are tried at once at start-up. The earliest in the list wins, not the fastest.
       const isStart = at - firstAnswerAt < startMs && distrusted.size === 0;
       const isEarlier = current !== null && all.indexOf(endpoint) < all.indexOf(current);
       if (current === null || (isStart && isEarlier)) current = endpoint;

@@ -2,21 +2,20 @@ import { createReadStream } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
 
 /*
- * Reads a database of etcd without etcd. The format is that of bbolt (internal/common: meta.go, page.go, bucket.go).
- * All numbers are little endian, except for the revisions.
+ * This module reads an etcd database without etcd. The format is bbolt's (internal/common: meta.go, page.go,
+ * bucket.go). All numbers are little-endian, except for the revisions.
  */
 
 const headerBytes = 16;
-/** Of an element in a page. */
 const elementBytes = 16;
 const bucketBytes = 16;
 const metaBytes = 80;
 const flags = { branch: 1, leaf: 2 } as const;
 const magic = 0xed0cdaed;
-/** No tree is deeper, so a damaged file cannot lead in a circle. */
+/** No real tree is deeper. The limit stops a damaged file from causing an endless loop. */
 const mostLevels = 32;
 
-/** The file is not what bbolt writes. Any other error is one of the file system. */
+/** This error means that the file is not valid bbolt. Any other error comes from the file system. */
 class Damaged extends Error {}
 
 /** One of the two pages at the start that describe the database. */
@@ -54,14 +53,14 @@ function metaIn(page: Buffer, isThorough: boolean): Meta | null {
   };
 }
 
-/** Like bbolt, uses the newer meta page unless a power cut has torn it. */
+/** Uses the newer meta page, as bbolt does, unless a power cut has corrupted it. */
 async function metaOf(handle: FileHandle, isThorough: boolean): Promise<Meta | null> {
   const first = metaIn(await read(handle, 0, metaBytes), isThorough);
   const second = metaIn(await read(handle, first?.pageBytes ?? 4096, metaBytes), isThorough);
   return first && second && second.transaction > first.transaction ? second : (first ?? second);
 }
 
-/** The header of a page of a tree. Every page names itself, so a hole of zeros is noticed. */
+/** Every page header contains the page's own ID, so a zeroed region is detected. */
 async function headerAt({ handle, pageBytes, size, isThorough }: Database, id: number): Promise<Buffer> {
   if (id * pageBytes >= size) throw new Damaged();
   const header = await read(handle, id * pageBytes, headerBytes);
@@ -71,7 +70,7 @@ async function headerAt({ handle, pageBytes, size, isThorough }: Database, id: n
   return header;
 }
 
-/** The page, with those that continue it. */
+/** Reads the page together with its overflow pages. */
 async function pageAt(database: Database, id: number): Promise<Buffer> {
   const more = (await headerAt(database, id)).readUInt32LE(12);
   return read(database.handle, id * database.pageBytes, database.pageBytes * (1 + more));
@@ -79,7 +78,6 @@ async function pageAt(database: Database, id: number): Promise<Buffer> {
 
 const isBranch = (page: Buffer): boolean => page.readUInt16LE(8) === flags.branch;
 
-/** Where each element of a page starts. */
 const offsetsOf = (page: Buffer): readonly number[] =>
   Array.from({ length: page.readUInt16LE(10) }, (_, index) => headerBytes + index * elementBytes);
 
@@ -98,7 +96,7 @@ const elementsOf = (leaf: Buffer): readonly Element[] =>
     return { key: leaf.subarray(start, end), value: leaf.subarray(end, end + leaf.readUInt32LE(at + 12)) };
   });
 
-/** The page with the last keys below this one. */
+/** Returns the rightmost leaf under this page, which holds the last keys. */
 async function lastLeaf(database: Database, id: number, level = 0): Promise<Buffer> {
   const page = await pageAt(database, id);
   if (!isBranch(page)) return page;
@@ -107,14 +105,14 @@ async function lastLeaf(database: Database, id: number, level = 0): Promise<Buff
   return lastLeaf(database, last, level + 1);
 }
 
-/** The dozen buckets of etcd fit into one page. */
+/** etcd has about a dozen buckets, which all fit in one page. */
 const bucketsOf = async (database: Database): Promise<readonly Element[]> =>
   elementsOf(await lastLeaf(database, database.root));
 
-/** 0 for a small bucket, whose only page follows its header. */
+/** Returns 0 for a small inline bucket, whose only page follows its header. */
 const rootOf = ({ value }: Element): number => Number(value.readBigUInt64LE(0));
 
-/** The key of the newest change starts with its revision. Null if nothing was ever written. */
+/** The key of the newest change starts with its revision. Returns null if nothing was ever written. */
 async function newestRevision(database: Database): Promise<number | null> {
   const changes = (await bucketsOf(database)).find(({ key }) => key.toString('latin1') === 'key');
   if (!changes) throw new Damaged();
@@ -135,14 +133,14 @@ async function checkPages(database: Database): Promise<void> {
 
 export type DatabaseState =
   | { readonly kind: 'complete'; readonly revision: number }
-  /** `expectedBytes`: what the meta page says; null if even that is cut off. */
+  /** `expectedBytes` is the size according to the meta page, or null if even that page is cut off. */
   | { readonly kind: 'truncated'; readonly expectedBytes: number | null }
-  /** `other`: not a database. `empty`: no key was ever written. */
+  /** `other` means that the file is not a database, and `empty` that no key was ever written. */
   | { readonly kind: 'other' | 'damaged' | 'empty' };
 
 /**
- * @param isThorough - also checks the meta pages and the header of every page, for a file without a checksum of its own
- * @throws what the file system says
+ * @param isThorough - also checks the meta pages and every page header, for a file that has no checksum.
+ * @throws a file system error if the file cannot be read.
  */
 export async function inspectDatabase(file: string, isThorough: boolean): Promise<DatabaseState> {
   const handle = await open(file, 'r');
@@ -160,7 +158,7 @@ export async function inspectDatabase(file: string, isThorough: boolean): Promis
     const revision = await newestRevision(database);
     return revision === null ? { kind: 'empty' } : { kind: 'complete', revision };
   } catch (error) {
-    // Buffer throws a RangeError for an offset that leads out of its page.
+    // Buffer throws a RangeError for an offset that points outside its page.
     if (error instanceof Damaged || error instanceof RangeError) return { kind: 'damaged' };
     throw error;
   } finally {
@@ -168,17 +166,17 @@ export async function inspectDatabase(file: string, isThorough: boolean): Promis
   }
 }
 
-/** The revision of a snapshot; null if it cannot be read, e.g. because the file is encrypted. */
+/** Returns null if the revision cannot be read, for example because the file is encrypted. */
 export async function revisionOf(file: string): Promise<number | null> {
   const state = await inspectDatabase(file, false).catch(() => null);
   return state?.kind === 'complete' ? state.revision : null;
 }
 
-/** Where Kubernetes keeps its nodes. What follows the name is no part of it. */
+/** Kubernetes stores its nodes under this prefix. The final character only marks the end of the name. */
 const nodeKey = /\/registry\/minions\/([a-z0-9.-]{1,253})[^a-z0-9.-]/g;
 const longestKey = 300;
 
-/** The names of the nodes in a snapshot; perhaps also of some that were deleted. */
+/** The result may include nodes that had been deleted. */
 export async function nodesIn(file: string, signal: AbortSignal): Promise<readonly string[]> {
   const names = new Set<string>();
   let end = '';

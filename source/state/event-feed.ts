@@ -7,14 +7,14 @@ import type { ClusterState } from './cluster.ts';
 import type { ClusterStore } from './store.ts';
 
 interface EventStream {
-  /** Which past events are wanted: `--tail 1`. */
+  /** The arguments that select past events, such as `--tail 1`. */
   readonly past: readonly string[];
   readonly signal: AbortSignal;
-  /** Something came, also if it completes no event. */
+  /** This is called whenever output arrives, even if it completes no event. */
   readonly onEvents: (events: readonly NodeEvent[]) => void;
 }
 
-/** `talosctl events` of these nodes, until it ends or is aborted. */
+/** Runs `talosctl events` on these nodes until it ends or is aborted. */
 export function followEvents(
   channel: Pick<Channel, 'follow'>,
   nodes: readonly string[],
@@ -22,7 +22,7 @@ export function followEvents(
 ): Promise<StreamEnd> {
   const splitter = createLineSplitter();
   const reader = createEventReader();
-  // Some versions of talosctl do not name the only node.
+  // Some versions of talosctl omit the node's name if there is only one node.
   const only = nodes.length === 1 ? nodes[0] : undefined;
   return channel.follow(nodes, {
     command: ['events', ...past],
@@ -34,12 +34,12 @@ export function followEvents(
   });
 }
 
-/** One `talosctl events` for all nodes that respond, restarted as long as the program runs. */
+/** Keeps one `talosctl events` stream open for all responding nodes, and restarts it when needed. */
 export interface EventFeed {
   start(): void;
-  /** True while events arrive, so that their subjects are polled less often. */
+  /** Returns whether events are arriving, in which case the facts that they cover are polled less often. */
   isLive(): boolean;
-  /** The stream may be dead (a connection can break silently), so it is replaced. */
+  /** Replaces the stream, because its connection may have broken silently. */
   renew(): void;
   stop(): void;
 }
@@ -48,29 +48,29 @@ interface EventFeedOptions {
   readonly store: ClusterStore;
   readonly channel: Pick<Channel, 'follow'>;
   readonly onEvents: (events: readonly NodeEvent[]) => void;
-  /** Events may have been missed, so their subjects must be read. */
+  /** This is called if events may have been missed, so the facts that they cover must be read again. */
   readonly onGap: () => void;
 }
 
-/** Nodes come and go in groups (the start, a switch): the stream is changed once for all of them. In ms. */
+/** Nodes come and go in groups, at start-up or with a network switch, so the stream is restarted once for all. */
 const settleMs = 1500;
-/** If they keep changing, it is replaced ever more rarely, up to this interval. In ms. */
+/** If the nodes keep changing, the delay between restarts grows up to this limit. */
 const longestSettleMs = 30_000;
-/** After so long without a change it is changed soon again. In ms. */
+/** The delay returns to its minimum after this long without a change. */
 const calmMs = 60_000;
 const shortestPauseMs = 1000;
 const longestPauseMs = 60_000;
-/** How long to wait if the role may not read events, or this Talos has none. In ms. */
+/** This delay applies if the role may not read events or this Talos version has none. */
 const refusedPauseMs = 600_000;
-/** Events are asked for again over the time in which none were heard, and over this much more. In s. */
+/** A new stream replays the events of the gap, plus this much more. */
 const overlapSeconds = 3;
 
 const refusedKinds = /code = (PermissionDenied|Unimplemented)/;
 
 interface Open {
   /**
-   * Nodes that this stream hears, with their boot marker: one that goes away, or boots, is not heard again when it
-   * returns (docs/dev/talos.md, "Events and logs").
+   * This maps each covered node to its boot marker. A node that goes offline or reboots does not rejoin the stream
+   * (docs/dev/talos.md, "Events and logs").
    */
   readonly heard: Map<string, string | null>;
   readonly endpoint: string | null;
@@ -81,11 +81,7 @@ interface Open {
   isStale: boolean;
 }
 
-/**
- * How long to wait before the next try, in ms.
- *
- * @param wasConnected - it has heard something, or has lasted longer than a dial that fails.
- */
+/** `wasConnected` means that the stream received output, or lasted longer than a failing dial would. */
 export function pauseAfter(end: Pick<StreamEnd, 'stderr'>, wasConnected: boolean, previous: number): number {
   if (wasConnected) return shortestPauseMs;
   if (refusedKinds.test(end.stderr)) return refusedPauseMs;
@@ -109,7 +105,7 @@ function forgetUnheard({ heard }: Open, state: ClusterState): void {
   }
 }
 
-/** The stream may have missed events. */
+/** Returns whether the stream may have missed events. */
 function isDoubtful({ isStale, endpoint, refreshed }: Open, state: ClusterState): boolean {
   const isElsewhere = state.endpoint !== null && endpoint !== null && state.endpoint !== endpoint;
   return isStale || isElsewhere || state.refreshed !== refreshed;
@@ -123,11 +119,11 @@ export function createEventFeed({ store, channel, onEvents, onGap }: EventFeedOp
   let waitMs = settleMs;
   let changedAt = Number.NEGATIVE_INFINITY;
   let stopped = false;
-  /** When the last event arrived; monotonic clock, in ms. */
+  /** The time up to which events have been received, in ms on the monotonic clock. */
   let heardUntil = performance.now();
   let unsubscribe = (): void => {};
 
-  /** Whether another stream is needed. */
+  /** Returns whether a new stream is needed. */
   function isOutdated(): boolean {
     const state = store.getState();
     const nodes = answeringNodes(state);
@@ -147,7 +143,7 @@ export function createEventFeed({ store, channel, onEvents, onGap }: EventFeedOp
     }, wait);
   }
 
-  /** Ends the stream whose place another takes. */
+  /** Ends the current stream before its replacement starts. */
   function replace(): void {
     if (!open) return;
     const mayHaveMissed = isDoubtful(open, store.getState());
@@ -176,7 +172,7 @@ export function createEventFeed({ store, channel, onEvents, onGap }: EventFeedOp
         onEvents(events);
       },
     });
-    // It was replaced, or is no longer needed.
+    // This stream was replaced or is no longer needed.
     if (open !== mine || stopped) return;
     open = null;
     const wasConnected = isConnected(mine);

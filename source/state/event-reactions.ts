@@ -1,7 +1,7 @@
 import type { FactName } from '../domain/node.ts';
 import type { NodeEvent } from '../talosctl/parse/events.ts';
 
-/** What to read again after an event. Events are only triggers; their content is never used as data. */
+/** Events only trigger reads. Their content is never used as data. */
 export function factsTouchedBy({ kind, subject }: NodeEvent): readonly FactName[] {
   if (kind === 'ServiceStateEvent') {
     if (subject === 'etcd') return ['services', 'machineStatus', 'etcdStatus'];
@@ -11,36 +11,36 @@ export function factsTouchedBy({ kind, subject }: NodeEvent): readonly FactName[
   return [];
 }
 
-/** Events come in bursts (a service has six of them at a start): the first is answered soon … In ms. */
+/** Events come in bursts (six when a service starts). The first one triggers a read after this short delay. */
 const firstMs = 60;
-/** … and those that follow together. In ms. */
+/** The later events of a burst are combined into one read per interval. */
 const restMs = 700;
 /**
- * How many reads in a row a node may have; if a service keeps crashing, these run out, and the node is read
- * at this interval in ms.
+ * A node can be read this many times in quick succession. If a crashing service uses up this budget, the node is read
+ * once per `refillIntervalMs`.
  */
 const readingsInARow = 30;
 const refillMs = 5000;
 
 interface Waiting {
   readonly facts: Set<FactName>;
-  /** On the monotonic clock, in ms. */
+  /** The time is in ms on the monotonic clock. */
   readonly dueAt: number;
 }
 
-/** When a node was last read, and how many more reads in a row it may have. */
+/** The time of a node's last read, and the number of burst reads that it has left. */
 interface Allowance {
   readonly readAt: number;
   readonly left: number;
 }
 
-/** Collects what events affect, and reads it with one call for each kind of value. */
+/** Collects the facts that events affect, and reads each fact in one call. */
 interface Reactions {
   add(events: readonly NodeEvent[]): void;
   stop(): void;
 }
 
-/** @param read - reads one fact of these nodes. */
+/** `read` reads one fact from the given nodes. */
 export function createReactions(read: (fact: FactName, nodes: readonly string[]) => Promise<unknown>): Reactions {
   const waiting = new Map<string, Waiting>();
   const allowances = new Map<string, Allowance>();
@@ -53,7 +53,7 @@ export function createReactions(read: (fact: FactName, nodes: readonly string[])
     return Math.min(readingsInARow, left + (now - readAt) / refillMs);
   }
 
-  /** When a node is read again, of which something was heard now. */
+  /** Returns the time at which to read a node whose event has just arrived. */
   function dueAt(node: string, now: number): number {
     const left = leftOf(node, now);
     const readAt = allowances.get(node)?.readAt ?? Number.NEGATIVE_INFINITY;
@@ -61,7 +61,7 @@ export function createReactions(read: (fact: FactName, nodes: readonly string[])
     return Math.max(now + firstMs, allowedAt);
   }
 
-  /** Removes and returns the nodes that are due, with what to read. */
+  /** Removes the nodes that are due and returns them, grouped by the fact to read. */
   function takeDue(now: number): ReadonlyMap<FactName, readonly string[]> {
     const due = new Map<FactName, string[]>();
     for (const [node, { facts, dueAt: at }] of waiting) {
@@ -109,10 +109,10 @@ export function createReactions(read: (fact: FactName, nodes: readonly string[])
   };
 }
 
-/** When events of each node arrived last. */
+/** Tracks when each node's last event arrived. */
 export interface Announcements {
   note(events: readonly NodeEvent[]): void;
-  /** Whether an event of this node has arrived since then; monotonic clock, in ms. */
+  /** Returns whether an event from this node has arrived since the given time, in ms on the monotonic clock. */
   since(node: string, moment: number): boolean;
 }
 

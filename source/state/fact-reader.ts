@@ -12,19 +12,19 @@ import type { RollCall } from './roll-call.ts';
 import { type ClusterStore, update } from './store.ts';
 import { applyInventory, applyReading } from './updates.ts';
 
-/** Each costs a process that keeps a processor busy. */
+/** The number is limited because each batch needs a process that occupies a CPU. */
 const batchesAtOnce = 8;
 
 interface Outcome {
-  /** At least one node gave its value. */
+  /** Whether at least one node returned a value. */
   readonly good: boolean;
-  /** Nodes without a value because the batch was dropped. */
+  /** The nodes that have no value because the batch was aborted. */
   readonly dropped: readonly string[];
-  /** Nodes without a value within the time limit; one of them may have blocked the others. */
+  /** The nodes that timed out. One of them may have blocked the others. */
   readonly hung: readonly string[];
 }
 
-/** A hanging batch is split into this many parts, until the hanging node is found. */
+/** A hanging batch is repeatedly split into this many parts until the hanging node is found. */
 const partsOfHung = 4;
 
 function isTimeLimit(error: NodeFailure): boolean {
@@ -38,7 +38,7 @@ export interface FactReaderOptions {
   readonly rollCall: RollCall;
   readonly pace: Pace;
   readonly fixedNodes: boolean;
-  /** The node has rebooted since the last read, so everything else may have changed. */
+  /** This is called if a node has rebooted since the last read, because any of its facts may have changed. */
   readonly onBoot: (address: string) => void;
 }
 
@@ -48,11 +48,11 @@ function isInScope(node: NodeRecord, fact: FactName): boolean {
   return fact !== 'etcdStatus' || roleOfNode(node) === 'controlplane';
 }
 
-/** `etcd status` waits for good for a member that is frozen or not running, and says nothing of the others meanwhile. */
+/** `etcd status` waits forever for a frozen or stopped member, and meanwhile prints nothing about the others. */
 const hangsAtEtcd = (node: NodeRecord, fact: FactName): boolean =>
   fact === 'etcdStatus' && (isEtcdOff(node) || etcdServiceOf(node)?.health === 'Fail');
 
-/** A member that can still report its status does so at once. */
+/** A failing etcd member gets a shorter timeout, because it either reports its status at once or not at all. */
 const timeLimitOf = (nodes: readonly NodeRecord[], fact: FactName, slowMs: number): number =>
   nodes.some((node) => hangsAtEtcd(node, fact)) ? Math.min(dialledMs, 2 * slowMs) : dialledMs;
 
@@ -68,7 +68,7 @@ export function createFactReader(options: FactReaderOptions): FactReader {
     });
   }
 
-  /** Nodes that respond but hang on one kind of read; in a batch, they would block all others. */
+  /** These nodes respond but hang on one kind of read. In a batch, they would block all the others. */
   const stuck = new Map<FactName, Set<string>>();
   const isStuck = (fact: FactName, address: string): boolean => stuck.get(fact)?.has(address) ?? false;
 
@@ -95,7 +95,7 @@ export function createFactReader(options: FactReaderOptions): FactReader {
     for (const address of values.keys()) if (hasBooted(before[address], now[address])) onBoot(address);
   }
 
-  /** Runs one batch; if it is slow, checks its nodes, and drops it if it cannot succeed. */
+  /** Runs one batch. If it is slow, its nodes are checked, and it is aborted if it cannot succeed. */
   async function readBatch<K extends FactName>(fact: K, batch: readonly string[]): Promise<Outcome> {
     const abort = new AbortController();
     const kind = `${fanOf(fact) === 'sequential' ? 'get ' : ''}${fact}`;
@@ -115,7 +115,7 @@ export function createFactReader(options: FactReaderOptions): FactReader {
     const hung = batch.length > 1 ? late : [];
     apply(fact, reading, hung);
     noteStuck(fact, batch, late);
-    // A link that has become slow: so many came within the time limit.
+    // A partial result means that the link has become slow, so record how many nodes responded in time.
     if (hung.length > 0 && reading.values.size > 0) {
       pace.noteBatch(kind, reading.durationMs, reading.values.size);
     }
@@ -123,7 +123,7 @@ export function createFactReader(options: FactReaderOptions): FactReader {
     return { good: reading.values.size > 0, dropped, hung };
   }
 
-  /** Remembers nodes that hang even alone, until they answer. Also checks whether they respond at all. */
+  /** Remembers nodes that hang even when read alone, until they respond. Also probes the nodes that timed out. */
   function noteStuck(fact: FactName, batch: readonly string[], late: readonly string[]): void {
     if (late.length > 0) void rollCall.call(late);
     const [only, another] = batch;
@@ -151,7 +151,7 @@ export function createFactReader(options: FactReaderOptions): FactReader {
     limit.concurrency = pace.callsAtOnce(batchesAtOnce);
     const outcomes = await Promise.all(batches.map((batch) => limit(() => readBatch(fact, batch))));
     const dropped = outcomes.flatMap((outcome) => outcome.dropped);
-    // Those of a dropped batch that still answer are asked again; by now the others are in no batch.
+    // The nodes of an aborted batch are read again. Unresponsive ones are excluded from batches by now.
     const again = dropped.length > 0 ? [dropped] : [];
     const parts = outcomes.flatMap(({ hung }) => inGroups(hung, Math.max(1, Math.ceil(hung.length / partsOfHung))));
     const more = await Promise.all([...again, ...parts].map((part) => read(fact, part)));

@@ -31,11 +31,11 @@ export interface FeedOptions {
   readonly store: ClusterStore;
   readonly endpoints: readonly string[];
   readonly poll: PollIntervals;
-  /** True when the user named the nodes: then no others are added. */
+  /** This is true if the user named the nodes, in which case no others are added. */
   readonly fixedNodes: boolean;
-  /** Everything is read once, and only to be printed. */
+  /** If true, everything is read once, only to be printed. */
   readonly isSnapshot?: boolean;
-  /** 0 ≤ random < 1, for jitter. */
+  /** Returns a number from 0 up to but excluding 1, which is used for jitter. */
   readonly random?: () => number;
 }
 
@@ -43,28 +43,28 @@ export interface FeedOptions {
 export interface Feed {
   /** Reads everything once. */
   start(): void;
-  /** Then refreshes it regularly. */
+  /** Keeps the data up to date after `start`. */
   keepUp(): void;
   /** While nobody is looking, a machine that joins is found only by the poll of the members. */
   setWatched(isWatched: boolean): void;
-  /** Reads everything again, now. */
+  /** Reads everything again immediately. */
   refresh(): void;
   /**
-   * Reads everything that a preflight looks at, of all nodes and from now on, and resolves when it is in the store;
-   * of a node that does not answer, when it has failed twice. It ends at the signal, too.
+   * Freshly reads everything that a preflight needs from all nodes. Resolves when the data is in the store or the
+   * signal aborts. An unresponsive node is given up on after two failures.
    */
   readNow(signal: AbortSignal): Promise<void>;
-  /** Puts values into the store that somebody else has read just now, as if they had been read here. */
+  /** Stores values that were just read elsewhere, as if the feed had read them. */
   readonly note: FactReader['note'];
-  /** Puts the nodes that Kubernetes lists into the store, or why they cannot be read; asks those that are new. */
+  /** Stores the nodes that Kubernetes lists, or the error, and probes any new ones. */
   noteKubernetes(result: { readonly value: readonly KubernetesMachine[] } | { readonly problem: Failure }): void;
-  /** Something waits for this silent node; its machine may have a new address. */
+  /** Searches for an unresponsive node that something is waiting for, because it may have a new address. */
   readonly seek: AddressFinder['seek'];
-  /** The talosconfig was replaced: these are its endpoints now, and everything is read again. */
+  /** Switches to the endpoints of a replaced talosconfig, and reads everything again. */
   replaceEndpoints(endpoints: readonly string[]): void;
-  /** Other streams (logs) use the current endpoint, too. */
+  /** Other streams, such as logs, also use the current endpoint. */
   readonly follow: Channel['follow'];
-  /** So do single readings. */
+  /** One-off reads also use the current endpoint. */
   readonly ask: Channel['ask'];
   readonly askAll: Channel['askAll'];
   stop(): void;
@@ -80,7 +80,7 @@ interface Parts {
   readonly opening: Opening;
   readonly events: EventFeed;
   readonly announcements: Announcements;
-  /** Asks the nodes that have just become known. */
+  /** Probes the nodes that have just been discovered. */
   readonly askNew: () => void;
   readonly stop: () => void;
 }
@@ -92,7 +92,7 @@ function assemble(options: FeedOptions): Parts {
   const channel = createChannel(client, endpoints, {
     onAnswer() {
       update(store, (state) => withEndpoint(state, endpoints.current()));
-      // Whatever ended the time in which nobody could be asked (a new talosconfig does, too).
+      // Any response means that the outage is over, even if a new talosconfig ended it, so parked nodes are retried.
       const parked = contacts.takeParked();
       if (parked.length > 0) void rollCall.call(parked);
     },
@@ -116,7 +116,7 @@ function assemble(options: FeedOptions): Parts {
       afterLists();
     },
     onFound(address) {
-      // Results from its old address come too late.
+      // The node is read again, because results from its old address no longer count.
       if (store.getState().nodes.byId[address]?.contact.state === 'answering') arrivals.add(address);
       else void contacts.ask(address);
     },
@@ -187,12 +187,11 @@ function assemble(options: FeedOptions): Parts {
   };
 }
 
-/** @param askNew - asks the nodes of which nothing is known */
 function noteMembers({ store, fixedNodes }: FeedOptions, value: readonly Member[], askNew: () => void): void {
   const { ids } = store.getState().nodes;
   update(store, (state) => applyList(state, 'members', { value }, Date.now(), fixedNodes));
   const { byId } = store.getState().nodes;
-  // All have rows with other addresses now: no answer will lead to these.
+  // Every row now has another address, so no pending response will trigger a read of the new ones.
   if (!ids.some((id) => byId[id])) askNew();
 }
 
@@ -237,7 +236,7 @@ export function createFeed(options: FeedOptions): Feed {
     keepUp() {
       schedule.start();
       events.start();
-      // Nodes that the user named stay the only ones.
+      // If the user named the nodes, no others are added, so the member list is not watched.
       if (!options.fixedNodes) membersWatch.start();
     },
     setWatched: membersWatch.setWatched,

@@ -23,14 +23,12 @@ type Problem = { readonly problem: string };
 type Target = Pick<PlannedCommand, 'endpoint' | 'node'>;
 
 const callMs = 10_000;
-/** For an endpoint that may not be reachable from here. */
+/** This timeout is short because the endpoint may not be reachable from here. */
 const tryMs = 3000;
 
 /**
- * Asks who answers where a command would go: through the same endpoint, at the same address. A virtual IP moves from
- * machine to machine, and a machine may have been given the address of another.
- *
- * @returns its node id; or why nothing may be changed there: it is not the machine that is meant, or does not say.
+ * Checks which machine responds at a command's endpoint and address, because virtual IPs move and addresses are
+ * reassigned. Returns its node ID, or a problem if it is another machine or does not identify itself.
  */
 export async function findMachine(
   { cluster, feed, client }: FindMachineOptions,
@@ -49,12 +47,12 @@ export async function findMachine(
     return { problem: `cannot check that ${node} is ${meant.name}: ${why}` };
   }
   const problem = whyAnotherMachine(node, meant, identity, selectNodes(cluster.getState().nodes));
-  // The live view shows the machine that answers from now on.
+  // From now on, the live view shows the machine that responded.
   feed.note('identity', values);
   return problem === null ? { identity } : { problem };
 }
 
-/** The first of these endpoints that reaches the node now; null if none does. */
+/** Returns the first endpoint through which the node responds now, or null if there is none. */
 async function firstReaching(
   { client }: FindMachineOptions,
   endpoints: readonly string[],
@@ -68,13 +66,12 @@ async function firstReaching(
   return (await Promise.all(tries)).find((endpoint) => endpoint !== null) ?? null;
 }
 
-/** `get nodeips`: what the kubelet may use. */
+/** `get nodeips` lists the addresses that the kubelet may use. */
 const kubeletAddresses = z.object({ addresses: z.array(z.string()) });
 
 /**
- * The addresses that the machine at this one keeps (`keptAddresses`); or why they are unknown.
- *
- * @param isShared - other machines have this address, too
+ * Returns the addresses that stay with this machine (see `keptAddresses`), or why they are unknown.
+ * @param isShared - whether other machines also have this address.
  */
 async function readKept(
   { client, cluster }: FindMachineOptions,
@@ -88,7 +85,7 @@ async function readKept(
   if (!values.has(node)) {
     return { problem: `cannot read the addresses of ${node}: ${errors.get(node)?.message ?? 'no response'}` };
   }
-  // Some virtual IPs have a network, like an address of the machine.
+  // A shared address rules out the list, because some virtual IPs have a subnet, like a machine's own address.
   const listed = isShared ? [] : ((values.get(node) as PartValue<'addresses'> | null) ?? []);
   const version = cluster.getState().nodes.byId[node]?.facts.version;
   const platform = (version && lastValue(version)?.platform) ?? null;
@@ -102,9 +99,8 @@ async function readKept(
 type Aim = { readonly target: Target; readonly identity: string };
 
 /**
- * Where the machine that responds here can be reached for as long as a command takes.
- *
- * @param isShared - other machines have this address, too
+ * Finds an address at which the responding machine stays reachable for the whole command.
+ * @param isShared - whether other machines also have this address.
  */
 async function steadyTarget(
   options: FindMachineOptions,
@@ -123,7 +119,7 @@ async function steadyTarget(
       return { target, identity: found.identity };
     }
     const there = { endpoint: target.endpoint, node };
-    // A virtual IP may have moved since the first question.
+    // A virtual IP may have moved since the first request.
     const same = await findMachine(options, there, { ...meant, identity: found.identity }, signal);
     if (!('problem' in same)) return { target: there, identity: same.identity };
   }
@@ -133,11 +129,9 @@ async function steadyTarget(
 }
 
 /**
- * Aims a command that changes a machine at an address that only this machine has, through an endpoint that stays
- * where it is: a virtual IP may move while the command runs, and talosctl would go on with the next machine. What the
- * cluster lists says where to look; the machine itself decides, as the lists may be missing or old.
- *
- * @returns the command to show and to run, with the node id that answers there; or why nothing may be changed.
+ * Retargets a command at an address that only this machine has, through a fixed endpoint. Otherwise a virtual IP could
+ * move during the command, and talosctl would continue on the next machine. The cluster's lists may be missing or
+ * stale, so the machine confirms its identity. Returns the command and node ID, or a problem.
  */
 export async function aimCommand<Command extends Target>(
   options: FindMachineOptions,
@@ -158,7 +152,7 @@ export async function aimCommand<Command extends Target>(
   const aim = await steadyTarget(options, { endpoint, node }, own === null, meant, signal);
   if (!('problem' in aim)) return { command: { ...command, ...aim.target }, identity: aim.identity };
   if (node === command.node) return aim;
-  // The user knows it by the other address, which may lead to another machine by now.
+  // Falls back to the address that the user knows, which may lead to another machine by now.
   const isShared = row !== undefined && addressesOf(row).isVirtual;
   const there = await steadyTarget(options, command, isShared, meant, signal);
   return 'problem' in there ? there : { command: { ...command, ...there.target }, identity: there.identity };

@@ -23,11 +23,11 @@ import {
   selectVerdict,
 } from './selectors.ts';
 
-/** What the live view knows, in the form that the doctor's rules take. The doctor adds what it has read itself. */
+/** Converts the live view's data into the input of the doctor's rules. The doctor adds its own readings later. */
 export function liveCluster(cluster: ClusterState): ExaminedCluster {
   const members = new Map(selectMembers(cluster).map((member) => [member.address, member]));
   const etcd = selectEtcd(cluster);
-  // Of a machine with two names, the first one counts.
+  // If two Node objects have the same address, the first one wins.
   const objects = new Map(
     (lastValue(cluster.kubernetesNodes) ?? [])
       .toReversed()
@@ -61,7 +61,7 @@ const withoutLoad = memoize(({ facts: { cpu, memory, ...facts }, ...node }: Node
 
 let last: { readonly from: readonly unknown[]; readonly problems: readonly Trouble[] } | null = null;
 
-/** The problems that the doctor would find without reading anything, each with its effects. */
+/** Returns the problems that the doctor finds without any extra reads, each with its effects. */
 export function selectLiveProblems(state: ClusterState): readonly Trouble[] {
   // Most changes of the state are load samples and response times, and the rules take long with many nodes.
   const { etcdMembers, kubernetesNodes, storage, trouble, certificateNotAfter, clock, muted } = state;
@@ -78,24 +78,27 @@ const placeOf = ({ key, node }: DoctorFinding): string => `${key} ${node}`;
 const liveList = (state: ClusterState): readonly DoctorFinding[] =>
   selectLiveProblems(state).flatMap(({ cause, follows }) => [cause, ...follows]);
 
-/** Those of these problems that the live view cannot see itself. */
+/** Returns the problems that the live view cannot detect by itself. */
 export function beyondLiveView(state: ClusterState, problems: readonly DoctorFinding[]): readonly DoctorFinding[] {
   const live = new Set(liveList(state).map(placeOf));
   return problems.filter((one) => !live.has(placeOf(one)));
 }
 
-/** Every known problem of the cluster. The header, `health`, the diagnostics tab and the plans are views of this list. */
+/** Returns every known problem. The header, `health`, the diagnostics tab and the plans all derive from this list. */
 export const selectProblems = memoize((state: ClusterState): readonly DoctorFinding[] =>
   [...beyondLiveView(state, state.diagnosed ?? []), ...liveList(state)].filter((one) => healthWith(one) !== 'healthy'),
 );
 
-/** The data that could not be used at the last reading, unless the user has muted that. */
+/** Returns the stored data that was unavailable at the last read, unless the user has muted that finding. */
 export const selectUnavailable = (state: ClusterState): readonly Damage[] =>
   selectProblems(state).some(({ name }) => name === 'data-unavailable')
     ? unavailableDamages(state.storage ?? loading)
     : [];
 
-/** The problems that the rows of the nodes, etcd and the unavailable data do not show. While those are not healthy, their reasons come first. */
+/**
+ * Returns the problems not already shown by the node rows, etcd or the unavailable data. While one of those is
+ * unhealthy, its own reasons take precedence.
+ */
 export const selectOtherProblems = memoize((state: ClusterState): readonly DoctorFinding[] => {
   const ofEtcd = new Set<string>(etcdTroubles(selectEtcd(state)).map(({ name }) => name));
   const isShown = ({ name, node }: DoctorFinding): boolean => {
@@ -108,11 +111,11 @@ export const selectOtherProblems = memoize((state: ClusterState): readonly Docto
   );
 });
 
-/** E.g. "intel: memory is nearly full". */
+/** Returns text such as "intel: memory is nearly full". */
 export const problemText = (state: ClusterState, { node, text }: DoctorFinding): string =>
   node === null ? text : `${selectNodeNames(state)(node)}: ${text}`;
 
-/** What is wrong beyond the machines and etcd, one sentence each. */
+/** Returns one sentence for each problem that is not about the machines or etcd. */
 export const selectOtherReasons = (state: ClusterState): readonly string[] => [
   ...selectUnavailable(state).map(({ message }) => message),
   ...selectOtherProblems(state).map((one) => problemText(state, one)),

@@ -6,13 +6,9 @@ import type { Channel } from './channel.ts';
 import { type ClusterStore, update } from './store.ts';
 import { applyList, type ListName, type ListValue } from './updates.ts';
 
-/** The cluster's own lists. Every node has them, so reading one healthy node is enough. */
+/** Reads the cluster-wide lists. Every node has them, so reading one healthy node is enough. */
 export interface ListReader {
-  /**
-   * Reads a list that is as new as this call: one under way is not enough, but one more after it is for all.
-   *
-   * @returns false when it could not be read.
-   */
+  /** Reads a list afresh, and returns false on failure. Calls made during a read share one further read. */
   read(name: ListName): Promise<boolean>;
 }
 
@@ -23,7 +19,7 @@ export interface ListReaderOptions {
   readonly fixedNodes: boolean;
 }
 
-/** etcd's list is on control planes only; the others any node has, and control planes know best. */
+/** Only control planes have etcd's list. Any node has the other lists, but control planes are preferred. */
 function candidates(nodes: readonly NodeRecord[], name: ListName): readonly string[] {
   const good = nodes.filter((node) => node.contact.state === 'answering');
   const controlPlanes = good.filter((node) => roleOfNode(node) === 'controlplane');
@@ -34,17 +30,17 @@ function candidates(nodes: readonly NodeRecord[], name: ListName): readonly stri
 }
 
 /**
- * Who is asked together, one group after the other. Without a quorum, each member of etcd takes 3 s to refuse its list; but one that
- * is cut off refuses it, too, while the others have a leader.
+ * Groups are tried in turn. Without quorum each etcd member takes 3 s to reject the request, so all but the first are
+ * read together. They must be tried, because the first may just be cut off from the leader.
  */
 const groupsOf = (order: readonly string[], name: ListName): readonly (readonly string[])[] =>
   name === 'etcdMembers' ? [order.slice(0, 1), order.slice(1)] : order.map((node) => [node]);
 
 export function createListReader({ store, channel, client, fixedNodes }: ListReaderOptions): ListReader {
-  /** The node that told this list last: as good a first choice as any, and the same each time. */
+  /** The node that last returned a list is tried first, which keeps the choice stable. */
   const lastTeller = new Map<ListName, string>();
 
-  /** What one node says; `isOver` if no other could be asked either. */
+  /** `isOver` is true if the endpoint failed, in which case no other node can be read either. */
   async function tell<T>(node: string, read: (node: string, via: Via) => Promise<Reading<T>>) {
     const { values, errors, endpointFailure } = await channel.ask(node, read);
     return { value: values.get(node), error: errors.get(node), isOver: Boolean(endpointFailure) };
@@ -86,7 +82,7 @@ export function createListReader({ store, channel, client, fixedNodes }: ListRea
     return readWith('clusterName', client.readClusterName);
   }
 
-  /** The current read of each list, and the next one for callers that come in between. */
+  /** These hold each list's current read, and the follow-up read for callers that arrive during it. */
   const underWay = new Map<ListName, Promise<boolean>>();
   const next = new Map<ListName, Promise<boolean>>();
 

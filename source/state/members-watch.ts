@@ -3,20 +3,20 @@ import type { Channel } from './channel.ts';
 import { selectEtcd, selectNodes } from './selectors.ts';
 import type { ClusterStore } from './store.ts';
 
-/** The start of the program has more important things to do. In ms. */
+/** The watch starts late, so that it does not compete with the start-up reads. */
 const firstMs = 15_000;
-/** A machine that joins is listed several times while it boots. In ms. */
+/** A joining machine is listed several times while it boots. */
 const settleMs = 2000;
 const pauseMs = 15_000;
 /** Somebody who only passes through the window starts no process. In ms. */
 const resumeMs = 2000;
-/** After a stream that has said nothing: this role may not read it, or this talosctl does not know it. In ms. */
+/** This delay follows a stream without output, which means that the role or this talosctl cannot watch members. */
 const refusedPauseMs = 600_000;
 
 interface MembersWatchOptions {
   readonly store: ClusterStore;
   readonly channel: Pick<Channel, 'follow'>;
-  /** The list of members may have changed. */
+  /** This is called when the member list may have changed. */
   readonly onChange: () => void;
 }
 
@@ -32,7 +32,7 @@ export function createMembersWatch({ store, channel, onChange }: MembersWatchOpt
   let isStopped = true;
   let isWatched = true;
 
-  /** A control plane: it has the whole list. */
+  /** A control plane is used because it has the whole list. */
   const teller = (): string | undefined =>
     selectNodes(store.getState().nodes).find(
       (node) => node.contact.state === 'answering' && roleOfNode(node) === 'controlplane',
@@ -72,7 +72,7 @@ export function createMembersWatch({ store, channel, onChange }: MembersWatchOpt
     start(): void {
       isStopped = false;
       later(firstMs);
-      // It would never end if its machine has lost its power.
+      // The stream is aborted when its node stops responding, because it would never end after a power loss.
       unsubscribe = store.subscribe(({ nodes }) => {
         if (open && nodes.byId[open.node]?.contact.state !== 'answering') open.abort.abort();
       });
@@ -93,7 +93,7 @@ export function createMembersWatch({ store, channel, onChange }: MembersWatchOpt
   };
 }
 
-/** A node's report of its member, and whether it responds; null before the first read. */
+/** Summarises a node's etcd member and reachability for change detection. Returns null before the first read. */
 function signOf({ contact, facts: { etcdStatus } }: NodeRecord): string | null {
   if (etcdStatus.status === 'loading') return null;
   const isAway = contact.state === 'failing';
@@ -102,7 +102,7 @@ function signOf({ contact, facts: { etcdStatus } }: NodeRecord): string | null {
   return `${memberId} ${learner} ${isAway}`;
 }
 
-/** True while a listed member is unhealthy, because someone may remove it from etcd, which sends no event. */
+/** Someone may remove an unhealthy member from etcd, and that sends no event. */
 export function hasLostMember(store: ClusterStore): boolean {
   return selectEtcd(store.getState()).members?.some(({ healthy }) => !healthy) ?? false;
 }

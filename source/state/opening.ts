@@ -4,10 +4,10 @@ import type { Client } from '../talosctl/client.ts';
 import type { Channel } from './channel.ts';
 import { awakePause } from './pause.ts';
 
-/** Up to this many nodes are asked before the others, so that none of them waits long for another. */
+/** The first read is limited, so that none of its nodes waits long for another. */
 export const mostAtFirst = 8;
 
-/** What was read while the nodes were asked for the first time. */
+/** Records what was read during the first contact with the nodes. */
 export interface Opened {
   /** The nodes whose services are known. */
   readonly services: ReadonlySet<string>;
@@ -15,22 +15,20 @@ export interface Opened {
 }
 
 /**
- * Reads names and services at the start, while it is still being found out which nodes respond: with the machine
- * status these are what the screen shows first. What fails is read again with the rest.
+ * Reads names and services at start-up, before it is known which nodes respond, because the screen shows them first,
+ * with the machine status. Failed reads are repeated with the other facts.
  */
 export interface Opening {
   begin(nodes: readonly string[]): void;
-  /** Resolves when that has come, or takes long; the second time with nothing. */
+  /** Resolves when the reads finish or take too long. Later calls get an empty result. */
   take(): Promise<Opened>;
 }
 
 export interface FactReader {
   /**
-   * Reads one fact of those of the given nodes that answer (all, when none are given), and puts it into the
-   * store. Workers are never asked about etcd.
-   *
-   * @param isPatient - nobody waits for it, as for a poll of all nodes: larger batches are cheaper
-   * @returns false when nodes were asked and not one gave its value.
+   * Reads one fact from the given nodes (all by default) that respond, and stores it. Workers are skipped for etcd.
+   * Returns false if nodes were read and none returned a value.
+   * @param canWait - nobody is waiting for the result, as in a poll, so larger and cheaper batches are used.
    */
   read(fact: FactName, addresses?: readonly string[], isPatient?: boolean): Promise<boolean>;
   /** Stores values that were just read elsewhere. */
@@ -45,10 +43,8 @@ export interface OpeningOptions {
 }
 
 /**
- * Whom to ask first for what. Each call begins with another node, and so goes through another endpoint: one that is dead
- * takes only one of them along.
- *
- * @param nodes - those of which nothing is known; at least one
+ * Each first read starts with a different node, and so uses a different endpoint, so that a dead endpoint affects only
+ * one of them. `nodes` are the unknown nodes, and must not be empty.
  */
 export function askedFirst(nodes: readonly string[]) {
   const machineStatus = nodes.slice(0, mostAtFirst);
@@ -57,7 +53,7 @@ export function askedFirst(nodes: readonly string[]) {
 }
 
 const nothing: Opened = { services: new Set(), members: false };
-/** How long the rest waits for these. In ms. */
+/** The other reads wait at most this long for the start-up reads. */
 const patienceMs = 500;
 
 export function createOpening({ client, channel, note, noteMembers }: OpeningOptions): Opening {

@@ -1,42 +1,42 @@
 /**
- * Learns what counts as slow from the response times: if every answer takes three seconds, three seconds are
- * not slow. Durations are in ms.
+ * Learns from response times what counts as slow. If every response takes three seconds, that is not slow. All
+ * durations are in ms.
  */
 export interface Pace {
-  /** A single request was answered after this time. */
+  /** Records the duration of a single request. */
   noteAnswer(durationMs: number): void;
-  /** A batch of this kind and size was answered completely after this time. */
+  /** Records the duration of a completed batch of this kind and size. */
   noteBatch(kind: string, durationMs: number, nodes: number): void;
-  /** A single question open for longer than this makes its node `waiting`. */
+  /** Returns how long a single request may be pending before its node is marked as `waiting`. */
   slowQuestion(): number;
-  /** A batch of this kind and size that takes longer is investigated. */
+  /** Returns how long a batch of this kind and size may take before its nodes are checked. */
   slowBatch(kind: string, nodes: number): number;
-  /** How many nodes a `get` may ask one after another where somebody waits for the answer. */
+  /** Returns how many nodes one `get` may read in sequence while someone is waiting for the result. */
   nodesPerGet(): number;
-  /** The same if nothing waits for it: each call costs a process. */
+  /** Returns the batch size for background polls. It is larger, because each call needs a process. */
   nodesPerPoll(): number;
-  /** How many calls at once are worth their processes: this many, and more where the nodes are far away. */
+  /** Returns how many calls to run at once: `baseline`, or more if the nodes have high latency. */
   callsAtOnce(usual: number): number;
 }
 
-/** So many answers back; the median of them, so that a few slow nodes among good ones move nothing. */
+/** The median of this many recent responses is used, so that a few slow nodes do not skew it. */
 const remembered = 25;
-/** With fewer, most of the time goes into the start of talosctl, unless each node takes this long. In ms. */
+/** A smaller batch spends most of its time starting talosctl, unless each node takes `verySlowPerNodeMs`. */
 const leastNodes = 12;
 const distantMs = 500;
-/** How long a batch may take, as far as is known, in ms, and how many nodes it has at most. */
+/** A batch is sized to take at most `ms`, by the current estimate, and to have at most `nodes` nodes. */
 const limits = {
   get: { ms: 2000, nodes: 250 },
-  // Half of the shortest interval.
+  // A poll may take half of the shortest polling interval.
   poll: { ms: 15_000, nodes: 1000 },
 };
 /**
- * Each call costs a process that keeps a processor busy. Where each node of a `get` takes this long, in ms, it rather waits for
- * the way to them, and more calls at once are quicker.
+ * Each call normally occupies a CPU. If each node of a `get` takes this long, the call mostly waits for the network, so
+ * running more calls at once is faster.
  */
 const waitingMs = 100;
 const waitingCallsAtOnce = 20;
-/** Until a batch was answered. */
+/** This size applies until the first batch has been timed. */
 const firstNodesPerGet = 25;
 const leastSlowMs = 2000;
 
@@ -51,7 +51,7 @@ function createMedian(): { note(value: number): void; value(): number } {
   };
 }
 
-/** A `get` asks its nodes one after another, so that it takes the longer the more they are. */
+/** A `get` reads its nodes one after another, so its duration grows with their number. */
 function isGet(kind: string): boolean {
   return kind.startsWith('get ');
 }
@@ -59,11 +59,11 @@ function isGet(kind: string): boolean {
 export function createPace(): Pace {
   const answers = createMedian();
   const batches = new Map<string, ReturnType<typeof createMedian>>();
-  /** Of `get`, the last ones. */
+  /** These are the most recent `get` batches. */
   const gets: { readonly durationMs: number; readonly nodes: number }[] = [];
   /**
-   * For each node of a `get`, in ms, without what each call takes anyway; null before the first. That is known from few calls,
-   * and is never taken for more than half of one: else a distant fleet could be read in one call, which takes a minute.
+   * Estimates a `get`'s time per node without the per-call overhead, or null without data. The overhead comes from few
+   * samples and is capped at half a call, or a distant cluster could be read in one call that takes a minute.
    */
   const perNode = (eachCallMs: number): number | null => {
     if (gets.length === 0) return null;
@@ -71,7 +71,7 @@ export function createPace(): Pace {
     const own = gets.map(({ durationMs }) => Math.max(durationMs / 2, durationMs - eachCallMs));
     return own.reduce((sum, ms) => sum + ms, 0) / all;
   };
-  /** The start of talosctl, and the way to a node, are in every call. */
+  /** Every call includes the start-up of talosctl and the round trip to a node, so that overhead is excluded. */
   const nodesIn = ({ ms, nodes }: { ms: number; nodes: number }): number => {
     const each = Math.max(1, perNode(answers.value()) ?? 1);
     return Math.min(nodes, Math.max(each > distantMs ? 1 : leastNodes, Math.floor(ms / each)));
@@ -85,7 +85,7 @@ export function createPace(): Pace {
         median.note(durationMs);
         return;
       }
-      // Most of one for a single node is the start of talosctl, which `answers` tells.
+      // A single-node `get` is mostly talosctl's start-up time, which `responseTimes` already tracks.
       if (nodes > 1) gets.push({ durationMs, nodes });
       if (gets.length > remembered) gets.shift();
     },

@@ -12,19 +12,14 @@ export function pause(ms: number, signal?: AbortSignal): Promise<void> {
   });
 }
 
-/**
- * The same for an answer that may have come already: while the program is loading, nobody looks for it, and that time does
- * not count.
- */
+/** Waits in five steps, so that time in which the loading program cannot handle a response mostly does not count. */
 export async function awakePause(ms: number): Promise<void> {
   for (let part = 0; part < 5; part++) await pause(ms / 5);
 }
 
 /**
- * Has some work done until a time limit, and as long as it is wanted.
- *
- * @param work - gets a signal that is aborted at either; what it does then is not waited for.
- * @returns what came of it; null when it was too late, or not wanted any more.
+ * Returns the result of `work`, or null on timeout or abort. In both cases the signal passed to `work` is aborted, and
+ * its clean-up is not awaited.
  */
 export async function within<T extends object>(
   milliseconds: number,
@@ -34,7 +29,7 @@ export async function within<T extends object>(
   const over = new AbortController();
   const ended = Promise.withResolvers<null>();
   const end = (): void => {
-    // First: the work may settle at the signal.
+    // This resolves before the abort, because the work may settle as soon as it is aborted.
     ended.resolve(null);
     over.abort();
   };
@@ -50,7 +45,6 @@ export async function within<T extends object>(
   }
 }
 
-/** A value that can be read, and reports changes. */
 interface Watched<T> {
   readonly getState: () => T;
   readonly subscribe: (listener: () => void) => () => void;

@@ -6,22 +6,19 @@ import { type Endpoints, trustMs } from './endpoints.ts';
 import type { Pace } from './pace.ts';
 import { pause } from './pause.ts';
 
-/** If an endpoint is silent for this long, another one is tried, too. */
+/** If an endpoint has not responded after this long, another one is tried in parallel. */
 const hedgeAfterMs = 700;
-/** The most new requests at once; each costs a process. */
+/** The number is limited because each probe needs a process. */
 const questionsAtOnce = 8;
-/** With the slow ones, which wait rather than work. */
+/** This limit also counts slow probes, which are waiting rather than using the CPU. */
 const openQuestions = 24;
 
 export type ProbeResult = Reading<MachineStatus>;
 
 export interface Prober {
-  /**
-   * Sends a request to a single node, with its own time limit. Parallel requests to the same node are
-   * combined.
-   */
+  /** Sends a request to a single node, with its own timeout. Concurrent requests to the same node are combined. */
   probe(address: string): Promise<ProbeResult>;
-  /** Settles when the open request to this node has become slow; never if it is answered earlier. */
+  /** Resolves when the pending request to this node becomes slow, and never if the node responds sooner. */
   whenSlow(address: string): Promise<void>;
 }
 
@@ -31,7 +28,7 @@ export interface ProberOptions {
   readonly pace: Pace;
   readonly timeoutMs: number;
   readonly onSlow: (address: string) => void;
-  /** Whether this node did not answer last time. */
+  /** Returns whether the node failed to respond last time. */
   readonly isAway: (address: string) => boolean;
 }
 
@@ -77,9 +74,7 @@ export function createProber(options: ProberOptions): Prober {
     return reading;
   }
 
-  /**
-   * Sends the request, and again through another endpoint if the first is silent; the first good answer wins.
-   */
+  /** Repeats the request through another endpoint if the first does not respond. The first good response wins. */
   async function hedged(address: string): Promise<ProbeResult> {
     const done = new AbortController();
     const firstSettled = new AbortController();
@@ -109,7 +104,7 @@ export function createProber(options: ProberOptions): Prober {
       });
       return asking;
     };
-    // A slow one gives its place among the fresh ones away, and keeps the one among all.
+    // A slow probe gives up its slot in `fresh`, but keeps its slot in `all`.
     void all(async () => {
       await fresh(() => Promise.race([run(), slow.promise]));
       await result.promise;

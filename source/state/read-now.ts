@@ -16,11 +16,11 @@ export interface ReadNowOptions {
   readonly contacts: ContactKeeper;
   readonly facts: FactReader;
   readonly lists: ListReader;
-  /** Asks the nodes that a list has made known. */
+  /** Probes the nodes that a list has just revealed. */
   readonly askNew: () => void;
 }
 
-/** What a preflight looks at, besides the services and the etcd status. */
+/** A preflight needs these facts, in addition to the services and the etcd status. */
 const looked: readonly FactName[] = [
   'machineStatus',
   'version',
@@ -30,7 +30,7 @@ const looked: readonly FactName[] = [
   'etcdMemberId',
 ];
 
-/** Between two tries of a node that does not answer: one alone may be a lost packet. In ms. */
+/** An unresponsive node is tried again after this delay, because one failure may be just a lost packet. */
 const betweenTriesMs = 1000;
 
 const isAnswering = ({ contact }: NodeRecord): boolean => contact.state === 'answering';
@@ -38,11 +38,11 @@ const isAnswering = ({ contact }: NodeRecord): boolean => contact.state === 'ans
 const notRunning: Failure = { kind: 'unavailable', message: 'the etcd service is not running', hint: null };
 const noLeader: Failure = { kind: 'unavailable', message: 'etcd has no leader', hint: null };
 
-/** `etcd status` and `etcd members` block until their time limit on a machine where etcd is not running. */
+/** `etcd status` and `etcd members` block until their timeout on a machine where etcd is not running. */
 const mayBlock = (node: NodeRecord): boolean =>
   isAnswering(node) && roleOfNode(node) !== 'worker' && (isEtcdOff(node) || node.facts.services.status === 'loading');
 
-/** Settles with the work, or as soon as the signal is aborted; the work then continues in the background. */
+/** Settles with the work, or as soon as the signal is aborted. The work then continues in the background. */
 function unlessAborted(work: Promise<unknown>, signal: AbortSignal): Promise<unknown> {
   const aborted = Promise.withResolvers<void>();
   const end = (): void => aborted.resolve();
@@ -52,15 +52,15 @@ function unlessAborted(work: Promise<unknown>, signal: AbortSignal): Promise<unk
 }
 
 /**
- * Everything that a preflight looks at, of all nodes, read once from now on and put into the store. A node that has
- * failed twice is told to be silent, which is all there is to read of it.
+ * The returned function freshly reads and stores everything that a preflight needs from all nodes. A node that fails
+ * twice is marked as unresponsive and not read further.
  */
 export function createReadNow(options: ReadNowOptions): (signal: AbortSignal) => Promise<void> {
   const { store, contacts, facts, lists, askNew } = options;
 
   const nodeAt = (address: string): NodeRecord | undefined => store.getState().nodes.byId[address];
 
-  /** @param statuses - settles once the etcd statuses are read */
+  /** `statuses` settles once the etcd statuses have been read. */
   async function readEtcdList(statuses: Promise<unknown>): Promise<void> {
     const all = (): readonly NodeRecord[] => selectNodes(store.getState().nodes);
     if (all().some(mayBlock)) await statuses;
@@ -91,11 +91,11 @@ export function createReadNow(options: ReadNowOptions): (signal: AbortSignal) =>
     await Promise.all([services, facts.read('etcdStatus', running)]);
   }
 
-  /** @returns those of which all was read. */
+  /** Returns the addresses of the nodes that were read completely. */
   async function readAnswering(nodes: readonly NodeRecord[]): Promise<readonly string[]> {
     const addresses = nodes.map(({ address }) => address);
     const roleless = nodes.filter(({ facts: { machineType } }) => machineType.status === 'loading');
-    // Whether etcd is asked for goes by the role.
+    // The role is read first, because it decides whether etcd is read.
     if (roleless.length > 0) {
       await facts.read(
         'machineType',
@@ -122,7 +122,7 @@ export function createReadNow(options: ReadNowOptions): (signal: AbortSignal) =>
       const reading = readAnswering(answering);
       const [done] = await Promise.all([
         reading,
-        // Whom they make known is read in the next round.
+        // Nodes that the lists reveal are read in the next round.
         round === 0 ? readLists(reading) : null,
         ...others.map(({ address }) => contacts.ask(address)),
       ]);

@@ -15,18 +15,17 @@ function noticesOf(
 
 let last: { readonly from: readonly unknown[]; readonly notices: readonly ReleaseNotice[] } | null = null;
 
-/** One for each version that runs, also if there is nothing to say: Talos first, oldest first. */
+/** Returns a notice for every running version, even an up-to-date one: Talos first, oldest first. */
 export function selectReleaseNotices(state: ClusterState): readonly ReleaseNotice[] {
   const running = {
     talos: selectTalosVersions(state.nodes),
     kubernetes: selectKubernetesVersions(state.nodes),
   };
-  // The header asks at every change of the cluster, and the list of releases is long.
+  // The result is cached because the header calls this on every change, and the release list is long.
   const from = [running, state.releases, state.clock, state.muted];
   if (!last || !isDeepStrictEqual(last.from, from)) last = { from, notices: noticesOf(state, running) };
   return last.notices;
 }
 
-/** The same for the versions of one node. */
 export const nodeReleaseNotices = (state: ClusterState, node: NodeRecord): readonly ReleaseNotice[] =>
   noticesOf(state, { talos: [talosVersionOf(node)], kubernetes: [kubernetesVersionOf(node)] });

@@ -2,7 +2,7 @@ import { bootMarkerOf, type NodeSource, newNode } from '../domain/node.ts';
 import type { ClusterState, Start } from './cluster.ts';
 import type { ClusterStore } from './store.ts';
 
-/** Applies a talosconfig that was replaced while the program runs. */
+/** These fields change when the talosconfig is replaced while the program runs. */
 type Replaced = Pick<Start, 'endpoints' | 'nodes' | 'source' | 'roles' | 'certificateNotAfter'>;
 
 function withNodes(state: ClusterState, addresses: readonly string[], source: NodeSource): ClusterState['nodes'] {
@@ -15,7 +15,7 @@ function withNodes(state: ClusterState, addresses: readonly string[], source: No
   };
 }
 
-/** New nodes are added; those that it no longer names stay, as whatever was read stays on the screen. */
+/** Adds new nodes. Nodes that the talosconfig no longer names are retained, so their data stays on screen. */
 export function applyReplaced(state: ClusterState, replaced: Replaced): ClusterState {
   const { endpoints, nodes, source, roles, certificateNotAfter } = replaced;
   return {
@@ -29,12 +29,10 @@ export function applyReplaced(state: ClusterState, replaced: Replaced): ClusterS
   };
 }
 
-/**
- * What a stream from a node depends on; after a change of endpoint, a reboot or a refresh, it must restart.
- */
+/** A node's stream must restart when this changes: after an endpoint switch, a reboot or a refresh. */
 interface Sign {
   readonly way: string;
-  /** null while it is not known. */
+  /** This is the node's boot marker, or null while it is unknown. */
   readonly boot: string | null;
 }
 
@@ -42,13 +40,13 @@ function signOf({ endpoint, nodes, refreshed }: ClusterState, address: string): 
   return { way: `${endpoint} ${refreshed}`, boot: bootMarkerOf(nodes.byId[address]) };
 }
 
-/** Learning the current boot marker is not a reboot. */
+/** A boot marker that only just became known does not count as a reboot. */
 const isSame = (before: Sign, now: Sign): boolean =>
   before.way === now.way && (before.boot === null || now.boot === null || before.boot === now.boot);
 
 /**
- * Calls back when a stream from this node should restart, because the current one may have died silently.
- * Returns a function that stops this. Never calls while the node is silent, because a stream could not start.
+ * Calls back when a stream from this node should restart because it may have died silently. It never does so while the
+ * node is unreachable, because no stream could start. Returns a function that unsubscribes.
  */
 export function onRenewal(store: ClusterStore, address: string, callback: () => void): () => void {
   let sign = signOf(store.getState(), address);

@@ -3,7 +3,7 @@ import type { Contact } from '../domain/node.ts';
 
 export const answering: Contact = { state: 'answering', failures: 0, error: null, since: null };
 
-/** Records a failed try. `since` keeps the start of the silence. */
+/** Records a failed attempt. `since` remains the time at which the node stopped responding. */
 export function afterFailure(previous: Contact, { kind, message, hint }: Failure, at: number): Contact {
   return {
     state: 'failing',
@@ -13,7 +13,7 @@ export function afterFailure(previous: Contact, { kind, message, hint }: Failure
   };
 }
 
-/** A question has been open for long. No failed try yet; a node that fails already keeps its error. */
+/** Marks a node whose request is slow but has not failed yet. A node that is already failing keeps its error. */
 export function whileWaiting(previous: Contact, at: number): Contact {
   if (previous.state === 'failing' || previous.state === 'waiting') return previous;
   return {
@@ -24,15 +24,15 @@ export function whileWaiting(previous: Contact, at: number): Contact {
   };
 }
 
-/** Up to so many silent nodes are asked every 15 s; more share that effort. */
+/** Up to this many silent nodes are retried every 15 s. With more nodes, the interval grows in proportion. */
 const oftenAsked = 8;
-/** After this many tries (some minutes), a node is not just restarting, and is retried once a minute. */
+/** After this many attempts (some minutes), a node is not just restarting, and is retried once a minute. */
 const oftenTries = { usual: 20, restarting: 80 };
 
 /**
- * How long to wait before the next try, in ms: 1 s, 2 s, 4 s … at most 15 s (4 s for one that went to reboot), each
- * ± 20 %; a minute for a node that has been away for long. Where many nodes are silent the most grows with them, so that a dead rack costs no more
- * processes than a few dead nodes.
+ * The delay doubles from 1 s up to 15 s (4 s for a rebooting node, a minute for one that has long been away), with 20 %
+ * jitter. The limit grows with the number of silent nodes, so that a dead rack costs no more processes than a few dead
+ * nodes.
  */
 export function retryDelay(failures: number, silentNodes: number, random: () => number, isRestarting = false): number {
   const [tries, often] = isRestarting ? [oftenTries.restarting, 4000] : [oftenTries.usual, 15_000];
@@ -42,17 +42,17 @@ export function retryDelay(failures: number, silentNodes: number, random: () => 
   return Math.round(base * (0.8 + 0.4 * random()));
 }
 
-/** When silent nodes are asked again. */
+/** Schedules new requests to nodes that did not respond. */
 interface Retries {
-  /** Retries this node after a pause that grows with its failed tries. */
+  /** Retries this node after a delay that grows with its number of failures. */
   later(address: string, failures: number, isRestarting: boolean): void;
-  /** Nodes that wait while a single node is retried for all of them. */
+  /** Returns the nodes that are on hold while a single node is retried for all of them. */
   parked(): readonly string[];
-  /** It has responded. */
+  /** Unparks a node that has responded. */
   settled(address: string): void;
-  /** Returns the nodes that wait for a retry, to retry them now. */
+  /** Cancels the scheduled retries and returns their nodes, so that the caller can retry them now. */
   takeWaiting(): readonly string[];
-  /** Takes back who waits for another: they can be asked again. */
+  /** Returns the parked nodes and clears the list. */
   takeParked(): readonly string[];
   stop(): void;
 }

@@ -12,20 +12,20 @@ import { awakePause } from './pause.ts';
 import type { ClusterStore } from './store.ts';
 
 interface Listening {
-  /** The first one took so long, in ms. */
+  /** This is called with the time that the first node took to respond. */
   readonly onFirst: (durationMs: number) => void;
-  /** These have just spoken, for the first time. */
+  /** This is called with the nodes that have just responded for the first time. */
   readonly onUp: (addresses: readonly string[]) => void;
-  /** How long to wait for the next one, in ms; for the first one, twice as long. */
+  /** This is how long to wait for each further node. The first node gets twice as long. */
   readonly patienceMs: number;
 }
 
-/** Nodes that speak one right after the other are told together. In ms. */
+/** Nodes that respond within this time of each other are reported together. */
 const heardTogetherMs = 100;
 
 /**
- * Finds out which of many nodes respond, with one call: each tells its last event as soon as it is reached. Any other
- * command answers only when it has heard from the slowest node.
+ * Finds out with one call which nodes respond: each node sends its last event as soon as it is reached. Any other
+ * talosctl command returns only after the slowest node has responded.
  */
 export async function whoIsUp(
   channel: Pick<Channel, 'follow'>,
@@ -68,16 +68,14 @@ export async function whoIsUp(
   tell();
 }
 
-/** Finds out which of many nodes respond, with few calls. */
+/** Finds out which of many nodes respond, using few calls. */
 export interface RollCall {
-  /** Resolves when each has answered or failed, or takes long. */
+  /** Resolves when every node has responded, has failed or is slow. */
   call(addresses: readonly string[]): Promise<void>;
   /**
-   * A batch of these nodes takes long: asks those of which nothing was heard meanwhile.
-   *
-   * @param since - when the batch began, in ms since the epoch.
-   * @returns true when one of them no longer answers (in time), or another endpoint is in use: the batch is
-   * then not worth waiting for.
+   * Rechecks the nodes of a slow batch that have not responded since it started (`since`, in ms since the epoch).
+   * Returns true if the batch is not worth waiting for, because a node no longer responds in time or the endpoint has
+   * changed.
    */
   doubt(addresses: readonly string[], since: number): Promise<boolean>;
 }
@@ -91,35 +89,35 @@ interface RollCallOptions {
   readonly arrivals: Pick<Arrivals, 'expect' | 'settle'>;
 }
 
-/** After this long without an answer for all of them, each is asked alone. In ms. */
+/** If a request to several nodes gets no response within this time, each node gets its own request. */
 const togetherMs = 500;
 const callsAtOnce = 4;
 /**
- * If not one of more nodes is heard, this machine is probably too busy: they get more time together. Alone, they would keep it
- * busy for minutes, and count as off meanwhile.
+ * If more nodes than this are all silent, this computer is probably overloaded, so they get more time as a group.
+ * Individual requests would keep it busy for minutes, and the nodes would count as down meanwhile.
  */
 const mostAlone = 25;
-/** Calls at the same time hold each other up: this is how much longer than a lone batch one may take. */
+/** Concurrent calls slow each other down, so each may take this many times as long as a lone batch. */
 const patience = 2;
 
 export function createRollCall(options: RollCallOptions): RollCall {
   const { store, channel, contacts, endpoints, pace, arrivals } = options;
   const limit = pLimit(callsAtOnce);
-  /** Nodes that are being asked together; they must not be read twice. */
+  /** These nodes are part of a pending group request, and must not be read twice. */
   const waiting = new Set<string>();
 
   const isGood = (address: string): boolean => store.getState().nodes.byId[address]?.contact.state === 'answering';
 
   const isNew = (address: string): boolean => store.getState().nodes.byId[address]?.contact.state === 'unasked';
 
-  /** Each on its own, however many there are: the prober sees to it that not all are asked at once. */
+  /** No limit is needed here, because the prober caps the number of concurrent requests. */
   async function eachAlone(addresses: readonly string[]): Promise<void> {
     await Promise.all(addresses.map((address) => contacts.askOrSlow(address)));
   }
 
   /**
-   * The first nodes of all in one call, as each call keeps a processor busy; each alone where that is slow or leaves one
-   * out.
+   * Reads the first nodes in one call, because each call keeps a processor busy. It falls back to individual requests
+   * if that call is slow or omits a node.
    */
   async function askFirst(addresses: readonly string[]): Promise<void> {
     if (addresses.length < 2) return eachAlone(addresses);
@@ -134,7 +132,7 @@ export function createRollCall(options: RollCallOptions): RollCall {
     abort.abort();
   }
 
-  /** Resolves as soon as one of these answers, or none has. */
+  /** Resolves as soon as one of the nodes responds, or when the request ends without a response. */
   async function firstAnswer(first: readonly string[], asking: Promise<void>): Promise<void> {
     const found = Promise.withResolvers<void>();
     const unsubscribe = store.subscribe(() => {
@@ -144,7 +142,7 @@ export function createRollCall(options: RollCallOptions): RollCall {
     unsubscribe();
   }
 
-  /** One call for these, which are up. Where it takes long it is given up, and each is asked alone. */
+  /** Reads responding nodes in one call. If that is slow, it is aborted and each node is read separately. */
   async function askGroup(addresses: readonly string[]): Promise<void> {
     const abort = new AbortController();
     const longest = patience * pace.slowBatch('get machineStatus', addresses.length);
@@ -156,7 +154,7 @@ export function createRollCall(options: RollCallOptions): RollCall {
     await eachAlone(addresses.filter((address) => !reading.values.has(address)));
   }
 
-  /** Those that are up are read together. The others are asked alone: in a group, all would wait for them. */
+  /** Responding nodes are read in groups. The others are read separately, because they would hold up a group. */
   async function askMany(addresses: readonly string[]): Promise<void> {
     const silent = new Set(addresses);
     for (const address of addresses) {
@@ -180,7 +178,7 @@ export function createRollCall(options: RollCallOptions): RollCall {
     const isHeard = await listen(pace.slowQuestion());
     if (!isHeard && silent.size > mostAlone) await listen(4 * pace.slowQuestion());
     await Promise.all(asking);
-    // The others wait for them no longer.
+    // Marking the silent nodes as slow stops the others from waiting for them.
     for (const address of silent) contacts.slow(address);
     await eachAlone([...silent]);
     for (const address of silent) waiting.delete(address);
@@ -200,7 +198,7 @@ export function createRollCall(options: RollCallOptions): RollCall {
     await asking;
   }
 
-  /** Nothing can be read: the first failure applies to all. */
+  /** If nothing can be read at all, the first failure applies to every node. */
   function loseAll(addresses: readonly string[], trouble: Failure): void {
     for (const address of addresses) contacts.lost(address, { ...trouble, connection: true, answered: false });
   }

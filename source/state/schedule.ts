@@ -8,48 +8,47 @@ import type { FactReader } from './opening.ts';
 import { selectNodes } from './selectors.ts';
 import type { ClusterStore } from './store.ts';
 
-/** A read that is repeated until the program ends. */
+/** A poll task is a read that is repeated until the program exits. */
 interface Task {
   readonly name: string;
-  /** From the start of one read to the start of the next, in ms; evaluated each time. */
+  /** Returns the time from the start of one read to the start of the next. It is evaluated for every read. */
   readonly intervalMs: () => number;
-  /** The delay of the first read; by default one interval. */
+  /** This is the delay before the first read, and defaults to one interval. */
   readonly firstMs?: number;
-  /** Reads once; false (or a throw) counts as a failure. */
+  /** Reads once. Returning false or throwing counts as a failure. */
   readonly read: () => Promise<boolean>;
 }
 
-/** Repeats its tasks: never the same one twice at once, and more slowly while one fails. */
+/** Repeats its tasks, never running the same one twice at once, and backs off while a task fails. */
 interface Schedule {
   start(): void;
-  /** Starts every read now (or right after the current one), and restarts the intervals. */
+  /** Starts every read now (or right after its current run), and restarts the intervals. */
   now(): void;
   stop(): void;
 }
 
 /**
- * Each reading costs a process, and a screen may stay open for months: readings are spread evenly instead of
- * beginning together, and at most one begins in this time, so that an idle cluster costs 8 starts a minute at
- * most. Shorter intervals (config.json) make it shorter.
+ * Each read costs a process, and the UI may stay open for months. Reads are therefore spread out, with at most one
+ * start in this time, which is 8 a minute for an idle cluster. Shorter intervals in config.json reduce the spacing.
  */
 const standardSpacingMs = 7500;
 
-/** A task due this much later, in spacings, goes before another that is due now and has a longer interval. */
+/** A task due within this fraction of the spacing goes before a less frequent task that is already due. */
 const tolerance = 0.1;
 
-/** While reads fail, the interval doubles up to this; longer intervals stay as they are. In ms. */
+/** While reads fail, the interval doubles up to this limit. Longer intervals are left unchanged. */
 const longestFailingIntervalMs = 30_000;
 
 interface Running {
   readonly task: Task;
-  /** On the monotonic clock, in ms. */
+  /** This time is in ms, on the monotonic clock. */
   dueAt: number;
   reading: boolean;
   again: boolean;
   slowdown: number;
 }
 
-/** @param random - 0 ≤ random < 1: failing readings do not march in step. */
+/** `random` returns a number from 0 to below 1. It adds jitter so that failing reads do not synchronise. */
 export function createSchedule(tasks: readonly Task[], random: () => number): Schedule {
   const all: readonly Running[] = tasks.map((task) => ({
     task,
@@ -136,18 +135,17 @@ export function createSchedule(tasks: readonly Task[], random: () => number): Sc
   };
 }
 
-/** Talos refreshes its counters of processor time every 30 s: the second sample is worth nothing before. */
+/** Talos updates its CPU time counters every 30 s, so an earlier second sample would be useless. */
 const secondCpuSampleMs = 31_000;
 /** Without events, the services are polled this many times as often. */
 const eventlessFactor = 3;
-/** What changes with a boot only, and is then read anyway, is read so much more seldom than what may change. */
+/** Facts that change only at boot are read after a boot anyway, so their interval is this many times longer. */
 const fixedFactor = 3;
-/** etcd's list is read when something happens to a member (members-watch.ts), and now and then in any case. */
+/** The etcd member list is mainly read when a member changes (members-watch.ts), so it is polled rarely. */
 const etcdListFactor = 10;
-/** A member that falls silent may be removed by somebody soon: for so long its list is read with its status. In ms. */
+/** A silent member may soon be removed, so for this long the member list is read along with the status. */
 const lossMs = 300_000;
 
-/** Whether services have changed between two readings of a node. */
 function isOtherwise(before: NodeRecord, now: NodeRecord | undefined): boolean {
   const states = (node: NodeRecord | undefined): string | null => {
     const list = node && lastValue(node.facts.services);
@@ -157,7 +155,7 @@ function isOtherwise(before: NodeRecord, now: NodeRecord | undefined): boolean {
   return old !== null && current !== null && old !== current;
 }
 
-/** How often things are read, in ms. */
+/** All values are in ms. */
 export interface PollIntervals {
   readonly machineStatus: number;
   readonly services: number;
@@ -165,7 +163,7 @@ export interface PollIntervals {
   readonly etcd: number;
   readonly resources: number;
   readonly inventory: number;
-  /** The time limit of a question to one node alone. */
+  /** The timeout of a request to a single node. */
   readonly probeTimeout: number;
 }
 
@@ -176,11 +174,10 @@ interface TaskOptions {
   readonly lists: ListReader;
   readonly events: EventFeed;
   readonly announcements: Announcements;
-  /** Asks the nodes that a list has made known. */
+  /** Contacts the nodes that a list has just revealed. */
   readonly askNew: () => void;
 }
 
-/** What is polled, and how often. */
 export function createTasks(options: TaskOptions): readonly Task[] {
   const { store, poll, facts, lists, events, announcements, askNew } = options;
   const untilEvents = (ms: number) => (): number => (events.isLive() ? ms : ms / eventlessFactor);
@@ -211,7 +208,7 @@ export function createTasks(options: TaskOptions): readonly Task[] {
       const good = await facts.read('services');
       const since = performance.now() - 1.5 * poll.services;
       const changed = before.filter((node) => isOtherwise(node, store.getState().nodes.byId[node.address]));
-      // A change without an event, so the stream has died silently.
+      // A change that no event announced means that the event stream has died silently.
       if (events.isLive() && changed.some((node) => !announcements.since(node.address, since))) events.renew();
       return good;
     },
@@ -231,7 +228,7 @@ export function createTasks(options: TaskOptions): readonly Task[] {
   };
 
   return [
-    // A slot before etcd's, so that neither of the two ever waits for the other.
+    // This starts one slot before the etcd read, so that neither ever waits for the other.
     fact('kubernetes', () => poll.kubernetes, 0.75 * poll.kubernetes),
     etcdStatus,
     fact('machineStatus', untilEvents(poll.machineStatus), poll.machineStatus),

@@ -16,7 +16,7 @@ import type { StorageReading } from '../domain/storage/types.ts';
 import { compareVersions } from '../domain/versions.ts';
 import type { ClusterState } from './cluster.ts';
 
-/** Remembers the last result for the last input: state objects are never changed in place. */
+/** Caches results by the identity of the input, which is safe because state is never mutated. */
 export function memoize<S extends object, T>(compute: (input: S) => T): (input: S) => T {
   const results = new WeakMap<S, T>();
   return (input) => {
@@ -25,7 +25,7 @@ export function memoize<S extends object, T>(compute: (input: S) => T): (input: 
   };
 }
 
-/** The same, but returns the previous object if the new result is equal, so that nothing is drawn again. */
+/** Works like `memoize`, but returns the previous object for an equal result, which avoids a redraw. */
 export function memoizeSteady<S extends object, T>(compute: (input: S) => T): (input: S) => T {
   let last: { readonly result: T } | null = null;
   return memoize((input) => {
@@ -48,14 +48,14 @@ const lookUp = memoize((names: Readonly<Record<string, string>>) => (address: st
   return names[address] ?? address;
 });
 
-/** The names of nodes by address; the address of a node that is not known. The same function as long as no name changes. */
+/** The lookup falls back to the address for an unknown node. It keeps its identity until a name changes. */
 export function selectNodeNames({ nodes }: ClusterState): (address: string) => string {
   return lookUp(namesOf(nodes));
 }
 
 export const selectVerdict: (node: NodeRecord) => HealthVerdict = memoize(assessNode);
 
-/** Two of the state's parts decide, so that the result is kept by both. */
+/** The result depends on two parts of the state, so it is memoised on both. */
 const etcdOf = memoize((nodes: ClusterState['nodes']) =>
   memoize((etcdMembers: ClusterState['etcdMembers']) => summarizeEtcd(selectNodes(nodes), etcdMembers)),
 );
@@ -76,13 +76,13 @@ const clusterVerdictOf = memoize((nodes: ClusterState['nodes']) =>
 
 const stillChecking: HealthVerdict = { health: 'unknown', reasons: ['API servers: still loading'] };
 
-/** The storage is only read once the Node objects have been listed, so it shares their failure. What a role may not read is not counted. */
+/** Storage is read only after the Node objects are listed, so it inherits their error, unless access was denied. */
 export function selectStorage({ storage, kubernetesNodes }: ClusterState): Loaded<readonly StorageReading[]> {
   const error = errorOf(kubernetesNodes);
   return storage ?? (error && error.kind !== 'permission' ? withError(loading, error, 0) : loading);
 }
 
-/** The health of the machines, etcd and the API servers. findings.ts adds the other problems. */
+/** Assesses the machines, etcd and the API servers. findings.ts adds the other problems. */
 export function selectMachinesVerdict(state: ClusterState): HealthVerdict {
   const verdict = clusterVerdictOf(state.nodes)(selectEtcd(state));
   return state.isCheckingApi && verdict.health === 'healthy' ? stillChecking : verdict;
@@ -93,7 +93,7 @@ function distinctVersions(versions: readonly (string | null)[]): readonly string
   return known.sort(compareVersions);
 }
 
-/** The Talos versions in the cluster, the oldest first; more than one while an upgrade is under way. */
+/** Returns the cluster's Talos versions, oldest first. There are several while an upgrade is under way. */
 export const selectTalosVersions = memoize((nodes: ClusterState['nodes']) =>
   distinctVersions(selectNodes(nodes).map((node) => lastValue(node.facts.version)?.talosVersion ?? null)),
 );
@@ -102,7 +102,7 @@ export const selectKubernetesVersions = memoize((nodes: ClusterState['nodes']) =
   distinctVersions(selectNodes(nodes).map((node) => lastValue(node.facts.kubernetesVersion))),
 );
 
-/** How old the data of late nodes is, e.g. "5 min"; by address. */
+/** Returns the age of each stale node's data as text, such as "5 min", by address. */
 export const selectLate: (state: ClusterState) => Readonly<Record<string, string>> = memoizeSteady(
   ({ answeredAt, clock }) =>
     Object.fromEntries(
@@ -113,22 +113,22 @@ export const selectLate: (state: ClusterState) => Readonly<Record<string, string
     ),
 );
 
-/** How late the newest answer of the whole cluster is; null while it is not, or before the first. */
+/** Returns the age of the cluster's newest response if it is stale, or null if it is fresh or there is none. */
 export function selectLateness({ answeredAt, clock }: ClusterState): string | null {
   const newest = Object.values(answeredAt).reduce((latest, at) => Math.max(latest, at), 0);
   return newest === 0 ? null : lateness(newest, clock);
 }
 
-/** Why the node list may be incomplete; null if nothing suggests that. */
+/** Returns the reason the node list may be incomplete, or null if nothing suggests that. */
 export const selectWhyIncomplete: (state: ClusterState) => string | null = memoize(
   ({ nodes, members, kubernetesNodes }) => whyIncomplete(selectNodes(nodes), members, kubernetesNodes),
 );
 
-/** The same for a single snapshot: also if there may be unknown workers. */
+/** This is the stricter variant for a one-off snapshot, which also reports possibly unknown workers. */
 export const selectWhyUncertain = (state: ClusterState): string | null =>
   selectWhyIncomplete(state) ?? whyUncertain(selectNodes(state.nodes), state.members, state.kubernetesNodes);
 
-/** True when the endpoint in use is an address, but of none of the cluster's machines: a virtual IP, as it seems. */
+/** An endpoint IP address that belongs to none of the cluster's machines is presumably a virtual IP. */
 export const selectIsVirtual: (state: ClusterState) => boolean = memoize(({ endpoint, members, nodes }) => {
   const listed = lastValue(members) ?? [];
   if (endpoint === null || listed.length === 0) return false;
@@ -136,10 +136,8 @@ export const selectIsVirtual: (state: ClusterState) => boolean = memoize(({ endp
 });
 
 /**
- * What is left of a machine in etcd and Kubernetes.
- *
- * @param found - as it was listed first, in case it is in no list any more
- * @param plan - plans a removal
+ * Finds what is left of a machine in etcd and Kubernetes. `knownNode` is its original record, which is used if it is no
+ * longer listed, and `plan` plans a removal.
  */
 export function remainsIn(state: ClusterState, found: NodeRecord, plan: (request: Removal) => ActionPlan): Remains {
   const { nodes, etcdMembers, kubernetesNodes } = state;
@@ -153,7 +151,7 @@ export function remainsIn(state: ClusterState, found: NodeRecord, plan: (request
   };
 }
 
-/** The members of etcd, and the control planes without one. */
+/** Returns the etcd members, as well as the control planes that have no member. */
 export const selectMembers: (state: ClusterState) => readonly MemberView[] = memoize((state) =>
   memberViews(selectNodes(state.nodes), state.etcdMembers, selectEtcd(state)),
 );

@@ -14,7 +14,7 @@ function isNodeSettled(node: NodeRecord): boolean {
   });
 }
 
-/** True once everything that can be read was read: one snapshot is complete. */
+/** Returns true once everything readable has been read, so that a snapshot is complete. */
 export function isSettled(state: ClusterState): boolean {
   const nodes = state.nodes.ids.flatMap((id) => state.nodes.byId[id] ?? []);
   if (!nodes.every(isNodeSettled)) return false;
@@ -31,10 +31,8 @@ export function isSettled(state: ClusterState): boolean {
 }
 
 /**
- * Waits for a complete snapshot.
- *
- * @param isEnough - for less than that
- * @returns false if the deadline (ms from now) came first; the store then has partial data.
+ * Waits for a complete snapshot, or until `isEnough` holds. Returns false if `deadlineMs` (counted from now) passes
+ * first, in which case the store has partial data.
  */
 export async function whenSettled(
   store: ClusterStore,

@@ -4,18 +4,17 @@ import { type ClusterStore, update } from './store.ts';
 import { applyContacts } from './updates.ts';
 
 const lookMs = 250;
-/** How long a node may stay silent after its first request has become slow, if others respond. In ms. */
+/** If other nodes respond, a node may stay silent this long after its first request has become slow. */
 const silentMs = 1500;
-/** The same while none responds: the way to the cluster may be long. In ms. */
+/** The timeout is longer while no node responds, because the cluster may be far away. */
 const allSilentMs = 3000;
-/** A node may take so much longer than the first one that has answered. */
+/** A node may take this many times as long as the first node that responded. */
 const slower = 1.5;
 
 /**
- * For one snapshot: a machine without power lets each request hang, and two tries one after another would take 12 s. All
- * that are silent are given up together.
- *
- * @param starvedMs - how long a talosctl has waited for a processor of this machine, which says nothing about the nodes
+ * Gives up on all silent nodes together, for a one-off snapshot. Requests to a powered-off machine hang, so two
+ * attempts would take 12 s. `starvedMs` is the time talosctl spent waiting for a local CPU, which does not count
+ * against the nodes.
  */
 export function limitSilence(store: ClusterStore, starvedMs: () => number): { stop(): void } {
   const startedAt = performance.now();

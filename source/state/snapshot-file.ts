@@ -14,23 +14,22 @@ const timeLimitMs = 10 * 60_000;
 /** etcd appends the SHA-256 of the database, so that a snapshot can be verified before a restore. */
 const checksumBytes = 32;
 
-/** The size of a database is a multiple of this; talosctl makes the same check (cmd/talos/etcd.go). */
+/** A database's size is a multiple of this. talosctl makes the same check (cmd/talos/etcd.go). */
 const pageBytes = 512;
 
 export interface SnapshotJob {
-  /** The control plane that it is taken from, as passed to `-n`. */
+  /** This is the control plane to take the snapshot from, as passed to `-n`. */
   readonly node: string;
-  /** Absolute. */
+  /** The path is absolute. */
   readonly path: string;
   readonly signal: AbortSignal;
   /** Saves a snapshot of that node to this path with talosctl. */
   take(path: string, limits: Pick<Via, 'timeoutMs' | 'signal'>): Promise<Reading<SavedSnapshot>>;
 }
 
-/** A verified snapshot. */
 export interface VerifiedSnapshot {
   readonly snapshot: RunSnapshot;
-  /** What talosctl reported about it; null if nothing. */
+  /** This is what talosctl reported about the snapshot, or null if it reported nothing. */
   readonly info: SnapshotInfo | null;
 }
 
@@ -42,7 +41,7 @@ export interface NotTaken {
   readonly writeError?: unknown;
 }
 
-/** Why this path cannot be written to; creates a missing directory, for this user only. */
+/** Creates the folder if needed, private to the user. Returns the reason the path is unusable, or null. */
 async function whyNoFile(file: string, unverified: string): Promise<string | null> {
   try {
     mkdirSync(path.dirname(file), { recursive: true, mode: 0o700 });
@@ -64,9 +63,7 @@ export function cannotBeKept(file: string, error: unknown): string {
   return `the etcd snapshot ${file} cannot be saved: ${whyFailed(error)}`;
 }
 
-/**
- * Has it survive a power cut, and nobody else read it. @returns its size; null if the file does not exist.
- */
+/** Makes the file private and flushes it to disk. Returns its size, or null if it does not exist. */
 async function secured(file: string): Promise<number | null> {
   let handle: FileHandle;
   try {
@@ -85,9 +82,9 @@ async function secured(file: string): Promise<number | null> {
 }
 
 interface Digests {
-  /** Of the whole file, hexadecimal. */
+  /** This is the hexadecimal SHA-256 of the whole file. */
   readonly whole: string;
-  /** Whether the checksum at its end is that of all before it. */
+  /** This is true if the checksum at the end of the file matches everything before it. */
   readonly isSound: boolean;
 }
 
@@ -108,7 +105,7 @@ async function digestsOf(file: string, bytes: number, signal: AbortSignal): Prom
   return { whole: whole.digest('hex'), isSound: database.digest().equals(Buffer.concat(checksum)) };
 }
 
-/** Checks the checksum at the end of a snapshot. @param file - as the user knows it; what is looked at lies at `at` */
+/** Verifies the trailing checksum of the snapshot at `at`. `file` is the name shown to the user. */
 async function soundness(
   file: string,
   at: string,
@@ -124,9 +121,8 @@ async function soundness(
     : { problem: `the etcd snapshot ${file} is damaged: the checksum at its end does not match` };
 }
 
-/** A file that etcd can be restored from. */
 export interface RestorableFile {
-  /** True if it has no checksum at its end, like the database of a member that was copied from its disk. */
+  /** This is true if the file has no trailing checksum, like a database copied from a member's disk. */
   readonly isCopy: boolean;
   readonly revision: number;
 }
@@ -150,10 +146,8 @@ function whyNoDatabase(state: Exclude<DatabaseState, { kind: 'complete' }>, name
 }
 
 /**
- * Checks that etcd can be restored from this file. talosctl only finds out after the control planes are wiped.
- *
- * @param name - as the user knows it, if the file is a decrypted copy
- * @throws what the file system says
+ * Checks that etcd can be restored from this file, which talosctl finds out only after the control planes are wiped.
+ * `name` is shown to the user if the file is a decrypted copy. File system errors are thrown.
  */
 export async function checkRestorable(
   file: string,
@@ -171,7 +165,7 @@ export async function checkRestorable(
   return { isCopy, revision: state.revision };
 }
 
-/** @param file - as the user knows it; what is looked at lies at `unverified` still */
+/** The data is still at `unverified`, while messages show the final path. */
 async function verified(
   { path: file, signal }: SnapshotJob,
   unverified: string,
@@ -188,10 +182,10 @@ async function verified(
   return { snapshot: { path: file, bytes, sha256: found.whole }, info };
 }
 
-/** What a file system without hard links says (FAT, and many that come over a network). */
+/** File systems without hard links (FAT and many network file systems) fail with these codes. */
 const withoutLinks: readonly unknown[] = ['EPERM', 'ENOTSUP', 'EOPNOTSUPP', 'ENOSYS'];
 
-/** Gives it its final name with a link, which never replaces another file, unlike a rename. */
+/** The final name is given with a hard link, because a link, unlike a rename, never replaces a file. */
 export async function keepSnapshot(file: string, unverified: string): Promise<NotTaken | null> {
   try {
     await link(unverified, file);
@@ -207,7 +201,7 @@ export async function keepSnapshot(file: string, unverified: string): Promise<No
   return null;
 }
 
-/** How talosctl ends its message if it cannot write the file. */
+/** This matches the end of talosctl's error message when it cannot write the file. */
 const ofOwnFile = /\.unverified(?:\.part)?: ([^:]+)$/;
 
 async function taken(job: SnapshotJob, unverified: string): Promise<VerifiedSnapshot | NotTaken> {
@@ -225,9 +219,8 @@ async function taken(job: SnapshotJob, unverified: string): Promise<VerifiedSnap
 }
 
 /**
- * Takes a snapshot of etcd into a file that is not there yet, which gets its name only when it is whole: as
- * large as talosctl says, with the checksum that etcd puts behind it. Only its user can read it. A failed one
- * leaves no file.
+ * Saves an etcd snapshot to a new file that only the user can read. The file gets its name only once its size matches
+ * talosctl's report and etcd's checksum is valid. A failure leaves no file.
  */
 export async function takeSnapshot(job: SnapshotJob): Promise<VerifiedSnapshot | NotTaken> {
   const unverified = `${job.path}.unverified`;
@@ -238,7 +231,7 @@ export async function takeSnapshot(job: SnapshotJob): Promise<VerifiedSnapshot |
   } catch (error) {
     return { problem: cannotBeKept(job.path, error), writeError: error };
   } finally {
-    // talosctl writes to a temporary file next to it, because half a snapshot is worse than none.
+    // talosctl's own temporary file is removed too, because half a snapshot is worse than none.
     await Promise.all([unverified, `${unverified}.part`].map((file) => rm(file, { force: true })));
   }
 }

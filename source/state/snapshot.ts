@@ -19,7 +19,7 @@ import {
   selectWhyUncertain,
 } from './selectors.ts';
 
-/** What `--json` prints: documented in docs/dev/json.md. Unknown values are null, never made up. */
+/** This is the output of `--json`, documented in docs/dev/json.md. Unknown values are null, never guessed. */
 export interface JsonSnapshot {
   readonly schema: 1;
   readonly cluster: ClusterSnapshot;
@@ -30,7 +30,7 @@ export interface JsonSnapshot {
 interface StorageSnapshot {
   readonly id: string;
   readonly title: string;
-  /** Why it cannot be read; `damages` is then null. */
+  /** This is the reason the system cannot be read, in which case `damages` is null. */
   readonly problem: string | null;
   readonly damages: readonly Pick<Damage, 'key' | 'subject' | 'gravity' | 'message' | 'remedy'>[] | null;
 }
@@ -43,10 +43,10 @@ export interface ClusterSnapshot {
   readonly kubernetesVersions: readonly string[];
   readonly health: Health;
   readonly reasons: readonly string[];
-  /** Why nodes may be missing from the list; null while nothing suggests it. */
+  /** This is the reason nodes may be missing from the list, or null if nothing suggests that. */
   readonly incomplete: string | null;
   readonly releases: readonly ReleaseNotice[];
-  /** null if Kubernetes could not be asked. */
+  /** This is null if Kubernetes could not be read. */
   readonly storage: readonly StorageSnapshot[] | null;
   readonly etcd: {
     readonly members: number | null;
@@ -110,7 +110,7 @@ function etcdOfNode(node: NodeRecord, state: ClusterState): NodeSnapshot['etcd']
   const etcd = selectEtcd(state);
   const memberId = memberIdOf(node, lastValue(state.etcdMembers));
   const status = lastValue(node.facts.etcdStatus);
-  // A worker has no etcd; a control plane without data about its member has an unknown one.
+  // A worker has no etcd, whereas a control plane without member data gets an entry with unknown values.
   if (!memberId && roleOfNode(node) !== 'controlplane') return null;
   if (!memberId && node.facts.etcdMemberId.status === 'ok') return null;
   const member = etcd.members?.find((candidate) => candidate.id === memberId);
@@ -235,7 +235,7 @@ function distinct(errors: readonly ReportedError[]): readonly ReportedError[] {
   return [...byText.values()];
 }
 
-/** @param now - ms since the epoch, for `ageMs`. */
+/** `now` is in ms since the epoch, and is used for `ageMs`. */
 export function snapshotOf(state: ClusterState, now: number): JsonSnapshot {
   const nodes = selectNodes(state.nodes);
   const ofCluster = [state.trouble, errorOf(state.clusterName), errorOf(state.members), errorOf(state.etcdMembers)]
@@ -249,7 +249,7 @@ export function snapshotOf(state: ClusterState, now: number): JsonSnapshot {
   };
 }
 
-/** True if no node returned a value, so the health is unknown. */
+/** Returns true if no node returned a value, so that the health is unknown. */
 export function isNothingRead(snapshot: JsonSnapshot): boolean {
   return snapshot.nodes.every(
     ({ stage, talosVersion, services }) => stage === null && talosVersion === null && services.list === null,

@@ -3,12 +3,12 @@ import type { ClusterState } from './cluster.ts';
 
 export type ClusterStore = StoreApi<ClusterState>;
 
-/** The one place the cluster's state lives. Outside React: it outlives a crash of the screen. */
+/** This store holds all cluster state. It lives outside React, so that it survives a crash of the UI. */
 export function createClusterStore(initial: ClusterState): ClusterStore {
   return createStore<ClusterState>()(() => initial);
 }
 
-/** Applies a pure update; subscribers are called only when it changed something. */
+/** Applies a pure update, and notifies subscribers only if the state changed. */
 export function update(store: ClusterStore, change: (state: ClusterState) => ClusterState): void {
   const before = store.getState();
   const after = change(before);

@@ -1,19 +1,19 @@
 import type { StreamEnd } from '../talosctl/runner.ts';
 import type { Channel } from './channel.ts';
 
-/** The most that is read of a file: enough for a pager, and small enough for memory. In bytes. */
+/** This limit is enough for a pager, and small enough to hold in memory. */
 export const mostBytes = 16 * 1024 * 1024;
-/** Some files below /proc never end. In ms. */
+/** A timeout is needed because some files under /proc never end. */
 const longestMs = 60_000;
 
 export interface TakenFile {
   readonly bytes: Buffer;
-  /** Why it is incomplete; null if it is complete. */
+  /** This explains why the content was truncated, and is null if it is complete. */
   readonly cut: string | null;
   readonly end: StreamEnd;
 }
 
-/** Reads a file of a node, up to a limit of size and time. */
+/** Reads a file from a node into memory, within a size limit and a time limit. */
 export async function takeFile(
   follow: Channel['follow'],
   address: string,
@@ -28,7 +28,7 @@ export async function takeFile(
     command: ['read', path],
     signal: AbortSignal.any([wanted, enough.signal, limit]),
     onBytes(piece) {
-      // The bytes are ours only until this returns.
+      // The bytes are copied, because the buffer is valid only during this callback.
       pieces.push(Buffer.from(piece));
       length += piece.length;
       if (length > mostBytes) enough.abort();

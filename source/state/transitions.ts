@@ -2,9 +2,9 @@ import { lastValue } from '../domain/loaded.ts';
 import type { NodeRecord } from '../domain/node.ts';
 import type { ClusterStore } from './store.ts';
 
-/** How often a node in transition (booting, rebooting, upgrading) is checked at first, in ms … */
+/** A node in transition (booting, rebooting or upgrading) is first checked at this interval. */
 const firstMs = 2500;
-/** … and ever more rarely, because it may stay that way for hours. In ms. */
+/** The interval then grows up to this limit, because a node may stay in transition for hours. */
 const longestMs = 60_000;
 
 function isOnItsWay(node: NodeRecord | undefined): boolean {
@@ -14,8 +14,8 @@ function isOnItsWay(node: NodeRecord | undefined): boolean {
 }
 
 /**
- * Asks nodes that are on their way again and again, alone: one that goes down does so without a word, and its
- * events are not heard again when it comes back.
+ * Polls each node in transition on its own, because a node goes down without notice, and its events do not resume when
+ * it comes back.
  */
 export function createTransitions(store: ClusterStore, ask: (address: string) => Promise<void>): { stop(): void } {
   const watched = new Map<string, NodeJS.Timeout>();

@@ -16,7 +16,7 @@ import { withSharedNames } from '../domain/same-names.ts';
 import { steady, steadyMemory } from '../domain/steady.ts';
 import type { ClusterState } from './cluster.ts';
 
-/** Every function here is pure: (state, new data) → the next state; the same object if nothing changed. */
+/** Every function in this file is pure, and returns the same state object if nothing changed. */
 
 function withNodes(state: ClusterState, changed: readonly NodeRecord[]): ClusterState {
   const real = changed.filter((node) => state.nodes.byId[node.address] !== node);
@@ -26,7 +26,7 @@ function withNodes(state: ClusterState, changed: readonly NodeRecord[]): Cluster
   return { ...state, nodes: { ids: state.nodes.ids, byId } };
 }
 
-/** CPU is the difference of two samples; it keeps its value until the next sample. */
+/** CPU usage is the difference between two samples, so it keeps its value until the next sample. */
 function withCpu(node: NodeRecord, value: FactValues['cpu']): NodeRecord {
   const percent = cpuPercent(lastValue(node.facts.cpu), value);
   if (percent === null) return node;
@@ -39,20 +39,20 @@ function withMemory(node: NodeRecord, value: FactValues['memory']): NodeRecord {
   return memory === node.shown.memory ? node : { ...node, shown: { ...node.shown, memory } };
 }
 
-/** What follows from the load as it was read: the percentage, and what is shown of it. */
+/** Derives the percentage and the displayed values from a CPU or memory reading. */
 function withLoad(node: NodeRecord, fact: FactName, value: unknown): NodeRecord {
   if (fact === 'cpu') return withCpu(node, value as FactValues['cpu']);
   return fact === 'memory' ? withMemory(node, value as FactValues['memory']) : node;
 }
 
-/** The counters of processor time begin again at every boot: those from before say nothing any more. */
+/** The CPU time counters restart at every boot, so earlier samples are useless. */
 function afterBoot(before: NodeRecord, now: NodeRecord): NodeRecord {
   if (!hasBooted(before, now)) return now;
   const shown = { ...now.shown, cpuPercent: null };
   return { ...now, cpuPercent: null, shown, facts: { ...now.facts, cpu: loading } };
 }
 
-/** Talos tells ages in whole seconds, and the answer takes its time: the same moment is read a little off. */
+/** Talos reports ages in whole seconds and responses take time, so the same moment varies between reads. */
 const sameMomentMs = 5000;
 
 function isSameService(a: Service, b: Service): boolean {
@@ -62,7 +62,7 @@ function isSameService(a: Service, b: Service): boolean {
   return isSameMoment && isDeepStrictEqual(old, current);
 }
 
-/** Whether a fact is unchanged; then its object is kept, and nothing is drawn again. */
+/** An unchanged fact keeps its object, which avoids a redraw. */
 function isSameValue<K extends FactName>(fact: K): (a: FactValues[K], b: FactValues[K]) => boolean {
   if (fact !== 'services') return isDeepStrictEqual;
   return (a, b) => {
@@ -77,7 +77,7 @@ function withFact<K extends FactName>(node: NodeRecord, fact: K, next: Loaded<Fa
   return { ...node, facts: { ...node.facts, [fact]: next } };
 }
 
-/** One answer: the values and errors of one fact, of some nodes, in one step. */
+/** Applies the values and errors of one fact, for several nodes, in a single update. */
 export function applyReading<K extends FactName>(
   state: ClusterState,
   fact: K,
@@ -106,7 +106,7 @@ export function applyReading<K extends FactName>(
   return fact === 'hostname' || fact === 'identity' ? { ...next, nodes: withSharedNames(next.nodes) } : next;
 }
 
-/** Whether nodes answer, as the feed found out. */
+/** Stores the feed's findings about which nodes respond. */
 export function applyContacts(state: ClusterState, contacts: ReadonlyMap<string, Contact>): ClusterState {
   const changed = [...contacts].flatMap(([address, contact]) => {
     const node = state.nodes.byId[address];
@@ -115,11 +115,10 @@ export function applyContacts(state: ClusterState, contacts: ReadonlyMap<string,
   return withNodes(state, changed);
 }
 
-/** The lists that the cluster keeps of itself. */
 export type ListName = 'members' | 'etcdMembers' | 'clusterName';
 export type ListValue<K extends ListName | 'kubernetesNodes'> = ClusterState[K] extends Loaded<infer T> ? T : never;
 
-/** A list of the cluster's own, as one node told it; the node inventory follows from it. */
+/** Stores a cluster-wide list as one node reported it, and updates the node inventory from it. */
 export function applyList<K extends ListName | 'kubernetesNodes'>(
   state: ClusterState,
   name: K,
@@ -136,7 +135,7 @@ export function applyList<K extends ListName | 'kubernetesNodes'>(
   return applyInventory({ ...state, [name]: next }, fixedNodes);
 }
 
-/** Merges the node list with what the cluster says of itself; also after an identity was read. */
+/** Merges the node list with the cluster's own lists. This also runs after a node's identity is read. */
 export function applyInventory(state: ClusterState, fixedNodes: boolean): ClusterState {
   const lists = {
     members: lastValue(state.members),
@@ -150,7 +149,7 @@ export function applyInventory(state: ClusterState, fixedNodes: boolean): Cluste
   return same ? state : { ...state, nodes: merged };
 }
 
-/** A machine has a new address: its row moves there with all its data. */
+/** Moves a machine's row, with all its data, to its new address. */
 export function applyMoved(state: ClusterState, from: string, to: string): ClusterState {
   const { [from]: node, ...others } = state.nodes.byId;
   if (!node || others[to]) return state;

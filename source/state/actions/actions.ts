@@ -22,7 +22,7 @@ export interface Actions {
   readonly retry: () => void;
   readonly skip: () => void;
   readonly close: () => void;
-  /** Starts nothing new, and ends everything that waits for an answer. */
+  /** Prevents new work and cancels everything that is waiting for a response. */
   readonly stop: () => void;
 }
 
@@ -40,7 +40,7 @@ const guarded: Readonly<Record<ActionRequest['kind'], GuardedCommand>> = {
   'restore etcd': 'bootstrap',
 };
 
-/** Caches plans, because a page asks for the same ones many times before anything changes. */
+/** Caches plans, because a page requests the same ones many times before anything changes. */
 function createPlanner({ cluster, surveyStore, input }: ActionOptions): (request: ActionRequest) => ActionPlan {
   let from: readonly unknown[] = [];
   const made = new Map<string, ActionPlan>();
@@ -61,12 +61,12 @@ export function createActions(options: ActionOptions): Actions {
   const listeners = new Set<() => void>();
   const ended = new AbortController();
   let state: ActionState | null = null;
-  /** Only for the current request; answers to others come too late. */
+  /** These effects belong to the current request. Late results of earlier requests are ignored. */
   let effects: ActionEffects | null = null;
-  /** When the current question was asked. */
+  /** The time at which the user was last asked to confirm. */
   let askedAt = 0;
 
-  /** A node that a run has taken down is neither dead nor free. */
+  /** A node that a run has taken down must not be treated as dead or as available. */
   function busyWith({ address, about }: ActionStep): string | null {
     const nodes = [address, about].filter((node) => node !== null);
     return nodes.map(whyBusy).find((reason) => reason !== null) ?? null;
@@ -90,7 +90,7 @@ export function createActions(options: ActionOptions): Actions {
   function takeOn({ state: next, effects: wanted }: ActionAdvance): void {
     const isAsked = next.progress[next.at]?.state === 'confirming' && next.ticket !== state?.ticket;
     if (isAsked) askedAt = now();
-    // The live view refreshes everything afterwards, including the lists.
+    // If any step was started, the live view is refreshed afterwards, including the member lists.
     const wasTouched = next.progress.some(({ startedAt }) => startedAt !== null);
     if (next.isOver && state?.isOver === false && wasTouched) void feed.readNow(ended.signal);
     effects?.sweep(next.ticket);
@@ -115,7 +115,7 @@ export function createActions(options: ActionOptions): Actions {
     takeOn(startAction(planned));
   }
 
-  /** The check is outdated, or the live view has newer data. */
+  /** Returns whether the check has expired, or newer live data now blocks or removes the step. */
   function isOutdated({ plan: { request, steps }, at }: ActionState): boolean {
     if (now() - askedAt >= limits.question) return true;
     const step = plan(request).steps.find(({ key }) => key === steps[at]?.key);

@@ -14,24 +14,23 @@ import { lookForAction } from './look.ts';
 import { changesNodeObject, nodeObjects } from './node-objects.ts';
 import type { ActionOptions } from './options.ts';
 
-/** A step as planned now, and the state of its target before it. */
+/** A freshly planned step, with the state of its target before the step runs. */
 export interface CheckedStep {
   readonly step: ActionStep;
-  /** null if the step is blocked, because then there is nothing to compare. */
+  /** This is null if the step is blocked, because there is then nothing to compare. */
   readonly before: Sight | null;
 }
 
 export interface StepCheck {
   readonly request: ActionRequest;
-  /** As planned before. */
+  /** The step as it was planned earlier. */
   readonly step: ActionStep;
-  /** The request, planned as of now. */
+  /** Plans the request again from the current data. */
   readonly planAnew: () => ActionPlan;
   readonly tell: (words: string) => void;
   readonly signal: AbortSignal;
 }
 
-/** What the Node objects say against the request. */
 function judgeNodes(request: ActionRequest, { word }: ActionStep, nodes: KubernetesReport['nodes']): readonly string[] {
   switch (request.kind) {
     case 'cordon':
@@ -45,7 +44,7 @@ function judgeNodes(request: ActionRequest, { word }: ActionStep, nodes: Kuberne
   }
 }
 
-/** The Node objects, while the plan gets the pods, disruption budgets and storage, too. */
+/** The returned function lists the Node objects, and also saves pods, budgets and storage for the plan. */
 function readForPlan({ readKubernetes, surveyStore, now }: ActionOptions): ActionOptions['listNodes'] {
   return async (kubeconfig, limits) => {
     const value = await readKubernetes(kubeconfig, limits);
@@ -54,19 +53,19 @@ function readForPlan({ readKubernetes, surveyStore, now }: ActionOptions): Actio
   };
 }
 
-/** The plan then says that the replicas are unknown. */
+/** The saved error makes the plan report that the replicas are unknown. */
 function noteUnread({ surveyStore, now }: ActionOptions, message: string): void {
   const error = { kind: 'other', message, hint: null } as const;
   updateSurvey(surveyStore, (survey) => withClusterFact(survey, 'kubernetes', { problem: error }, now()));
 }
 
-/** Lets the plan name the replicas on a machine that is removed. A failure blocks nothing: the machine is gone anyway. */
+/** Lets the plan list the replicas on a removed machine. A failure does not block, as the machine is gone anyway. */
 async function readReplicas(options: ActionOptions, signal: AbortSignal): Promise<void> {
   const found = await nodeObjects(options, signal, readForPlan(options));
   if ('problem' in found && !signal.aborted) noteUnread(options, found.problem);
 }
 
-/** Why Kubernetes would refuse to change a Node object, read now. */
+/** Reads the Node objects and returns the reasons why Kubernetes would refuse the change. */
 async function againstChange(
   options: ActionOptions,
   request: ActionRequest,
@@ -84,9 +83,7 @@ async function againstChange(
   return [`its Node object cannot be read: ${found.problem}; ${elsewhere}`];
 }
 
-/**
- * A machine may have a new address; etcd lists the current one of its member, whatever the live view knows.
- */
+/** The machine may have a new address that the live view lacks, so the addresses listed by etcd are probed. */
 async function againstRemoving(
   { cluster, feed, client, limits }: ActionOptions,
   memberId: string,
@@ -111,7 +108,7 @@ type Findings = Pick<ActionStep, 'blocked' | 'warnings'>;
 
 const blocking = (blocked: readonly string[]): Findings => ({ blocked, warnings: [] });
 
-/** What Kubernetes says about the machine of a member, unless that machine speaks for itself. */
+/** Checks whether Kubernetes still sees the member's machine as ready, unless the machine responds itself. */
 async function findingsOfKubernetes(options: ActionOptions, memberId: string, signal: AbortSignal): Promise<Findings> {
   const state = options.cluster.getState();
   const member = selectMembers(state).find(({ id }) => id === memberId);
@@ -127,14 +124,13 @@ async function findingsOfKubernetes(options: ActionOptions, memberId: string, si
   return blocking(own.some(({ ready }) => ready) ? [stillReady(member.name)] : []);
 }
 
-/** Checks that need fresh data. */
 async function foundAnew(options: ActionOptions, { request, step, signal, tell }: StepCheck): Promise<Findings> {
   tell('reading all nodes again');
   const unread = await readLive(options, signal);
   if (unread !== null) return blocking([unread]);
   // Without quorum, no member lists the others.
   if (['service', 'wipe etcd', 'restore etcd'].includes(request.kind)) return blocking([]);
-  // Changing a Node object does not involve etcd.
+  // The etcd checks are skipped for actions that only change a Node object.
   if (!changesNodeObject(request)) {
     const unlisted = [whyNoList(options)].filter((reason) => reason !== null);
     if (request.kind !== 'remove member') return blocking(unlisted);
@@ -149,7 +145,7 @@ async function foundAnew(options: ActionOptions, { request, step, signal, tell }
   return blocking(await againstChange(options, request, step, signal));
 }
 
-/** Plans a step from values that were read after the call began. */
+/** Plans the step again, using only values that were read after this call started. */
 export async function checkStep(options: ActionOptions, check: StepCheck): Promise<CheckedStep> {
   const { request, step, planAnew, signal } = check;
   const found = await foundAnew(options, check);
@@ -166,10 +162,7 @@ export async function checkStep(options: ActionOptions, check: StepCheck): Promi
   return { step: checked, before: await lookForAction(options, request, checked, signal) };
 }
 
-/**
- * The step with the node id of the machine that responds; blocked if it is another machine than the chosen
- * one.
- */
+/** Adds the ID of the responding machine to the step, or blocks the step if it is not the chosen machine. */
 async function withMachine(
   options: ActionOptions,
   planned: ActionStep,
@@ -178,7 +171,7 @@ async function withMachine(
 ): Promise<ActionStep> {
   const { command, machine } = planned;
   if (command === null || machine === null) return planned;
-  // The live view may know by now which other machine has this address.
+  // The earlier identity is preferred, because the live view may now show another machine at this address.
   const isItsOwn = before.address === command.node && planned.address === command.node;
   const isSameNode = isItsOwn || before.command?.node === command.node;
   const meant = isSameNode && before.machine?.identity ? before.machine : machine;

@@ -13,7 +13,7 @@ import { watchStep } from './look.ts';
 import { cordonObject, deleteObject, drainNode } from './node-objects.ts';
 import type { ActionOptions } from './options.ts';
 
-/** Runs the command of a step, exactly as it was shown, and waits for its end. */
+/** Runs a step's command exactly as it was shown to the user, and waits for it to finish. */
 async function runStep(
   options: ActionOptions,
   request: ActionRequest,
@@ -41,24 +41,25 @@ async function runStep(
 /** Runs the effects of one request. */
 export interface ActionEffects {
   readonly begin: (effect: ActionEffect, plan: ActionPlan) => void;
-  /** Ends a check whose answer is no longer needed. @param ticket - the check that still is */
+  /** Aborts a check whose result is no longer needed. `ticket` identifies the check that is still needed. */
   readonly sweep: (ticket: number) => void;
 }
 
 export interface ActionEffectsOptions {
   readonly options: ActionOptions;
-  /** The request, planned as of now. */
+  /** Plans the request again from the current data. */
   readonly planAnew: () => ActionPlan;
-  /** The result of an effect. */
+  /** Receives the result of an effect. */
   readonly answer: (event: ActionEvent) => void;
-  /** Ends everything. */
+  /** This signal aborts all effects. */
   readonly signal: AbortSignal;
 }
 
 type Of<Type extends ActionEffect['type']> = Extract<ActionEffect, { readonly type: Type }>;
 
 /**
- * Actions for a dead node or a lost etcd, which would harm a live one; they are checked once more after the confirmation.
+ * These actions are for a dead node or a lost etcd and would harm a live one, so they are checked again after the
+ * confirmation.
  */
 const ofTheDead: readonly ActionRequest['kind'][] = ['remove member', 'delete node', 'wipe etcd', 'restore etcd'];
 
@@ -67,7 +68,7 @@ const messageOf = (error: unknown): string => (error instanceof Error ? error.me
 export function createActionEffects(given: ActionEffectsOptions): ActionEffects {
   const { options, planAnew, answer, signal: ended } = given;
   let checking: { readonly ticket: number; readonly abort: () => void } | null = null;
-  /** The target of the current step, as it was when checked. */
+  /** The state of the current step's target at the time of the check. */
   let before: Sight | null = null;
 
   const teller =
@@ -87,12 +88,12 @@ export function createActionEffects(given: ActionEffectsOptions): ActionEffects 
       before = found.before;
       answer({ type: 'checked', ticket, step: found.step });
     } catch (error) {
-      // An internal error must stop it.
+      // An internal error must block the step.
       answer({ type: 'checked', ticket, step: { ...step, blocked: [messageOf(error)] } });
     }
   }
 
-  /** A node that was gone when the question was asked may be back by now. */
+  /** A node that was down when the user was asked to confirm may be back by now. */
   async function whyNotAnyMore({ ticket, step }: Of<'start'>, { request }: ActionPlan): Promise<readonly string[]> {
     if (!ofTheDead.includes(request.kind)) return [];
     const again = { request, step, planAnew, tell: teller(ticket), signal: ended };
@@ -107,7 +108,7 @@ export function createActionEffects(given: ActionEffectsOptions): ActionEffects 
   }
 
   async function run(effect: Of<'start'>, plan: ActionPlan): Promise<CommandEnd> {
-    // Nothing has run yet, so an internal error here must stop it.
+    // Nothing has run yet, so an internal error here must block the step.
     const blocked = await whyNotAnyMore(effect, plan).catch((error: unknown) => [messageOf(error)]);
     if (blocked.length > 0) return { kind: 'refused', words: blocked.join('; ') };
     const other = await whyOtherMachine(effect.step).catch(messageOf);

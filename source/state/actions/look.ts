@@ -35,7 +35,7 @@ async function lookAtService(
   };
 }
 
-/** The nodes as of this check: without a status now, they have none; with one, they respond. */
+/** Updates the nodes from this check. Those with a status count as responding, and the rest lose their status. */
 function nodesSeen(state: ClusterState, statuses: readonly Reading<EtcdStatus>[]) {
   const values = new Map(statuses.flatMap((reading) => [...reading.values]));
   const silent = selectNodes(state.nodes).filter(({ address }) => !values.has(address));
@@ -45,7 +45,7 @@ function nodesSeen(state: ClusterState, statuses: readonly Reading<EtcdStatus>[]
   return { values, nodes: selectNodes(applyContacts(asked, heard).nodes) };
 }
 
-/** The state of etcd as reported by its members now; a hanging one does not delay the others. */
+/** Reads the current state of etcd from its members. A hanging member does not delay the others. */
 async function lookAtEtcd(options: ActionOptions, address: string, signal: AbortSignal): Promise<Sight> {
   const { cluster, feed, client, limits, now } = options;
   const others = selectNodes(cluster.getState().nodes)
@@ -78,7 +78,7 @@ async function lookAtNodeObjects(options: ActionOptions, signal: AbortSignal): P
   };
 }
 
-/** Checks the target of a step once. The live view gets the new data, too. */
+/** Observes a step's target once, and passes the new data on to the live view. */
 export async function lookForAction(
   options: ActionOptions,
   request: ActionRequest,
@@ -86,7 +86,7 @@ export async function lookForAction(
   signal: AbortSignal,
 ): Promise<Sight> {
   if (changesNodeObject(request)) return lookAtNodeObjects(options, signal);
-  // The address in the list may be a virtual IP, which moves.
+  // The command's address is preferred, because the listed one may be a virtual IP, which can move.
   const address = step.command?.node ?? step.address;
   if (address === null) return blindSight(options.now());
   const target = serviceTargetOf(request, step);
@@ -101,7 +101,7 @@ interface StepWatch {
   readonly signal: AbortSignal;
 }
 
-/** How long a service has been seen without a change. */
+/** The returned function gives the time in ms for which the service has been observed unchanged. */
 function createHeld(): (sight: Sight) => number {
   let last: { readonly text: string; readonly since: number } | null = null;
   return ({ service, at }) => {
@@ -111,7 +111,7 @@ function createHeld(): (sight: Sight) => number {
   };
 }
 
-/** Checks until the request has succeeded, cannot succeed any more, or takes too long. */
+/** Polls until the request succeeds, can no longer succeed, or times out. */
 export async function watchStep(
   options: ActionOptions,
   { request, effect, before, tell, signal }: StepWatch,

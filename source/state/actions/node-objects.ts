@@ -20,7 +20,7 @@ function appErrorOf(error: unknown): AppError {
   throw error;
 }
 
-/** @throws AppError if no control plane returns it. */
+/** @throws AppError if no control plane returns a kubeconfig. */
 async function kubeconfigOf(
   { survey, cluster }: Pick<ActionOptions, 'survey' | 'cluster'>,
   signal: AbortSignal,
@@ -30,11 +30,10 @@ async function kubeconfigOf(
   return kubeconfig.value;
 }
 
-/** True if it goes through the Kubernetes API. */
+/** Returns whether the action goes through the Kubernetes API. */
 export const changesNodeObject = ({ kind }: ActionRequest): boolean =>
   ['delete node', 'cordon', 'drain', 'uncordon'].includes(kind);
 
-/** All Node objects; or why they cannot be read. */
 export async function nodeObjects(
   options: ActionOptions,
   signal: AbortSignal,
@@ -49,7 +48,7 @@ export async function nodeObjects(
   }
 }
 
-/** Changes a Node object through the Kubernetes API; logged before and after. */
+/** Changes a Node object through the Kubernetes API, with an audit entry before and after. */
 async function changeObject(
   options: ActionOptions,
   entry: { readonly node: string | null; readonly what: readonly string[] },
@@ -64,7 +63,7 @@ async function changeObject(
     try {
       note({ ...entry, outcome: failure?.message ?? 'done' });
     } catch {
-      // The start is recorded; the cluster shows the result.
+      // The error is ignored, because the start is already logged and the cluster shows the result.
     }
     if (failure === null) return { kind: 'taken' };
     return { kind: lostKinds.includes(failure.kind) ? 'lost' : 'refused', words: failure.message };
@@ -78,9 +77,8 @@ export function deleteObject(options: ActionOptions, name: string, signal: Abort
   return changeObject(options, entry, (kubeconfig, until) => options.deleteNode(kubeconfig, name, until), signal);
 }
 
-/** A Node object and the machine it stands for. */
 interface NodeObject {
-  /** Its name in Kubernetes. */
+  /** The node's name in Kubernetes. */
   readonly name: string;
   readonly address: string | null;
 }
@@ -100,15 +98,14 @@ export function cordonObject(
   );
 }
 
-/** At most this many pods are named. */
 const mostNamed = 3;
 
-/** Trying again does not help. */
+/** Retrying does not help after these failures. */
 const finalKinds: readonly FailureKind[] = ['permission', 'certificate', 'certificate-expired', 'cancelled'];
 
 type Left = Awaited<ReturnType<ActionOptions['evictPods']>>;
 
-/** E.g. "2 pods left: default/web-1, default/db-0 (Cannot evict pod …)". */
+/** Returns text such as "2 pods left: default/web-1, default/db-0", followed by any reason for the delay. */
 function leftWords(left: Left, released: readonly ReleasedPod[] = []): string {
   const held = left.filter(({ refusal }) => refusal !== null);
   const refused = held.find(({ pod }) => !released.some((one) => one.pod === pod));
@@ -122,7 +119,6 @@ function leftWords(left: Left, released: readonly ReleasedPod[] = []): string {
   return `${counted(left.length, 'pod')} left: ${names}${why || wait}`;
 }
 
-/** Cordons a node, and evicts its pods until none is left. */
 export async function drainNode(
   options: ActionOptions,
   node: NodeObject,
@@ -136,13 +132,13 @@ export async function drainNode(
 }
 
 interface DrainedNode extends NodeObject {
-  /** Leaves pods without a controller in place. */
+  /** If set, pods without a controller are not evicted. */
   readonly keepsUnmanaged?: boolean;
-  /** It is normal that these are refused at first. */
+  /** The eviction of these pods is expected to be refused at first. */
   readonly released?: readonly ReleasedPod[];
 }
 
-/** Evicts the pods of a cordoned node until none is left. Each eviction is recorded before it is sent. */
+/** Evicts the pods of a cordoned node until none is left. Each eviction is logged before it is sent. */
 export async function emptyNode(
   options: Pick<ActionOptions, 'survey' | 'cluster' | 'evictPods' | 'note' | 'limits' | 'now'>,
   node: DrainedNode,
@@ -166,7 +162,7 @@ export async function emptyNode(
       const round = { signal, timeoutMs: limits.kubernetes };
       const left = await options.evictPods(kubeconfig, node.name, round, before, node.keepsUnmanaged);
       if (left.length === 0) return { kind: 'taken' };
-      // In the end, the words of the API server count.
+      // After the deadline, the API server's refusal is shown even for pods whose operator was being awaited.
       words = leftWords(left, now() < until ? node.released : []);
     } catch (error) {
       const { kind, message } = appErrorOf(error);

@@ -9,21 +9,21 @@ import type { SurveyReader } from '../preflight/survey.ts';
 import type { SurveyStore } from '../preflight/survey-store.ts';
 import type { ClusterStore } from '../store.ts';
 
-/** The time limits of a request, in ms. */
+/** All values are in ms. */
 interface ActionLimits {
-  /** For the command itself, by kind of request. */
+  /** The timeout of the command itself, by kind of request. */
   readonly command: Readonly<Record<ActionRequest['kind'], number>>;
-  /** For the result to appear after the command. */
+  /** The timeout for the result to appear after the command. */
   readonly watch: Readonly<Record<ActionRequest['kind'], number>>;
-  /** Between two checks. */
+  /** The interval between two checks. */
   readonly look: number;
-  /** For the calls of one check. */
+  /** The timeout for the calls of one check. */
   readonly call: number;
-  /** Of the Kubernetes API, for all that is asked of it at once. */
+  /** The timeout for one batch of Kubernetes API requests. */
   readonly kubernetes: number;
-  /** If its check is older than this, a question is withdrawn and the check repeated. */
+  /** If a confirmation prompt's check is older than this, the prompt is withdrawn and the check is repeated. */
   readonly question: number;
-  /** Between two rounds of evictions. */
+  /** The interval between two rounds of evictions. */
   readonly evict: number;
 }
 
@@ -37,14 +37,14 @@ const usual = {
   cordon: minute,
   drain: minute,
   uncordon: minute,
-  // The machine restarts, and a database can have gigabytes.
+  // These take longer because the machine restarts and a database can be gigabytes in size.
   'wipe etcd': 15 * minute,
   'restore etcd': 30 * minute,
 } as const;
 
 export const actionLimits: ActionLimits = {
   command: { ...usual, drain: 5 * minute },
-  // The order is only in the memory of the machine: if etcd has not started by then, it was forgotten in a restart.
+  // The restore request is held only in the machine's memory. If etcd has not started by then, a restart lost it.
   watch: { ...usual, 'restore etcd': 5 * minute },
   look: second,
   call: 10 * second,
@@ -53,35 +53,32 @@ export const actionLimits: ActionLimits = {
   evict: 2 * second,
 };
 
-/** Until when the API server is asked. */
 export interface ApiLimits {
   readonly signal: AbortSignal;
   readonly timeoutMs: number;
 }
 
-/** What short commands work with. */
 export interface ActionOptions {
   readonly cluster: ClusterStore;
   readonly feed: Pick<Feed, 'askAll' | 'readNow' | 'note'>;
-  /** Audited: every command that changes something is logged before and after it runs. */
+  /** This client is audited, so every command that changes something is logged before and after it runs. */
   readonly client: Client;
-  /** The source of the kubeconfig for deleting a Node object. */
+  /** This provides the kubeconfig for changing a Node object. */
   readonly survey: Pick<SurveyReader, 'readKubeconfig' | 'programVersion'>;
   readonly surveyStore: SurveyStore;
-  /** The cluster as it is known now. */
+  /** Returns what is currently known about the cluster. */
   readonly input: () => PlanInput;
-  /** @throws AppError if it cannot be read; never contains a secret. */
+  /** @throws AppError if the nodes cannot be read. The error never contains a secret. */
   readonly listNodes: (kubeconfig: string, limits: ApiLimits) => Promise<KubernetesReport['nodes']>;
-  /** @throws AppError if the change was refused; never contains a secret. */
+  /** @throws AppError if the change is refused. The error never contains a secret. */
   readonly deleteNode: (kubeconfig: string, name: string, limits: ApiLimits) => Promise<void>;
-  /** @throws AppError if the change was refused; never contains a secret. */
+  /** @throws AppError if the change is refused. The error never contains a secret. */
   readonly setCordon: (kubeconfig: string, name: string, isCordoned: boolean, limits: ApiLimits) => Promise<void>;
-  /** What a drain needs to know. @throws AppError if it cannot be read; never contains a secret. */
+  /** Reads the data that a drain needs. @throws AppError on failure. The error never contains a secret. */
   readonly readKubernetes: (kubeconfig: string, limits: ApiLimits) => Promise<KubernetesReport>;
   /**
-   * Evicts the pods of a node once, with the path of each eviction told before it is sent.
-   *
-   * @returns those that were still there. @throws AppError if that was not possible; never contains a secret.
+   * Runs one round of evictions and returns the pods that were still there. `before` receives each eviction's path
+   * before it is sent. @throws AppError on failure. The error never contains a secret.
    */
   readonly evictPods: (
     kubeconfig: string,
@@ -90,13 +87,13 @@ export interface ActionOptions {
     before: (path: string) => void,
     keepsUnmanaged?: boolean,
   ) => Promise<readonly { readonly pod: string; readonly refusal: string | null }[]>;
-  /** Writes to the audit log, for changes without talosctl. @throws AppError when it cannot be written. */
+  /** Logs a change made without talosctl to the audit log. @throws AppError if the log cannot be written. */
   readonly note: (entry: Omit<AuditEntry, 'cluster'>) => void;
-  /** Why a node is busy, because a run is working on it; null if it is not. */
+  /** Returns a reason if a run is working on the node, and otherwise null. */
   readonly whyBusy: (address: string) => string | null;
-  /** How to open the log of a service on the node with this name. Default: with the key of the live view. */
+  /** Returns a hint on how to open a service's log on the named node. The default names the live view's key. */
   readonly forLog?: ((service: string, node: string) => string) | undefined;
   readonly limits: ActionLimits;
-  /** In ms since the epoch. */
+  /** Returns the time in ms since the epoch. */
   readonly now: () => number;
 }

@@ -25,15 +25,15 @@ import { compareNode, matchedNode } from '../drift/compare-nodes.ts';
 
 export type NotReady = Exclude<ChangeStanding, { readonly kind: 'ready' }>;
 
-/** A new configuration as a text, with what it does not bring. */
+/** A node's new configuration text, with notes on what it does not apply. */
 export interface NewText {
   readonly text: string;
   readonly notes: readonly string[];
-  /** What the node has, if the text has the same in another form: then only values that differ are changes. */
+  /** The node's configuration converted to the layout of `text`, if needed, so that only values count as changes. */
   readonly inForm?: readonly ConfigurationDocument[] | undefined;
-  /** What only the node has and keeps, by place. */
+  /** The paths of values that only the node has, which are kept. */
   readonly stays?: readonly string[] | undefined;
-  /** What an upgrade would install instead. */
+  /** The target of an upgrade, for differences that applying cannot resolve. */
   readonly upgrade?: UpgradeTarget | undefined;
 }
 
@@ -43,7 +43,7 @@ export const notReady = (reason: string, remedy: string | null = null): NotReady
   remedy,
 });
 
-/** From a folder that was read only in part, nobody knows what the node should get. */
+/** A partly read folder does not determine the node's whole configuration, so nothing is applied. */
 const inPart = ({ reason, next }: MissingPart): NotReady => ({
   kind: 'blocked',
   reason: `only part of the folder could be read, so nothing is applied: ${reason}`,
@@ -54,7 +54,6 @@ const inPart = ({ reason, next }: MissingPart): NotReady => ({
 const asRemedy = (sentence: string): string =>
   `${sentence.slice(0, 1).toLowerCase()}${sentence.slice(1).replace(/\.$/, '')}`;
 
-/** Why the folder has no configurations. */
 function whyNoFolder(reading: Exclude<MatchedFolder, { readonly kind: 'matched' }>): NotReady {
   switch (reading.kind) {
     case 'none':
@@ -80,15 +79,15 @@ export type MatchedFolder =
   | { readonly kind: 'unconfirmed' }
   | ({ readonly kind: 'matched' } & Matches<FolderConfiguration>);
 
-/** Takes long with hundreds of nodes: to be done once for all of them. */
+/** This is slow with hundreds of nodes, so call it once for all of them. */
 export function matchFolder(reading: FolderReading, nodes: readonly NodeRecord[]): MatchedFolder {
   if (reading.kind !== 'read') return reading;
-  // Even a script may mean something else than it seems to: it is read, not run.
+  // The user must confirm assignments even if they come from a script, because scripts are parsed, not run.
   if (reading.assignments?.isConfirmed === false) return { kind: 'unconfirmed' };
   return { kind: 'matched', ...matchNodes(reading.entries, nodes.map(matchedNode)) };
 }
 
-/** The configuration of the folder for a node; or why there is none. */
+/** Returns the folder's configuration for a node, or the reason why there is none. */
 function entryFor(
   { entries, ambiguous }: Matches<FolderConfiguration>,
   { address }: NodeRecord,
@@ -101,7 +100,7 @@ function entryFor(
   return { kind: 'left out', reason: 'no file in the folder' };
 }
 
-/** What a node has, with the text of its disk; before Talos 1.10, the active one. Full of secrets. */
+/** `kept` is the text saved on the node's disk, or the active text before Talos 1.10. It contains secrets. */
 export interface Kept extends NodeConfigurations {
   readonly kept: string;
 }
@@ -114,7 +113,7 @@ export interface FromFolderInput {
   readonly publicKeyOf: PublicKeyOf;
 }
 
-/** E.g. "machine.nodeLabels.gpu"; of a list, the entry: "machine.certSANs: lab.example". */
+/** Returns a path such as "machine.nodeLabels.gpu", or "machine.certSANs: lab.example" for a list entry. */
 function ownPlace(difference: Difference): string {
   const { path, node } = difference;
   const isEntry = typeof path.at(-1) === 'object' && typeof node === 'string';
@@ -122,10 +121,10 @@ function ownPlace(difference: Difference): string {
   return sanitizeLine(text);
 }
 
-/** The fields that are another on the node, though nobody chose what the folder has: talosctl generated it. */
+/** Returns the differing fields whose value in the folder is only a default that talosctl generated. */
 const unchosen = ({ hasDefaults, placeOf }: FolderConfiguration, differences: readonly Difference[]) =>
   differences
-    // What only the node has is still there, unless a patch deletes it or the default is a shorter list.
+    // Values that only the node has are already kept, unless a patch deletes them or the default list is shorter.
     .filter(({ folder, path }) => folder !== undefined || path.some((step) => typeof step !== 'string'))
     .filter((one) => hasDefaults && !one.isSecret && !placeOf?.(one))
     .map(({ kind, name, path }) => {
@@ -133,7 +132,7 @@ const unchosen = ({ hasDefaults, placeOf }: FolderConfiguration, differences: re
       return { kind, name, path: (end === -1 ? path : path.slice(0, end)) as readonly string[] };
     });
 
-/** The folder's documents, with the Kubernetes images that must stay as the node has them. */
+/** Returns the folder's documents, but with the node's values for the Kubernetes images that must not change. */
 function withOwnImages(
   folder: readonly ConfigurationDocument[],
   kept: readonly ConfigurationDocument[],
@@ -147,7 +146,7 @@ function withOwnImages(
   return withOwnAt(folder, kept, [...headers, ...places]);
 }
 
-/** What a node should have: unless the user wants that to be removed, also what the folder does not mention. */
+/** Values that the folder does not mention are kept, unless the user asked to remove them. */
 function wantedFor(input: FromFolderInput, entry: FolderConfiguration) {
   const { node, there, task, publicKeyOf } = input;
   const { documents: read, drift, missing } = compareNode(node, entry, there, publicKeyOf);
@@ -169,8 +168,8 @@ function wantedFor(input: FromFolderInput, entry: FolderConfiguration) {
 }
 
 /**
- * What the node has, in the form of the folder: Talos refuses old and new form together, so what the folder has in documents of its own
- * must leave the main document.
+ * Converts the node's configuration to the folder's layout. Talos rejects a mix of the old and new forms, so settings
+ * that have their own document in the folder must leave the main document.
  */
 function inFormOf({ documents: folder }: FolderConfiguration, node: NodeRecord, there: Kept): Kept {
   const kept = keptOf(there);
@@ -187,8 +186,8 @@ function inFormOf({ documents: folder }: FolderConfiguration, node: NodeRecord, 
 }
 
 /**
- * What a node would have with the values of the folder: its own configuration, changed where the two differ. So the folder needs no
- * secrets, and comments stay.
+ * Edits the node's own configuration wherever it differs from the folder. This way the folder needs no secrets, and
+ * comments are preserved.
  */
 export function textFromFolder(input: FromFolderInput): NewText | NotReady {
   const { folder, node, task } = input;

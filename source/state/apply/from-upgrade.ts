@@ -12,17 +12,20 @@ import { changedConfiguration } from '../../talosctl/parse/changed-configuration
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { type Kept, type NewText, type NotReady, notReady } from './from-folder.ts';
 
-/** A manifest may have any name. */
+/** The text is sanitised because a manifest can have any name. */
 const shownUse = (use: RemovedUse): string => sanitizeLine(removedText(use));
 
-/** What the new minor no longer knows: with such a setting a component does not start, and Talos cannot apply such a manifest. */
+/**
+ * Finds settings and manifests that the new Kubernetes minor has removed. Such a setting stops its component from
+ * starting, and Talos cannot apply such a manifest.
+ */
 function removedBy(
   documents: readonly ConfigurationDocument[],
   { to, part }: KubernetesUpgrade,
   role: Role | null,
   running: string | null,
 ): { readonly settings: readonly string[]; readonly notes: readonly string[] } {
-  // A kubelet that is down does not tell its version.
+  // A kubelet that is down does not report its version, so the configured image's tag is used.
   const version = running ?? parseImage(imageIn(documents, 'kubelet') ?? '')?.tag ?? '';
   const [from, minor] = [minorOf(version), minorOf(to)];
   if (from === null || minor === null || compareMinors(from, minor) >= 0) return { settings: [], notes: [] };
@@ -42,7 +45,7 @@ function removedBy(
   };
 }
 
-/** Why this Talos cannot run that Kubernetes; null if it can, undefined if that is unknown. */
+/** Returns a blocker if this Talos cannot run the Kubernetes version, null if it can, or undefined if unknown. */
 function againstTalos(
   talos: string,
   kubernetes: string | null,
@@ -60,7 +63,7 @@ function againstTalos(
   return compareMinors(minor, range.oldest) < 0 ? notReady(works, 'choose a newer version') : null;
 }
 
-/** What a node has, with the Kubernetes images of an upgrade; all else stays as it is. */
+/** Returns the node's configuration with only the Kubernetes images changed. */
 export function textFromUpgrade(
   upgrade: KubernetesUpgrade,
   node: NodeRecord,

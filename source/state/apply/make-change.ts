@@ -24,15 +24,15 @@ import { sanitizeLine } from '../../text/sanitize.ts';
 import { matchedNode } from '../drift/compare-nodes.ts';
 import type { NewText } from './from-folder.ts';
 
-/** Each is a process of its own. */
+/** The number is limited because each validation runs in its own process. */
 const atOnce = 4;
 
-/** Why a configuration is not valid, or why that is unknown; null if it is valid. */
+/** `refused` explains why a configuration is invalid and `unchecked` why that is unknown. Null means valid. */
 type Checked = { readonly problem: string } | { readonly unchecked: string } | null;
 
 interface CheckOptions {
   readonly run: RunProgram;
-  /** The talosctl on this machine for nodes of this version, with its own version. */
+  /** Returns the local talosctl to use for nodes of this Talos version, and that talosctl's version. */
   readonly programFor: (talosVersion: string | null) => {
     readonly talosctl: Program;
     readonly version: string | null;
@@ -45,7 +45,7 @@ export type CheckText = (
   signal: AbortSignal,
 ) => Promise<Checked>;
 
-/** Identifies a configuration without what only tells the node from others. */
+/** The hash ignores the node's hostname and addresses, so similar nodes share a result. */
 function keyOf(text: string, node: NodeRecord): string {
   const { hostname, addresses } = matchedNode(node);
   const own = [hostname, node.address, ...addresses].filter((one) => one !== null && one !== '');
@@ -58,7 +58,7 @@ function isOlder(talosctl: string | null, talos: string | null): boolean {
   return own === null || its === null || minorDistance(own, its) > 0;
 }
 
-/** Has talosctl check new configurations before a node gets them; those that differ only in name and address once. */
+/** Validates configurations with talosctl. Those that differ only in hostname and address are validated once. */
 export function createCheck({ run, programFor }: CheckOptions): CheckText {
   const turn = pLimit(atOnce);
   const known = new Map<string, { readonly made: Promise<Checked>; readonly signal: AbortSignal }>();
@@ -69,7 +69,7 @@ export function createCheck({ run, programFor }: CheckOptions): CheckText {
     const validate = (one: string) => validateConfiguration(one, platform, { talosctl, run, signal });
     const mistakes = await validate(text);
     if ('problem' in mistakes) return { unchecked: mistakes.problem };
-    // It reads no further.
+    // talosctl stops reading at the first thing that it does not recognise.
     const unknown = mistakes.find(({ isUnknown }) => isUnknown);
     if (unknown && isOlder(version, talosVersion)) return { unchecked: unknown.reason };
     if (mistakes.length === 0) return null;
@@ -85,7 +85,7 @@ export function createCheck({ run, programFor }: CheckOptions): CheckText {
     if (before && !before.signal.aborted) return before.made;
     const entry = { made: turn(() => check(text, there, signal)), signal };
     known.set(key, entry);
-    // What could not be run is tried again.
+    // An inconclusive result is not cached, so the validation is retried.
     void entry.made.then((checked) => {
       if (checked && 'unchecked' in checked && known.get(key) === entry) known.delete(key);
     });
@@ -93,7 +93,6 @@ export function createCheck({ run, programFor }: CheckOptions): CheckText {
   };
 }
 
-/** Of a value, in characters. */
 const longest = 60;
 
 function shortValue(value: unknown): string {
@@ -103,7 +102,7 @@ function shortValue(value: unknown): string {
   return text.length > longest ? `${text.slice(0, longest)}…` : text;
 }
 
-/** E.g. "machine.sysctls.vm.swappiness: 60 → 10". */
+/** Returns a line such as "machine.sysctls.vm.swappiness: 60 → 10". */
 function changeLine(difference: Difference): string {
   const { folder, node, isSecret } = difference;
   const place = placeText(difference);
@@ -123,16 +122,15 @@ type Documents = readonly ConfigurationDocument[];
 /** A new configuration that can be sent to its node. */
 export interface MadeChange {
   readonly standing: Extract<ChangeStanding, { readonly kind: 'ready' }>;
-  /** The whole configuration, full of secrets: only the node may get it. */
+  /** The whole configuration. It contains secrets, so it must only be sent to the node. */
   readonly text: string;
   readonly replacement: Replacement;
 }
 
-/** What this program shows in place of a secret, or somebody else. */
+/** Detects the placeholders that this program or another tool shows instead of a secret. */
 const isStandIn = (value: unknown): boolean =>
   isOpenValue(value) || (typeof value === 'string' && (value.includes(hiddenMark) || resemblesPlaceholder(value)));
 
-/** The places of values that only stand for others. */
 const standInsIn = (documents: Documents): readonly string[] =>
   documents.flatMap(({ kind, name, value: whole }) => {
     const placesIn = (value: unknown, path: readonly string[]): readonly string[] => {
@@ -144,15 +142,15 @@ const standInsIn = (documents: Documents): readonly string[] =>
   });
 
 interface ChangeInput extends NewText {
-  /** What the node has on its disk. */
+  /** The configuration that is saved on the node's disk. */
   readonly kept: readonly ConfigurationDocument[];
   readonly talosVersion: string | null;
   readonly publicKeyOf: PublicKeyOf;
 }
 
-/** Why a node must not get these documents; null if it may. */
+/** Returns the reason why the node must not receive these documents, or null if it may. */
 function whyNot(documents: Documents, kept: Documents, talosVersion: string | null) {
-  // Every machine has this one. What was read is written back whole.
+  // Every machine has this token. If it is hidden, writing the configuration back would overwrite the secrets.
   if (isOpenValue(valueAt(kept, 'v1alpha1', 'machine', 'token'))) {
     return {
       reason: 'its secrets are hidden from this talosconfig, and would be lost',
@@ -177,17 +175,17 @@ function whyNot(documents: Documents, kept: Documents, talosVersion: string | nu
     : { reason: `Talos ${talosVersion} does not know ${unknown}`, remedy: 'upgrade the node first' };
 }
 
-/** The new documents that only take over settings of the node, in a line; none if there is no such document. */
+/** Returns a line that counts the new documents which only take over existing settings, if there are any. */
 function movedLines(inForm: Documents, kept: Documents): readonly string[] {
   const { length } = inForm.filter((one) => !kept.some(({ kind, name }) => kind === one.kind && name === one.name));
   return length === 0 ? [] : [`settings move to ${counted(length, 'new document')}, with the same values`];
 }
 
-/** Whether something goes from the node: also an entry of a list that another one replaces, e.g. a time server. */
+/** Replacing a list entry, such as a time server, also counts as a removal. */
 const takesAway = ({ folder, node, path }: Difference): boolean =>
   folder === undefined || (typeof path.at(-1) === 'object' && node !== undefined && typeof node !== 'object');
 
-/** What changes with a new configuration; or why there is nothing to apply. */
+/** Returns the changes that a new configuration makes, or the reason why there is nothing to apply. */
 export function makeChange(input: ChangeInput): MadeChange | Exclude<ChangeStanding, { readonly kind: 'ready' }> {
   const { text, kept, inForm = kept, talosVersion, notes, stays, upgrade, publicKeyOf } = input;
   const read = readDocuments(text);

@@ -19,32 +19,32 @@ import type { Kept, MatchedFolder, NewText, NotReady } from './from-folder.ts';
 import { type CheckText, type MadeChange, makeChange } from './make-change.ts';
 import { digestsOf, type ReadNodesOptions, readKept, whyPending } from './node-has.ts';
 
-/** A configuration is some 10 kB, twice, and talosctl reads one node after another: more take too long where all is slow. */
+/** talosctl reads nodes one by one, two 10 kB configurations each, so larger calls take too long on a slow link. */
 const nodesPerCall = 10;
 
 export interface NewConfigurationsOptions extends ReadNodesOptions {
   readonly cluster: ClusterStore;
   readonly surveyStore: SurveyStore;
   readonly publicKeyOf: PublicKeyOf;
-  /** Reads the folder of configurations, or has it rendered. */
+  /** Reads or renders the configuration folder. */
   readonly readFolder: (cluster: ClusterState, signal: AbortSignal) => Promise<FolderReading>;
   readonly checkText: CheckText;
-  /** What the user has edited for a node. @param kept - the text that the node has */
+  /** Returns the user's edited configuration for a node. `kept` is the node's current text. */
   readonly editedText: (address: string, kept: string) => Promise<NewText | NotReady>;
   readonly releases: ReleaseTable;
 }
 
-/** The new configurations of nodes. Their texts are full of secrets and stay in memory. */
+/** Builds the nodes' new configurations. The texts contain secrets, so they are only held in memory. */
 export interface NewConfigurations {
-  /** Makes them for a plan. What is known about each node is in the survey. */
+  /** Builds the configurations for a plan, and stores each node's status in the survey. */
   readonly make: (task: ApplyTask, addresses: readonly string[], signal: AbortSignal) => Promise<void>;
-  /** Makes one again, right before it is applied. */
+  /** Rebuilds a node's configuration just before it is applied. */
   readonly prepare: (task: ApplyTask, address: string, signal: AbortSignal) => Promise<MadeChange | NotReady>;
-  /** Takes the one that is on trial from its node. @returns why that is not possible; null if it was */
+  /** Fetches the configuration that is on trial from the node. Returns null on success, or else the reason. */
   readonly takeActive: (address: string, replacement: Replacement, signal: AbortSignal) => Promise<string | null>;
-  /** What `prepare` or `takeActive` has found last; null: nothing. */
+  /** Returns the text from the last `prepare` or `takeActive` for the node, or null if there is none. */
   readonly textFor: (address: string) => string | null;
-  /** The digests of what a node has; undefined if it cannot be read. */
+  /** Returns the digests of the node's configurations, or undefined if they cannot be read. */
   readonly digests: (
     address: string,
     replacement: Replacement,
@@ -54,7 +54,7 @@ export interface NewConfigurations {
 
 interface Source {
   readonly task: ApplyTask;
-  /** null: they do not come from a folder. */
+  /** This is null if the configurations do not come from a folder. */
   readonly folder: MatchedFolder | null;
 }
 
@@ -62,14 +62,14 @@ const otherForm = 'if only the node has the old form of a setting, remove that: 
 
 const newForm = 'convert the folder to the node’s form: talos-tui convert';
 
-/** What to do about a configuration that Talos refuses. @param stays - the places that only the node has */
+/** Suggests a fix for a configuration that Talos rejects. `stays` lists the paths that only the node has. */
 export function remedyFor(refused: string, stays: readonly string[]): string | null {
   const place = /\.((?:machine|cluster)\.[\w.]+)/.exec(refused)?.[1] ?? '';
   if (stays.some((one) => one.startsWith(place))) return otherForm;
   return refused.includes('already set in v1alpha1') ? newForm : null;
 }
 
-/** A new configuration that talosctl has checked, too: the node would refuse what is not valid. */
+/** Validates the change with talosctl first, because the node would reject an invalid configuration. */
 async function whenChecked(
   { checkText }: NewConfigurationsOptions,
   made: MadeChange,
@@ -87,7 +87,7 @@ async function whenChecked(
   return { ...made, standing: { kind: 'ready', change: { ...change, notes: [...change.notes, note] } } };
 }
 
-/** A folder or an edit may change the Kubernetes version, too. */
+/** A folder or an edit can change the Kubernetes version too, so it needs the same checks as an upgrade. */
 async function withCheckedVersions(
   { cluster }: NewConfigurationsOptions,
   task: ApplyTask,
@@ -97,7 +97,7 @@ async function withCheckedVersions(
 ): Promise<NewText | NotReady> {
   if ('kind' in made || task.upgrade || made.text === there.kept) return made;
   const read = readDocuments(made.text);
-  // What is not valid is refused later.
+  // An invalid configuration is rejected later.
   if (!('documents' in read)) return made;
   const { checkVersions } = await import('../../domain/upgrade-k8s/version-changes.ts');
   const controlPlanes = selectNodes(cluster.getState().nodes).filter(isControlPlane);
@@ -125,7 +125,7 @@ async function changeOf(
   if ('kind' in there) return there;
   const pending = whyPending(there);
   if (pending) return pending;
-  // Few starts need them, and they need the rules of the new documents.
+  // These modules load lazily, because they are rarely needed and pull in the rules for the new documents.
   const text = task.upgrade
     ? (await import('./from-upgrade.ts')).textFromUpgrade(task.upgrade, node, there, options.releases)
     : folder
@@ -138,13 +138,13 @@ async function changeOf(
   return 'standing' in change ? whenChecked(options, change, { node, kept: there.kept }, signal) : change;
 }
 
-/** Why a node does not respond; null if it does, or only its last answer is missing. */
+/** Returns why a node is not responding, or null if it responds or has only missed its last response. */
 function whySilent({ nodes }: ClusterState, address: string): string | null {
   const node = nodes.byId[address];
   return node && isSilent(node) ? (node.contact.error?.message ?? 'not responding') : null;
 }
 
-/** Makes the configuration of each node, and hands it on as soon as it is there. */
+/** Builds each node's configuration and passes it to `onResult` as soon as it is ready. */
 async function makeEach(
   options: NewConfigurationsOptions,
   task: ApplyTask,
@@ -159,11 +159,11 @@ async function makeEach(
     return;
   }
   const reading = task.source === 'folder' ? await options.readFolder(before, signal) : null;
-  // Reading the folder may take long.
+  // The state is read again, because reading the folder can take a long time.
   const state = options.cluster.getState();
   const folder = reading && (await import('./from-folder.ts')).matchFolder(reading, selectNodes(state.nodes));
   const known = addresses.filter((address) => state.nodes.byId[address]);
-  // One that does not respond would hold up the others of its call. Alone it is asked: it may be back.
+  // An unresponsive node would delay the others in its call. A single node is still tried, as it may be back.
   const silent = known.length === 1 ? [] : known.filter((address) => whySilent(state, address) !== null);
   for (const address of silent) {
     const reason = `its configuration cannot be read: ${whySilent(state, address)}`;
@@ -181,7 +181,7 @@ async function makeEach(
     for (const [address, own] of there) {
       if (signal.aborted) return;
       making.push(makeOne(address, own));
-      // Keys are read between two nodes.
+      // Yielding between nodes lets key presses be handled.
       await new Promise((resolve) => setImmediate(resolve));
     }
     await Promise.all(making);

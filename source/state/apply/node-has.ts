@@ -10,7 +10,7 @@ export interface ReadNodesOptions {
   readonly channel: Pick<Channel, 'askAll'>;
 }
 
-/** What these nodes have, by address; or why that is unknown. */
+/** Returns each node's configuration by address, or the reason why it cannot be read. */
 export async function readKept(
   { client, channel }: ReadNodesOptions,
   addresses: readonly string[],
@@ -28,7 +28,7 @@ export async function readKept(
   return new Map(found);
 }
 
-/** @param replacement - as a journal has it */
+/** `replacement` holds the digests as a journal recorded them. */
 export function digestsOf(
   { active, disk }: NodeConfigurations,
   replacement?: Replacement,
@@ -38,14 +38,14 @@ export function digestsOf(
   return { active: used ?? null, disk: kept ?? null };
 }
 
-/** What keeps the node from a new configuration. It compares more strictly than the page of differences: by every value. */
+/** Detects a trial or staged configuration. Unlike the differences page, this compares every value. */
 export function pendingOn(there: NodeConfigurations): Pending | null {
   const { active, disk } = digestsOf(there);
   if (disk === null || active === null || active === disk) return null;
   return newerOf(there);
 }
 
-/** Why nothing new may be applied now: it would end somebody else's trial, or drop what is staged. null: it may. */
+/** Returns a blocker if applying now would end another trial or drop a staged configuration, or else null. */
 export function whyPending(there: NodeConfigurations): NotReady | null {
   const pending = pendingOn(there);
   if (pending === null) return null;

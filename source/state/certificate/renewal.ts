@@ -13,7 +13,7 @@ import type { ClusterStore } from '../store.ts';
 export type RenewalState =
   | { readonly kind: 'idle' }
   | { readonly kind: 'running' }
-  /** The talosconfig has the new certificate; `backup` is the old file. */
+  /** The talosconfig has the new certificate, and `backup` is the path of the old file. */
   | { readonly kind: 'done'; readonly backup: string | null }
   /** The talosconfig is unchanged. */
   | { readonly kind: 'failed'; readonly problem: string; readonly hint: string | null };
@@ -22,12 +22,12 @@ export type RenewalState =
 export interface Renewal {
   getState(): RenewalState;
   subscribe(listener: () => void): () => void;
-  /** The control plane that makes the new one; null if none responds. */
+  /** Returns the control plane that will issue the new certificate, or null if none responds. */
   controlPlane(): string | null;
   start(): void;
-  /** Forgets the last result. */
+  /** Clears the last result. */
   reset(): void;
-  /** Cancels it; the talosconfig is replaced whole or not at all. */
+  /** Cancels the renewal. The talosconfig is either replaced completely or left unchanged. */
   close(): Promise<void>;
 }
 
@@ -40,9 +40,9 @@ export interface RenewalOptions {
   /** Puts the new certificate into the text of the talosconfig. @throws AppError */
   readonly replaceIn: (text: string, made: string) => Promise<string>;
   readonly writers: FileWriters;
-  /** Why a file could not be written. @throws the error itself if it is not from the file system */
+  /** Explains why a file could not be written. @throws the error itself if it is not a file system error. */
   readonly fileWords: (error: unknown) => { readonly why: string; readonly next: string };
-  /** The old file is kept under its name with this behind it. */
+  /** Returns the suffix that is appended to the old file's name for the backup. */
   readonly backupEnding: () => string;
 }
 
@@ -59,7 +59,7 @@ export function createRenewal(options: RenewalOptions): Renewal {
       (node) => node.contact.state === 'answering' && roleOfNode(node) === 'controlplane',
     )?.address ?? null;
 
-  /** @returns the text of the new talosconfig. @throws AppError */
+  /** Returns the text of the new talosconfig. @throws AppError */
   const make = (node: string, roles: readonly string[]): Promise<string> =>
     inPrivateFolder(async (folder) => {
       let file = '';
@@ -68,7 +68,7 @@ export function createRenewal(options: RenewalOptions): Renewal {
       const { values, errors, endpointFailure } = await channel.askAll(
         [node],
         (_, via) => {
-          // Through another endpoint, it must not find what the first try left.
+          // Each attempt uses a new file, so a retry through another endpoint does not find the first one's output.
           tries += 1;
           file = path.join(folder, `talosconfig-${tries}`);
           return client.createTalosconfig(node, roles, file, via);

@@ -11,24 +11,23 @@ interface Source<S> {
 }
 
 export interface OwnWorkOptions {
-  /** null: there is none. */
+  /** This is null if runs are not available. */
   readonly run: Source<RunView> | null;
-  /** null: there are none. */
+  /** This is null if actions are not available. */
   readonly actions: Source<ActionState | null> | null;
-  /** In ms since the epoch. */
+  /** Returns the time in ms since the epoch. */
   readonly now: () => number;
 }
 
-/** What is done to a node: whether it then stays down. */
 type Work = readonly [address: string, staysDown: boolean];
 
 interface Touched {
   readonly staysDown: boolean;
-  /** null: not yet. */
+  /** This is null while the operation is in progress. */
   readonly endedAt: number | null;
 }
 
-/** After that a node should be well again, in ms. */
+/** A node should be healthy again this long after an operation ends. */
 const graceMs = 60_000;
 
 function ofRun(view: RunView | undefined): readonly Work[] {
@@ -44,9 +43,8 @@ function ofActions(state: ActionState | null): readonly Work[] {
 }
 
 /**
- * Knows which changes the user has caused here: reboots, upgrades, restarted services.
- *
- * @returns asked with the address of a node, or "etcd"; null: it is not the user's work
+ * Tracks the changes that the user caused here, such as reboots, upgrades and service restarts. The returned function
+ * takes a node's address or "etcd", and returns null if the user did not cause the change.
  */
 export function followOwnWork({ run, actions, now }: OwnWorkOptions) {
   const touched = new Map<string, Touched>();

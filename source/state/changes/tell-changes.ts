@@ -5,7 +5,7 @@ import type { ClusterState } from '../cluster.ts';
 import { memoize, selectEtcd, selectNodes } from '../selectors.ts';
 import type { ClusterStore } from '../store.ts';
 
-/** By the address of the node, and "etcd"; null while nothing is known of it. */
+/** The key is a node's address or "etcd". A value is null while that health is unknown. */
 type Looks = ReadonlyMap<string, HealthLook | null>;
 
 const lookOf = memoize(lookOfNode);
@@ -17,33 +17,33 @@ const looksOf = memoize((nodes: ClusterState['nodes']) =>
   }),
 );
 
-/** The same object as long as the nodes and etcd are the same. */
+/** Returns the same object as long as the nodes and etcd are unchanged. */
 export const selectLooks = (state: ClusterState): Looks => looksOf(state.nodes)(selectEtcd(state));
 
-/** `wait`: ask again soon. `drop`: the user knows. */
+/** `wait` means that the decision is repeated soon, and `drop` that the user already knows of the change. */
 export type WhatToDo = 'tell' | 'wait' | 'drop';
 
 export interface ChangesOptions {
   readonly cluster: Pick<ClusterStore, 'getState' | 'subscribe'>;
-  /** How long a change must last, in ms. */
+  /** A change must last this long before it is reported. */
   readonly steadyMs: number;
-  /** What follows within this time is told together with the first change, in ms. */
+  /** Changes that follow within this time are reported together with the first one. */
   readonly gatherMs: number;
-  /** The least time between two calls of `tell`, in ms. */
+  /** The minimum time between two reports. */
   readonly pauseMs: number;
-  /** Whether nodes that appear later are changes. If not, what is first known of anything is none. */
+  /** Whether a node that appears later counts as a change. If not, its first known state is not reported. */
   readonly tellsNew: boolean;
-  /** Asked for each change that has lasted; the key is the address of a node, or "etcd". */
+  /** This is called for each change that has lasted long enough. The key is a node's address or "etcd". */
   readonly whatToDo: (key: string, change: NoticedChange) => WhatToDo;
   readonly tell: (changes: readonly NoticedChange[]) => void;
 }
 
-/** When a change that has to wait is looked at again, in ms. */
+/** A postponed change is considered again after this delay. */
 const againMs = 10_000;
 
 type Book = Map<string, Followed<HealthLook>>;
 
-/** A machine with a new address is still the same one. */
+/** A machine keeps its tracked state when its address changes. */
 function underNewAddresses(book: Book, moved: ClusterState['moved'], looks: Looks): Book {
   const newKey = (key: string): string => {
     const next = moved[key];
@@ -52,13 +52,12 @@ function underNewAddresses(book: Book, moved: ClusterState['moved'], looks: Look
   return new Map([...book].map(([key, followed]) => [newKey(key), followed]));
 }
 
-/** @param tellsNew - whether something new is a change */
 function updated(book: Book, looks: Looks, at: number, steadyMs: number, tellsNew: boolean): Book {
   const next = new Map<string, Followed<HealthLook>>();
   for (const key of new Set([...book.keys(), ...looks.keys()])) {
     const before = book.get(key);
     const look = looks.get(key);
-    // What is unknown for now stays as it was.
+    // While the health is unknown, the previous state is kept.
     const followed = look === null ? before : follow(before, look ?? null, at, steadyMs);
     if (!followed || (followed.now === null && followed.told === null)) continue;
     next.set(key, before || tellsNew ? followed : asTold(followed));
@@ -66,16 +65,12 @@ function updated(book: Book, looks: Looks, at: number, steadyMs: number, tellsNe
   return next;
 }
 
-/**
- * Tells what changes on the nodes and in etcd, once it has lasted. What is known at the start is not a change.
- *
- * @returns ends it
- */
+/** Reports lasting changes to the nodes and etcd after the initial state. Returns a function that stops this. */
 export function tellChanges(options: ChangesOptions): () => void {
   const { cluster, steadyMs, gatherMs, pauseMs, tellsNew, whatToDo, tell } = options;
   let seen = selectLooks(cluster.getState());
   let book = updated(new Map(), seen, Date.now(), steadyMs, false);
-  /** When to look again at what has to wait. */
+  /** This holds the time at which each postponed change is considered again. */
   const waiting = new Map<string, number>();
   let toldAt = Number.NEGATIVE_INFINITY;
   let timer: NodeJS.Timeout | undefined;
@@ -91,7 +86,7 @@ export function tellChanges(options: ChangesOptions): () => void {
     timer = setTimeout(tellDue, Math.max(0, due - Date.now()));
   };
 
-  /** @returns the change, if it is to be told */
+  /** Returns the change if it should be reported now. */
   const settle = (key: string, followed: Followed<HealthLook>, at: number): NoticedChange | null => {
     const change = { before: followed.told, now: followed.now, since: beganAt(followed) };
     const wanted = whatToDo(key, change);

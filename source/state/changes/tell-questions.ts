@@ -3,18 +3,14 @@ import type { RunView } from '../run/run-view.ts';
 
 interface QuestionsOptions {
   readonly run: { getState(): RunView; subscribe(listener: () => void): () => void };
-  /** How long the user has been away, in ms. */
+  /** Returns how long the user has been away. */
   readonly awayMs: () => number;
-  /** Somebody who has been away for this long is told, in ms. */
+  /** The user is notified after being away for this long. */
   readonly patienceMs: number;
   readonly tell: (words: string) => void;
 }
 
-/**
- * Tells once for each question of a run that it waits, if the user does not answer.
- *
- * @returns ends it
- */
+/** Notifies the user once for each unanswered question of a run. Returns a function that stops this. */
 export function tellQuestions({ run, awayMs, patienceMs, tell }: QuestionsOptions): () => void {
   let open: string | null = null;
   let timer: NodeJS.Timeout | undefined;
@@ -29,7 +25,7 @@ export function tellQuestions({ run, awayMs, patienceMs, tell }: QuestionsOption
 
   const look = (): void => {
     const view = run.getState();
-    // Another talos-tui asks its own user.
+    // A run that another talos-tui owns prompts that process's user instead.
     const awaited = view.kind === 'ours' ? awaitedAnswer(view.run.state) : null;
     const key = awaited?.key ?? null;
     if (key === open) return;

@@ -6,11 +6,11 @@ import type { Client } from '../../talosctl/client.ts';
 import type { Reading, Via } from '../../talosctl/reading.ts';
 import { pause } from '../pause.ts';
 
-/** Per call, in ms. A machine that was switched off is noticed after about 3 s. */
+/** A machine that is switched off is detected after about 3 s, well within this timeout. */
 const timeoutMs = 6000;
-/** If the first endpoint fails, the second is asked. */
+/** If the first endpoint fails, the second is tried. */
 const mostEndpoints = 2;
-/** More nodes than this are not asked: the check is only a short one. */
+/** The limit keeps the check short. */
 const mostNodes = 10;
 
 interface CheckedCluster {
@@ -46,33 +46,32 @@ export async function checkContext(
   return { kind: 'unknown', why };
 }
 
-/** Clusters that are checked at once; each costs a process. */
+/** The number is limited because each check needs a process. */
 const atOnce = 3;
-/** The pause between two checks of all clusters, in ms. */
 const againMs = 60_000;
 
-/** A context with the way to check its cluster. */
+/** A context, with the function that checks its cluster. */
 export interface FoundContext {
   readonly entry: ContextEntry;
-  /** Null: the check in the entry is all that can be known. */
+  /** This is null if nothing can be learnt beyond the check that the entry already has. */
   readonly ask: ((signal: AbortSignal) => Promise<ContextCheck>) | null;
 }
 
-/** Where contexts are found. An error is for the user to read. */
+/** The messages of errors thrown by these methods are shown to the user. */
 export interface ContextFinder {
-  /** All contexts; `find` tells more about each. */
+  /** Lists all contexts. Use `find` for the details of each. */
   list(): Promise<readonly ContextEntry[]>;
   find(entry: ContextEntry): Promise<FoundContext>;
 }
 
 export interface ContextsState {
-  /** Null until they were read. */
+  /** This is null until the contexts have been read. */
   readonly entries: readonly ContextEntry[] | null;
-  /** Why the talosconfig cannot be read; null if it can. */
+  /** The reason why the talosconfig cannot be read, or null if it can. */
   readonly failure: string | null;
 }
 
-/** All contexts of the talosconfig. Reads only between `start` and `stop`. */
+/** Holds all contexts of the talosconfig. It only reads between `start` and `stop`. */
 interface ContextList {
   getState(): ContextsState;
   subscribe(listener: () => void): () => void;
@@ -97,7 +96,7 @@ export function createContextList(finder: ContextFinder): ContextList {
   async function checkAll(signal: AbortSignal): Promise<void> {
     const listed = await finder.list();
     if (signal.aborted) return;
-    // What was read stays until there is something new.
+    // Earlier results stay visible until new ones arrive.
     const entries = listed.map((entry) => (entry.isCurrent ? entry : (before(entry.name) ?? entry)));
     store.setState({ entries, failure: null });
     const found: FoundContext[] = [];

@@ -12,44 +12,44 @@ import type { Failure } from '../../domain/failure.ts';
 import type { UnmetCondition } from '../../domain/node.ts';
 import type { DeployRecord } from './record.ts';
 
-/** How a machine responds to the talosconfig, and how far it is. */
+/** How a machine responds to the talosconfig, and how far it has booted. */
 export interface MemberLook {
   readonly response: WithTalosconfig;
-  /** As in "installing" or "booting"; null if unknown. */
+  /** The machine's stage, such as "installing" or "booting", or null if it is unknown. */
   readonly stage: string | null;
   readonly isReady: boolean;
-  /** What keeps it from getting ready, and does not pass by itself; null if nothing or unknown. */
+  /** A condition that blocks readiness and will not clear by itself, or null if none is known. */
   readonly waitsFor: UnmetCondition | null;
   readonly etcd: EtcdStanding;
 }
 
-/** A machine as it was last seen. */
+/** The last observed state of a machine. */
 export interface DeploySight {
   readonly situation: Situation;
-  /** Of a machine that has its configuration. */
+  /** This is null until the machine has its configuration. */
   readonly member: MemberLook | null;
 }
 
 export interface DeployState {
-  /** In the order in which they were named. */
+  /** The addresses are in the order in which the user gave them. */
   readonly addresses: readonly string[];
-  /** By address; none while it is asked for the first time. */
+  /** The key is the address. A machine has no entry until its first read finishes. */
   readonly seen: Readonly<Record<string, DeploySight>>;
-  /** What is in the machines that wait for a configuration. */
+  /** The hardware of the machines that are waiting for a configuration. */
   readonly machines: Readonly<Record<string, BareMachine>>;
-  /** Of their certificates, as their consoles show them. */
+  /** The fingerprints of the machines' certificates, as shown on their consoles. */
   readonly fingerprints: Readonly<Record<string, string>>;
-  /** What would be written into the folder; null until that was asked for. */
+  /** The files that would be written to the folder, or null until they have been planned. */
   readonly files: readonly DeployFile[] | null;
-  /** null until the folder is written. */
+  /** This is null until the folder has been written. */
   readonly record: DeployRecord | null;
-  /** What is being done right now, as in "sending ryzen its configuration". */
+  /** A description of the current operation, such as "sending ryzen its configuration". */
   readonly busy: string | null;
-  /** Why the last thing did not work. */
+  /** The failure of the last operation, if it failed. */
   readonly trouble: Failure | null;
 }
 
-/** @param record - a deployment to resume */
+/** `record` is a deployment to resume, or null for a new one. */
 export const startState = (record: DeployRecord | null): DeployState => ({
   addresses: record?.machines.map(({ address }) => address) ?? [],
   seen: {},
@@ -61,7 +61,7 @@ export const startState = (record: DeployRecord | null): DeployState => ({
   trouble: null,
 });
 
-/** Takes a machine off the list. What was read of it is forgotten, so that it is read again if it is added again. */
+/** Also discards the machine's data, so that it is read afresh if it is added again. */
 export function withoutMachine(
   { addresses, seen, machines, fingerprints }: DeployState,
   address: string,
@@ -76,11 +76,11 @@ export function withoutMachine(
   };
 }
 
-/** The machines of the record, as they were last seen. */
+/** Returns the record's machines with their last observed state. */
 export const deployedMachines = ({ record, seen, busy }: DeployState): readonly DeployedMachine[] =>
   (record?.machines ?? []).map(({ address, hostname, role, isLeftOut, configuredAt }) => {
     const { situation: last = 'installing', member = null } = seen[address] ?? {};
-    // It was seen before it got its configuration, which is noted before it is sent.
+    // The last observation may predate the configuration, and `configuredAt` is set before the sending finishes.
     const isSent = configuredAt !== null && busy === null;
     const situation = last === 'waiting' && isSent ? 'installing' : last;
     return {
@@ -94,10 +94,10 @@ export const deployedMachines = ({ record, seen, busy }: DeployState): readonly 
     };
   });
 
-/** What comes next. @param now - in ms since the epoch */
+/** `now` is in ms since the epoch. */
 export function deployStepOf(state: DeployState, now: number): DeployStep {
   const { record, seen, machines, fingerprints } = state;
-  // The fingerprint of a machine is shown before its configuration is offered; some have none that can be read.
+  // A machine's fingerprint is shown before its configuration is offered, but some have no readable one.
   const isRead = ({ address }: { readonly address: string }): boolean =>
     seen[address] !== undefined &&
     (seen[address].situation !== 'waiting' || (fingerprints[address] ?? machines[address]) !== undefined);

@@ -11,21 +11,20 @@ import { type DeployState, deployStepOf, startState, withoutMachine } from './de
 import { type Members, type WatchOptions, watchMachines } from './members.ts';
 import type { DeployedRecord, DeployRecord } from './record.ts';
 
-/** How long and how often to try again, in ms. */
 const patienceMs = 60_000;
 const againMs = 2000;
 
 interface StartOptions {
-  /** null without a talosconfig. */
+  /** This is null if there is no talosconfig. */
   readonly members: Members | null;
   readonly record: DeployRecord | null;
-  /** Saves who got the order. */
+  /** Saves which control plane received the bootstrap request. */
   note(bootstrap: DeployRecord['bootstrap']): void;
   readonly now: () => number;
   readonly signal: AbortSignal;
 }
 
-/** Bootstraps a control plane as soon as it is ready. @returns why it failed; null if there is a cluster now */
+/** Bootstraps a control plane as soon as it is ready. Returns the failure, or null if a cluster now exists. */
 async function startEtcd(
   address: string,
   { members, record, note, now, signal }: StartOptions,
@@ -41,7 +40,7 @@ async function startEtcd(
     const end = await members.bootstrap(address, signal, [...names, ...others]);
     if (end.kind === 'taken' || end.failure.kind === 'bootstrapped') return null;
     if (end.kind === 'lost') return end.failure;
-    // That says nothing about those that got the order before.
+    // A rejection says nothing about the nodes that were sent the request earlier, so their record is restored.
     note(before);
     if (end.failure.kind !== 'too-early' || now() > until) return end.failure;
     await setTimeout(againMs, undefined, { signal }).catch(() => {});
@@ -49,42 +48,41 @@ async function startEtcd(
   }
 }
 
-/** What the deployment needs from the rest of the program. */
 export interface DeployTools extends Pick<WatchOptions, 'maintenance' | 'members' | 'fingerprint' | 'now'> {
-  /** What would be written for these choices. @throws AppError, or what the file system says */
+  /** Returns the files that these choices would write. @throws AppError or a file system error. */
   planFiles(choices: DeployChoices, machines: readonly BareMachine[]): Promise<readonly DeployFile[]>;
-  /** Writes folder, secrets and talosconfig. @throws AppError, or what the file system says */
+  /** Writes the folder, the secrets and the talosconfig. @throws AppError or a file system error. */
   prepare(
     choices: DeployChoices,
     machines: readonly BareMachine[],
     files: readonly DeployFile[],
     signal: AbortSignal,
   ): Promise<DeployRecord>;
-  /** Makes the configuration of a machine, and removes it after use. @throws AppError if it is not valid */
+  /** Generates a machine's configuration file and deletes it after use. @throws AppError if it is invalid. */
   withConfiguration(
     machine: DeployedRecord,
     use: (file: string) => Promise<Failure | null>,
     signal: AbortSignal,
   ): Promise<Failure | null>;
-  /** Writes to the audit log. @throws AppError if that fails; then nothing is done */
+  /** Writes to the audit log. @throws AppError on failure, in which case the change is not made. */
   note(address: string, what: readonly string[], outcome: string): void;
   save(record: DeployRecord): void;
 }
 
 export interface Deployment {
   readonly store: StoreApi<DeployState>;
-  /** Watches these machines, too. */
+  /** Adds machines to the watch list. */
   add(addresses: readonly string[]): void;
   remove(address: string): void;
   planFiles(choices: DeployChoices): Promise<boolean>;
-  /** Writes what was planned. @returns whether the machines can be configured now */
+  /** Writes the planned files. Returns whether the machines can now be configured. */
   prepare(choices: DeployChoices): Promise<boolean>;
-  /** After the user has changed something: the last failure may be outdated. */
+  /** Call this after the user changes something, because the last failure may no longer apply. */
   forgetTrouble(): void;
   step(): DeployStep;
   configure(address: string): Promise<boolean>;
   bootstrap(address: string): Promise<boolean>;
-  /** Includes a machine again; one that came back without a configuration can get it again. */
+  /** Includes a machine again. If it came back without a configuration, it can be sent one again. */
   again(address: string): void;
   leaveOut(address: string): void;
   /** Ends the deployment, so that it is not resumed. */
@@ -92,9 +90,9 @@ export interface Deployment {
   stop(): void;
 }
 
-/** Changes the record in the store, and saves it first. */
+/** Each update is saved to disk before it is applied to the store. */
 function createJournal(store: StoreApi<DeployState>, { save }: DeployTools) {
-  /** @throws what the file system says */
+  /** @throws a file system error if the record cannot be saved. */
   const change = (changed: Partial<DeployRecord>): void => {
     const { record } = store.getState();
     if (!record) return;
@@ -118,13 +116,16 @@ function createJournal(store: StoreApi<DeployState>, { save }: DeployTools) {
 const failureOf = (error: unknown): Failure =>
   error instanceof AppError ? error.toFailure() : { kind: 'other', message: (error as Error).message, hint: null };
 
-/** Why the control planes cannot share the virtual IP. One that nobody responds at may still belong to a device that is off. */
+/**
+ * Returns a failure if the virtual IP is in use. An address that does not respond may still belong to a device that is
+ * switched off.
+ */
 async function whyTaken(
   { cluster: { endpoint, isVirtual, joins } }: DeployChoices,
   isListed: boolean,
   look: (address: string) => Promise<WithoutCredentials>,
 ): Promise<Failure | null> {
-  // That of a running cluster responds.
+  // The check is skipped when joining, because a running cluster's virtual IP is expected to respond.
   if (!isVirtual || joins || endpoint === null) return null;
   if (!isListed && (await look(endpoint)) === 'silent') return null;
   const why = isListed ? 'it is in your list of machines' : 'a machine responds there';
@@ -135,7 +136,7 @@ async function whyTaken(
   };
 }
 
-/** All configurations are checked before the first machine gets one. @throws AppError for one that is not valid */
+/** This runs before any machine is configured. @throws AppError if a configuration is invalid. */
 async function checkAll(
   { machines }: DeployRecord,
   { withConfiguration }: DeployTools,
@@ -144,7 +145,7 @@ async function checkAll(
   for (const machine of machines) await withConfiguration(machine, async () => null, signal);
 }
 
-/** @param unfinished - a deployment to resume */
+/** `unfinished` is a deployment to resume, or null for a new one. */
 export function createDeployment(tools: DeployTools, unfinished: DeployRecord | null): Deployment {
   const { maintenance, now } = tools;
   const store = createStore<DeployState>(() => startState(unfinished));
@@ -154,7 +155,7 @@ export function createDeployment(tools: DeployTools, unfinished: DeployRecord | 
   const { change, changeMachine, machineOf } = createJournal(store, tools);
   if (unfinished) lookSoon();
 
-  /** One thing at a time. @returns whether it went well */
+  /** Runs one operation at a time, and returns whether it succeeded. */
   async function doing(busy: string, work: () => Promise<Failure | null>): Promise<boolean> {
     if (store.getState().busy !== null) return false;
     store.setState({ busy, trouble: null });
@@ -173,12 +174,12 @@ export function createDeployment(tools: DeployTools, unfinished: DeployRecord | 
     }
     const use = async (file: string): Promise<Failure | null> => {
       tools.note(address, words, 'begun');
-      // Saved before it is sent: if talos-tui ends now, the machine may have it.
+      // This is saved before sending, because the machine may receive the configuration even if talos-tui exits.
       changeMachine(address, { configuredAt: now() });
       const fingerprint = store.getState().fingerprints[address] ?? null;
       const end = await maintenance.configure(address, file, fingerprint, signal);
       tools.note(address, words, end.kind === 'taken' ? 'exit code 0' : end.failure.message);
-      // If the connection was lost, the machine may have it.
+      // Only a refusal clears the mark. After a lost connection, the machine may have the configuration.
       if (end.kind === 'refused') changeMachine(address, { configuredAt: null });
       return end.kind === 'taken' ? null : end.failure;
     };
@@ -213,7 +214,7 @@ export function createDeployment(tools: DeployTools, unfinished: DeployRecord | 
           store.setState({ record, addresses: record.machines.map(({ address }) => address) });
           return null;
         } catch (error) {
-          // Some files are written by now: the next attempt must not take them for somebody else's.
+          // Some files may be written by now, so replanning stops the next attempt from treating them as foreign.
           store.setState({ files: await tools.planFiles(choices, machines) });
           throw error;
         }

@@ -17,29 +17,27 @@ import type { MaintenanceClient } from '../../talosctl/maintenance.ts';
 import type { Via } from '../../talosctl/reading.ts';
 import type { DeployState, MemberLook } from './deploy-state.ts';
 
-/** Without these, no service starts. The other conditions are met in time. */
+/** No service starts without time and network. The other conditions are met eventually. */
 const waitsFor = ({ unmetConditions }: MachineStatus): UnmetCondition | null =>
   unmetConditions.find(({ name }) => name === 'time' || name === 'network') ?? null;
 
-/** The machine status lags behind a kubelet that crashes. */
+/** The services are checked too, because the machine status is slow to show a crashing kubelet. */
 const crashedKubelet = (services: readonly Service[] | undefined): UnmetCondition | null =>
   services?.some((one) => one.id === 'kubelet' && hasServiceFailed(one))
     ? { name: 'kubelet', reason: 'kubelet has crashed' }
     : null;
 
-/** Machines that have their configuration. Each is its own endpoint, because no other may run yet. */
+/** Talks to machines that have their configuration. Each is its own endpoint, because no other may be running yet. */
 export interface Members {
   look(address: string, signal: AbortSignal): Promise<MemberLook>;
   /**
-   * Starts etcd on a control plane: once for a cluster.
-   *
-   * @param others - the names of the other machines: the address may be that of one by now, and a second machine that is bootstrapped
-   * starts a second cluster
+   * Starts etcd on a control plane. This must happen only once per cluster.
+   * @param others - the other machines' names. The address may now belong to one of them, and bootstrapping a second
+   * machine would start a second cluster.
    */
   bootstrap(address: string, signal: AbortSignal, others: readonly string[]): Promise<ActionEnd>;
 }
 
-/** In ms. */
 const lookMs = 5000;
 const bootstrapMs = 30_000;
 
@@ -57,7 +55,7 @@ function etcdOf(services: readonly Service[] | undefined): EtcdStanding {
 }
 
 export function createMembers(client: Pick<Client, 'readFact' | 'act'>): Members {
-  /** Whose members vote: that does not change any more, so they are not asked again. */
+  /** These machines have voting etcd members. A voter stays a voter, so its status is not read again. */
   const voters = new Set<string>();
   const via = (endpoint: string, timeoutMs: number, signal: AbortSignal): Via => ({
     endpoint,
@@ -70,7 +68,7 @@ export function createMembers(client: Pick<Client, 'readFact' | 'act'>): Members
     if (etcd !== 'running') voters.delete(address);
     if (etcd !== 'running' || voters.has(address)) return etcd;
     const status = (await client.readFact('etcdStatus', [address], how)).values.get(address);
-    // Until it says so, it is not known to vote.
+    // A member counts as a learner until it reports otherwise.
     if (status?.learner !== false) return 'learner';
     voters.add(address);
     return etcd;
@@ -99,7 +97,7 @@ export function createMembers(client: Pick<Client, 'readFact' | 'act'>): Members
     async bootstrap(address, signal, others) {
       const { values } = await client.readFact('hostname', [address], via(address, lookMs, signal));
       const name = values.get(address);
-      // Its own name may be another than here: that of its file, if a program makes its configuration.
+      // Only other machines' names are rejected, since a generated configuration may set a name that differs from ours.
       if (name && others.some((one) => isAlike(name, one))) {
         const message = `${address} now points to ${name}`;
         const hint = 'Nothing was changed. Give each machine a fixed address.';
@@ -110,13 +108,12 @@ export function createMembers(client: Pick<Client, 'readFact' | 'act'>): Members
   };
 }
 
-/** Between two rounds, in ms. */
 const intervalMs = 2000;
 
 export interface WatchOptions {
   readonly store: StoreApi<DeployState>;
   readonly maintenance: MaintenanceClient;
-  /** null while there is no talosconfig. */
+  /** Returns null while there is no talosconfig. */
   members(): Members | null;
   fingerprint(address: string, signal: AbortSignal): Promise<string | null>;
   readonly now: () => number;
@@ -125,12 +122,15 @@ export interface WatchOptions {
 
 const isWithoutConfiguration = (situation?: Situation): boolean => situation === 'waiting' || situation === 'returned';
 
-/** Checks all machines of the store every few seconds. @returns starts the next round at once, or right after the current one */
+/**
+ * Polls all machines in the store every few seconds. The returned function starts the next round at once, or straight
+ * after the current one.
+ */
 export function watchMachines(options: WatchOptions): () => void {
   const { store, maintenance, now, signal } = options;
   let timer: NodeJS.Timeout | undefined;
   let looking: Promise<void> | null = null;
-  /** Cluster members that gave no answer to the last look: a single one may just have been slow. */
+  /** These members missed the last poll. One miss is tolerated, because the member may just have been slow. */
   const missed = new Set<string>();
 
   async function askMember(address: string): Promise<MemberLook | null> {
@@ -142,7 +142,7 @@ export function watchMachines(options: WatchOptions): () => void {
     return isSlow ? last : told;
   }
 
-  /** Read once after each start of the machine: only then its disks or its certificate can have changed. */
+  /** This runs once after each boot of the machine, because only then can its disks or certificate have changed. */
   async function inspect(address: string): Promise<void> {
     const readFingerprint = async (): Promise<void> => {
       const fingerprint = await options.fingerprint(address, signal);
@@ -151,7 +151,7 @@ export function watchMachines(options: WatchOptions): () => void {
     };
     const fingerprint = readFingerprint();
     const machine = await maintenance.read(address, signal);
-    // Last, because a machine that is read can be configured.
+    // The machine is stored after its fingerprint, because it can be configured as soon as it is stored.
     await fingerprint;
     if (!signal.aborted) store.setState(({ machines }) => ({ machines: { ...machines, [address]: machine } }));
   }

@@ -7,29 +7,29 @@ const machine = z.object({
   address: z.string(),
   hostname: z.string(),
   role: z.enum(['controlplane', 'worker']),
-  /** The disk that Talos is installed on, and what is lost there, in words. */
+  /** A description of the disk that Talos is installed on, and of the data that is lost there. */
   disk: z.string(),
-  /** The serial number, WWID or path by which Talos finds that disk; null if unknown. */
+  /** The serial number, WWID or path by which Talos finds that disk, or null if it is unknown. */
   diskMark: z.string().nullable().default(null),
-  /** When it got its configuration, in ms since the epoch; noted before it is sent. */
+  /** The time of the configuration, in ms since the epoch. It is saved before the configuration is sent. */
   configuredAt: z.number().nullable(),
-  /** The user continues without it. */
+  /** Whether the user chose to continue without this machine. */
   isLeftOut: z.boolean(),
 });
 
 const schema = z.object({
   version: z.literal(1),
-  /** The folder that the configurations are made from. */
+  /** The folder that the configurations are generated from. */
   folder: z.string(),
   /** The name of the cluster, and of its context in the talosconfig. */
   name: z.string(),
   talosconfig: z.string(),
   hasNewSecrets: z.boolean(),
   isAddition: z.boolean(),
-  /** The folder had the configurations before. */
+  /** Whether the folder already had the configurations. */
   isPrepared: z.boolean(),
   machines: z.array(machine).readonly(),
-  /** Other control planes of the folder. */
+  /** The names of the folder's other control planes. */
   others: z.array(z.string()).readonly(),
   bootstrap: z
     .object({ address: z.string(), at: z.number(), earlier: z.array(z.string()).readonly().optional() })
@@ -37,19 +37,19 @@ const schema = z.object({
   isFinished: z.boolean(),
 });
 
-/** What talos-tui has done of a deployment. It has no secrets: those are in the folder. */
+/** The saved progress of a deployment. It holds no secrets, which stay in the folder. */
 export type DeployRecord = z.infer<typeof schema>;
 export type DeployedRecord = DeployRecord['machines'][number];
 
-/** Where it is kept, so that an interrupted deployment can continue. */
+/** Stores the record, so that an interrupted deployment can be resumed. */
 export interface DeployRecords {
-  /** null if there is none, or it is finished. */
+  /** Returns null if there is no record or the deployment has finished. */
   unfinished(): DeployRecord | null;
-  /** @throws what the file system says */
+  /** @throws a file system error if the record cannot be written. */
   save(record: DeployRecord): void;
 }
 
-/** One file for each folder of configurations. */
+/** Each configuration folder has its own record file. */
 export function openDeployRecords(stateFolder: string, folder: string): DeployRecords {
   const name = createHash('sha256').update(folder).digest('hex').slice(0, 16);
   const file = path.join(stateFolder, 'deployments', `${name}.json`);

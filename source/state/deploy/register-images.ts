@@ -9,18 +9,15 @@ export interface FactoryImage {
   readonly hostname: string;
   readonly extensions: readonly string[];
   readonly id: string;
-  /** The schematic; null if only its ID is known. */
+  /** The schematic's text, or null if only its ID is known. */
   readonly text: string | null;
 }
 
 const list = z.array(z.object({ name: z.string() }));
 
 /**
- * The extensions that an Image Factory does not have for this Talos version: misspelt, or not built yet. It accepts
- * them in a schematic, but the machine then cannot download its installer.
- *
- * @param talos - as in "v1.13.13"
- * @returns none if the factory does not tell
+ * Returns the extensions that the factory lacks for a Talos version such as "v1.13.13", or none if it has no list. The
+ * factory accepts misspelt or unbuilt ones in a schematic, but the installer then cannot be downloaded.
  */
 export async function missingExtensions(
   factory: ImageFactory,
@@ -34,10 +31,8 @@ export async function missingExtensions(
 }
 
 /**
- * Registers a schematic at an Image Factory, which makes images only of registered ones.
- *
- * @param id - the expected ID of the schematic
- * @throws AppError if the factory cannot be reached, or returns another ID
+ * Registers a schematic with an Image Factory, which only builds images of registered schematics.
+ * @throws AppError if the factory cannot be reached, or returns an ID other than `id`.
  */
 export async function registerSchematic(factory: ImageFactory, text: string, id: string): Promise<void> {
   const host = new URL(factory.url).host;
@@ -52,7 +47,7 @@ export async function registerSchematic(factory: ImageFactory, text: string, id:
   if ((answer.value as { readonly id?: unknown } | null)?.id !== id) throw refused('it returned another ID');
 }
 
-/** Only its own factory can sign or make such an image. */
+/** A signed image, or one with an unknown schematic, can only come from the factory that built it. */
 function refuseOther(images: readonly FactoryImage[], host: string): void {
   const other = images.find(
     ({ machine: { image }, text }) =>
@@ -68,7 +63,7 @@ function refuseOther(images: readonly FactoryImage[], host: string): void {
   );
 }
 
-/** The extensions that the image lacks which the machine was booted from, as in "i915 (intel)". */
+/** Lists the extensions that each machine's boot image lacks, such as "i915 (intel)". */
 const addedWords = (images: readonly FactoryImage[]): string =>
   images
     .flatMap(({ machine: { image }, hostname, extensions }) =>
@@ -79,10 +74,8 @@ const addedWords = (images: readonly FactoryImage[]): string =>
     .join(', ');
 
 /**
- * Registers the schematics that the factory may not know yet: it makes images only of registered ones.
- *
- * @param talos - the version to install
- * @throws AppError if the factory cannot be reached, or cannot make one of the images
+ * Registers the schematics that the factory may not know yet. `talos` is the version to install.
+ * @throws AppError if the factory cannot be reached, or cannot build one of the images.
  */
 export async function registerImages(
   factory: ImageFactory,

@@ -23,9 +23,9 @@ import { fewNodes, firstPass, secondPass, type Wanted, wantedLog } from './wante
 
 export interface Doctor {
   readonly store: DoctorStore;
-  /** Reads now and from time to time, until it is stopped. */
+  /** Reads now and then periodically, until it is stopped. */
   start(): void;
-  /** Its page closes. It keeps reading, less often, until the problems that only it can see are gone. */
+  /** Call this when the page closes. Reading continues, less often, until the doctor-only problems are gone. */
   close(): void;
   stop(): void;
   /** Reads everything once. */
@@ -36,33 +36,33 @@ export interface DoctorOptions {
   readonly cluster: ClusterStore;
   readonly client: Pick<Client, 'readPart'>;
   readonly askAll: Channel['askAll'];
-  /** Asks a machine without the talosconfig. */
+  /** Probes a machine without the talosconfig. */
   readonly look: (address: string, signal: AbortSignal) => Promise<WithoutCredentials>;
-  /** @throws AppError if Kubernetes cannot be asked */
+  /** @throws AppError if Kubernetes cannot be reached. */
   readonly readWarnings: (signal: AbortSignal, isSmall: boolean) => Promise<readonly PodWarning[]>;
-  /** From the log of this program. */
+  /** Reads the changes from this program's audit log. */
   readonly readChanges: () => readonly PastChange[];
-  /** From the journals of this program. */
+  /** Reads this program's journals to find out how to revert an upgrade. */
   readonly readWayBack: (signal: AbortSignal) => Promise<WayBack | null>;
-  /** From the timeline. */
+  /** Reads the unexpected stops from the timeline. */
   readonly readStops?: (since: number, signal: AbortSignal) => Promise<DoctorState['stops']>;
-  /** Updates the live view's API servers from the first pass. Only `read` needs it: a live view keeps them current itself. */
+  /** Updates the API servers' status from the first pass. Only `read` needs this, as a live view refreshes it itself. */
   readonly checkApiServers?: (firstPass: Promise<DoctorState['nodes']>) => Promise<void>;
   readonly toFailure: (error: unknown) => Failure;
   readonly muted: readonly string[];
   readonly now: () => number;
 }
 
-/** In ms. What the live view shows is always current. */
+/** These apply while the page is open or closed. The live view's own data is always current. */
 const everyMs = { open: 60_000, closed: 120_000 };
 
-/** In ms; after that, those that respond are read. */
+/** After this timeout, the doctor reads only the nodes that respond. */
 const firstWordMs = 10_000;
 
-/** Each costs a process or more. */
+/** The number is limited because each read needs at least one process. */
 const partsAtOnce = 4;
 
-/** Asking a silent machine takes seconds; a whole rack that is off has one cause. */
+/** Probing an unresponsive machine takes seconds, and a whole rack that is down has a single cause. */
 const mostStrangers = 8;
 
 export const nothingExamined: DoctorState = {
@@ -119,7 +119,7 @@ export function createDoctor(options: DoctorOptions): Doctor {
     await Promise.all(parts.map((one) => limit(() => readPart(one, signal))));
   }
 
-  /** What was changed just before a trouble is only asked of the nodes that have one. */
+  /** The changes that preceded a problem are only read from the nodes that have one. */
   async function readChangesOfIll(signal: AbortSignal): Promise<void> {
     const { groups, checks } = diagnosisOf(cluster.getState(), store.getState());
     const ill = new Set(
@@ -152,7 +152,7 @@ export function createDoctor(options: DoctorOptions): Doctor {
 
   async function read(signal: AbortSignal, check?: DoctorOptions['checkApiServers']): Promise<void> {
     store.setState({ changes: options.readChanges() });
-    // The page may open before every machine has said a word.
+    // The page may open before every machine has responded.
     await whenSettled(cluster, firstWordMs, ({ nodes }) =>
       selectNodes(nodes).every((node) => node.contact.state === 'answering' || isSilent(node)),
     );
@@ -160,14 +160,14 @@ export function createDoctor(options: DoctorOptions): Doctor {
       () => store.getState().nodes,
     );
     const known = Promise.all([first, check?.(first), lookAtSilent(options, store, signal), askKubernetes(signal)]);
-    // It needs the boot times, which the live view may still be reading.
+    // Reading the stops needs the boot times, which the live view may still be loading.
     const booted = isSettled(cluster.getState()) ? Promise.resolve() : known;
     await Promise.all([
       known.then(() => Promise.all([readChangesOfIll(signal), readLogs(signal)])),
       booted.then(() => readStops(options, store, signal)),
     ]);
     if (signal.aborted) return;
-    // A machine that has neither answered nor failed by now may have any trouble.
+    // The read is incomplete while any machine has neither responded nor failed, as it could have any problem.
     const isWhole = isSettled(cluster.getState());
     store.setState({ reading: null, ...(isWhole && { readAt: now() }) });
   }

@@ -6,9 +6,8 @@ import { type ClusterStore, update } from '../store.ts';
 import { type DoctorStore, diagnosisOf } from './select-diagnosis.ts';
 
 /**
- * Keeps the problems that only the doctor has read in the cluster's state, so that the header agrees with its page.
- *
- * @returns stops that, and removes them, because nobody refreshes them any more
+ * Copies the problems that only the doctor detects into the cluster state, so that the header matches its page. The
+ * returned function stops this and removes them, because they would go stale.
  */
 export function publishProblems(cluster: ClusterStore, doctor: DoctorStore): () => void {
   function publish(): void {
@@ -21,7 +20,7 @@ export function publishProblems(cluster: ClusterStore, doctor: DoctorStore): () 
     doctor.subscribe((now, before) => {
       if (now.reading === null || now.muted !== before.muted) publish();
     }),
-    // Most problems also depend on the live view: one that has passed there must not stay in the header.
+    // Most problems also depend on the live view, and one that has cleared there must not stay in the header.
     cluster.subscribe((now, before) => {
       if (!now.diagnosed?.length || now.diagnosed !== before.diagnosed) return;
       const isSame = isDeepStrictEqual(selectMachinesVerdict(now), selectMachinesVerdict(before));

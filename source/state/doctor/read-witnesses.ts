@@ -3,11 +3,7 @@ import { partKey, type TabsState } from '../tabs/tab-store.ts';
 
 const keyOf = ({ part, name }: LogToRead): string => partKey({ part, words: [name] });
 
-/**
- * Reads the logs of whatever is down, in rounds, each log of a node once.
- *
- * @returns the keys of the logs that were wanted
- */
+/** Reads the logs of failing components in rounds, each log once per node. Returns the keys of the needed logs. */
 export async function readWitnesses(
   wanted: (round: number) => readonly LogToRead[],
   read: (logs: readonly LogToRead[]) => Promise<void>,
@@ -24,7 +20,7 @@ export async function readWitnesses(
   return new Set(asked.keys());
 }
 
-/** Each restart of a container has a new log, so they would pile up. */
+/** Each restart of a container creates a new log, so old ones would pile up. */
 export function withoutOldLogs(
   nodes: ReadonlyMap<string, TabsState>,
   wanted: ReadonlySet<string>,

@@ -14,36 +14,36 @@ import { liveCluster } from '../findings.ts';
 import { memoize, selectNodes } from '../selectors.ts';
 import { noReadings, readingOf, type TabsState } from '../tabs/tab-store.ts';
 
-/** What was read of one machine. A part of this name has the value of this name. */
+/** Looks up what was read from one machine. The cast is safe, because a part's name determines its value type. */
 export const examOf =
   (read: TabsState = noReadings): Patient['exam'] =>
   (part, word) =>
     readingOf(read, part, word === undefined ? [] : [word]).loaded as Loaded<never>;
 
-/** What was read for the doctor, beyond the live view. */
+/** The data that the doctor reads in addition to the live view's. */
 export interface DoctorState {
-  /** By address. */
+  /** The key is the node's address. */
   readonly nodes: ReadonlyMap<string, TabsState>;
   readonly warnings: Loaded<readonly PodWarning[]>;
-  /** How silent machines answer somebody without credentials, by address. */
+  /** How each unresponsive machine responds to a request without credentials, by address. */
   readonly strangers: Readonly<Record<string, WithoutCredentials>>;
-  /** What was done with this program, oldest first. */
+  /** The changes that were made with this program, oldest first. */
   readonly changes: readonly PastChange[];
-  /** Only read if there is a trouble that a new Kubernetes may cause. */
+  /** This is only read if there is a problem that a Kubernetes upgrade could have caused. */
   readonly wayBack: WayBack | null;
-  /** The boots that followed an unexpected stop, by address. */
+  /** This maps each address to the boots that followed an unexpected stop. */
   readonly stops: ReadonlyMap<string, readonly KnownBoot[]>;
-  /** What the user accepts: see `isMuted`. */
+  /** The findings that the user has accepted. See `isMuted`. */
   readonly muted: readonly string[];
-  /** What is being read now; null: nothing. */
+  /** The part that is being read now, or null if none is. */
   readonly reading: string | null;
-  /** When everything was read last, in ms since the epoch; null before that. */
+  /** The time of the last complete read, in ms since the epoch, or null before the first one. */
   readonly readAt: number | null;
 }
 
 export type DoctorStore = StoreApi<DoctorState>;
 
-/** Every machine, with what the live view and the doctor know of it. */
+/** Returns every machine, with the data that the live view and the doctor have about it. */
 export function patientsOf(cluster: ClusterState, { nodes, strangers }: DoctorState): readonly Patient[] {
   return liveCluster(cluster).patients.map((patient) => {
     const stranger = strangers[patient.node.address];
@@ -66,7 +66,7 @@ const byState = memoize((cluster: ClusterState) => memoize((read: DoctorState) =
 
 export const diagnosisOf = (cluster: ClusterState, read: DoctorState): Diagnosis => byState(cluster)(read);
 
-/** The logs that may explain what is shown, those of causes first, and those that may show what nothing else does. */
+/** Returns the logs that may explain the findings, causes first, and logs that may reveal hidden problems. */
 export function logsWanted(cluster: ClusterState, read: DoctorState, round: number): readonly LogToRead[] {
   const { groups, checks } = diagnosisOf(cluster, read);
   const byPlace = new Map(findingsOf(checks).map((one) => [`${one.key} ${one.node}`, one]));
@@ -75,7 +75,7 @@ export function logsWanted(cluster: ClusterState, read: DoctorState, round: numb
     ...groups.flatMap(({ follows }) => follows),
   ].flatMap(({ finding, addresses }) => addresses.flatMap((one) => byPlace.get(`${finding.key} ${one}`) ?? []));
   const patients = patientsOf(cluster, read);
-  // In an outage everything complains, and the time is better spent on its witnesses.
+  // In an outage every service logs errors, so the time is better spent on the logs of the failing ones.
   const looksWell = !shown.some(({ gravity }) => gravity === 'bad');
   const running = looksWell && round === 0 ? logsOfRunning(patients, shown) : [];
   return [...logsToRead(shown, patients, round), ...running];

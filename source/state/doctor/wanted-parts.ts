@@ -13,18 +13,18 @@ import { readingOf, type TabsState } from '../tabs/tab-store.ts';
 const isControlPlane = (node: NodeRecord): boolean => roleOfNode(node) === 'controlplane';
 const isNotReady = ({ facts }: NodeRecord): boolean => lastValue(facts.kubernetes)?.ready === false;
 
-/** Each machine lists all others: beyond this many nodes, the control planes say enough. */
+/** Every machine lists all the others, so in a larger cluster it is enough to read the control planes. */
 export const fewNodes = 30;
 
 interface Known {
   readonly all: readonly NodeRecord[];
-  /** What the doctor has read of the node by now. */
+  /** The data that the doctor has read from the node so far. */
   readonly read: TabsState;
 }
 
 type IsAsked = (node: NodeRecord, known: Known) => boolean;
 
-/** Each kernel log is read whole, and if many nodes have a problem, it is usually the same one. */
+/** The number is capped, because each kernel log is read in full and many failing nodes usually share one cause. */
 const firstWithSigns = memoize(
   (all: readonly NodeRecord[]) =>
     new Set(all.filter((node) => !isSilent(node) && (isNotReady(node) || signsOf(node).length > 0)).slice(0, fewNodes)),
@@ -34,10 +34,10 @@ const needsKernelLog: IsAsked = (node, { all, read }) =>
   all.length <= fewNodes ||
   isControlPlane(node) ||
   firstWithSigns(all).has(node) ||
-  // An old log would keep showing a problem that is gone.
+  // A log that was read before is refreshed, or it would keep showing a problem that is gone.
   readingOf(read, 'kernelLog').loaded.status !== 'loading';
 
-/** A container has no kernel log of its own, so only machined says why its boot does not end. */
+/** A container has no kernel log of its own, so only machined's log shows why its boot hangs. */
 const needsBootLog: IsAsked = (node, { read }) =>
   isContainer(node) &&
   (lastValue(node.facts.machineStatus)?.stage === 'booting' ||
@@ -50,10 +50,10 @@ const hasDiskComplaint: IsAsked = (_, { read }) =>
 /** In a large cluster, a node that is not Ready is compared with the control planes. */
 const isCompared: IsAsked = (node, { all }) => all.length <= fewNodes || isControlPlane(node) || isNotReady(node);
 
-/** What is read, of which nodes (of all, if it does not say), and its argument. */
+/** A part to read, a filter for the nodes to read it from (all by default), and the part's argument. */
 export type Wanted = readonly [part: ExamPart & PartName, isAsked?: IsAsked, word?: string | undefined];
 
-/** The most telling first. */
+/** The most informative parts come first. */
 const wanted: readonly Wanted[] = [
   ['diagnostics'],
   ['kernelLog', needsKernelLog],
@@ -78,7 +78,7 @@ const wanted: readonly Wanted[] = [
   ['bootedEntry'],
   ['serviceLog', (_, { all }) => all.length <= fewNodes, 'kubelet'],
   ['serviceLog', (_, { all }) => all.length <= fewNodes, 'cri'],
-  // Each machine has to ask its time server for it, so only those are asked that say they have a wrong time.
+  // This makes a machine query its time server, so it only runs on nodes that report an unsynchronised clock.
   ['timeCheck', (_, { read }) => lastValue(readingOf(read, 'timeStatus').loaded)?.synced === false],
 ];
 
@@ -88,7 +88,7 @@ function wantedToCompare(patients: readonly Patient[]): Wanted {
   return ['serviceLog', ({ address }) => odd.has(address), 'controller-runtime'];
 }
 
-/** talosctl reads a file from only one node at a time, so a large cluster is only asked where there is a problem. */
+/** talosctl reads a file from one node at a time, so in a large cluster only unhealthy nodes are read. */
 const wantedDefaults = (patients: readonly Patient[], ill: ReadonlySet<string>): readonly Wanted[] =>
   patients
     .filter(({ exam }) => lastValue(exam('bootedEntry')))
@@ -96,16 +96,16 @@ const wantedDefaults = (patients: readonly Patient[], ill: ReadonlySet<string>):
     .slice(0, fewNodes)
     .map(({ node }): Wanted => ['defaultVersion', ({ address }) => address === node.address]);
 
-/** The second pass, only of nodes that have a problem. */
+/** The second pass sends these requests only to nodes that have a problem. */
 const wantedOfIll: readonly Wanted[] = [
   ['configurationAt'],
-  // The kernel log lacks the levels, and the first errors of each controller.
+  // This log has the levels and each controller's first errors, which the kernel log lacks.
   ['serviceLog', (node, known) => !isContainer(node) && needsKernelLog(node, known), 'controller-runtime'],
   ['disks', hasDiskComplaint],
   ['systemDisk', hasDiskComplaint],
 ];
 
-/** What the doctor reads first, including the events of the services that may be in a restart loop. */
+/** The first pass includes the events of services that may be in a restart loop. */
 export const firstPass = (nodes: readonly NodeRecord[], now: number): readonly Wanted[] => [
   ...wanted,
   ...historiesToRead(nodes, now).map(
@@ -113,7 +113,7 @@ export const firstPass = (nodes: readonly NodeRecord[], now: number): readonly W
   ),
 ];
 
-/** @param ill - the addresses of the nodes that have a problem after the first pass */
+/** `unhealthy` holds the addresses of the nodes that have a problem after the first pass. */
 export const secondPass = (patients: readonly Patient[], ill: ReadonlySet<string>): readonly Wanted[] => [
   ...wantedOfIll.map(
     ([part, isAsked = () => true, word]): Wanted => [

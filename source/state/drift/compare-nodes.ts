@@ -29,7 +29,7 @@ import type { ClusterState } from '../cluster.ts';
 import { selectNodes } from '../selectors.ts';
 import type { ClusterStore } from '../store.ts';
 
-/** A configuration is some 10 kB, twice: more in one answer would hold up the keys. */
+/** Each node returns two configurations of about 10 kB, and a larger response would delay key presses. */
 const nodesPerCall = 25;
 
 export interface CompareOptions {
@@ -41,7 +41,7 @@ export interface CompareOptions {
 
 type ReadFolder = Extract<FolderReading, { readonly kind: 'read' }>;
 
-/** The node as the folder knows it. */
+/** Returns the fields by which a node is matched to a file in the folder. */
 export const matchedNode = (node: NodeRecord): MatchedNode => ({
   address: node.address,
   hostname: lastValue(node.facts.hostname) ?? node.announced.hostname,
@@ -49,7 +49,7 @@ export const matchedNode = (node: NodeRecord): MatchedNode => ({
   addresses: node.announced.addresses,
 });
 
-/** A node that has never answered has no name: nobody knows whether there is a file for it. */
+/** A node that has never responded has no hostname, so it is unknown whether a file matches it. */
 function whyNoEntry(node: NodeRecord): NodeComparison {
   if (matchedNode(node).hostname !== null) return { kind: 'no file' };
   return { kind: 'unread', reason: node.contact.error?.message ?? 'not responding' };
@@ -63,7 +63,7 @@ export function whyForbidden({ roles }: ClusterState): string | null {
 
 function viewOf({ entries, ...read }: ReadFolder, none: readonly string[], before: FolderView): FolderView {
   const comparedAt = before.kind === 'read' && before.path === read.path ? before.comparedAt : null;
-  // Those that could not be read are among the mistakes.
+  // Unreadable files are already reported as errors, so they are not also listed as unmatched.
   const broken = entries.flatMap(({ file, problem }) => (problem === undefined ? [] : [file]));
   const unmatched = none.filter((file) => !broken.includes(file));
   const places = entries.flatMap(({ file, place }) =>
@@ -80,7 +80,7 @@ function viewOf({ entries, ...read }: ReadFolder, none: readonly string[], befor
 const inClear =
   'Set the key or variable that it needs, or set a command that prints the real value: configCommand in config.json.';
 
-/** What the node would have: where the folder says nothing, its own. */
+/** Returns the folder's documents, with the node's own values wherever the folder specifies none. */
 function documentsFor(
   { documents, layers, alsoSet, leftToNode, missing }: FolderConfiguration,
   there: NodeConfigurations,
@@ -95,13 +95,12 @@ function documentsFor(
   return { documents: closed.documents, missing: missing ?? lacks };
 }
 
-/** A node beside what the folder says about it. */
 export interface FolderAndNode {
-  /** What the node should have. */
+  /** The configuration that the node should have. */
   readonly documents: FolderConfiguration['documents'];
-  /** null if the node has no configuration that can be read. */
+  /** This is null if the node has no readable configuration. */
   readonly drift: NodeDrift | null;
-  /** What the folder would say if it could be read whole; null if it was. Nothing may be applied without it. */
+  /** The part of the folder that could not be read, or null if all was. Nothing may be applied while it is set. */
   readonly missing: MissingPart | null;
 }
 
@@ -111,7 +110,7 @@ export function compareNode(
   there: NodeConfigurations,
   publicKeyOf: PublicKeyOf,
 ): FolderAndNode {
-  // Where the folder does not say what is installed, nothing else can be running.
+  // If the folder does not specify the installer, the running version and schematic cannot count as drift.
   const isOpen = entry.leftToNode?.installer === true;
   const running = {
     talos: isOpen ? null : (lastValue(facts.version)?.talosVersion ?? null),
@@ -125,7 +124,7 @@ export function compareNode(
 
 type FormOf = typeof import('../../domain/convert/result.ts').inFormOf;
 
-/** The rules of the new documents, if the folder has any: few starts need them. */
+/** The converter loads lazily, because it is only needed if the folder has documents of the new kinds. */
 async function rulesFor({ entries }: ReadFolder): Promise<FormOf | null> {
   const isNew = entries.some((entry) => saidBy(entry).some(({ kind }) => kind !== 'v1alpha1'));
   return isNew ? (await import('../../domain/convert/result.ts')).inFormOf : null;
@@ -133,7 +132,7 @@ async function rulesFor({ entries }: ReadFolder): Promise<FormOf | null> {
 
 const saidBy = ({ documents, layers }: FolderConfiguration) => layers?.flat() ?? documents;
 
-/** What a node has, in the form of the folder: otherwise, each setting in a new document would differ. */
+/** Converts the node's configuration to the folder's layout, or every setting in a new document would differ. */
 function inForm(
   node: NodeRecord,
   entry: FolderConfiguration,
@@ -155,7 +154,7 @@ function inForm(
   };
 }
 
-/** Compares every node with its configuration, and puts what comes of it into the store, node by node. */
+/** Compares every node with its configuration, and stores each result as soon as it is ready. */
 export async function compareNodes(
   reading: ReadFolder,
   { cluster, client, channel, publicKeyOf }: CompareOptions,
@@ -172,9 +171,9 @@ export async function compareNodes(
     return {
       kind: 'compared',
       file,
-      // A new form that is staged or on trial has the same values.
+      // The unconverted configuration is used, because a staged or trial change of layout has the same values.
       drift: there === own ? drift : { ...drift, pending: pendingOf(own, publicKeyOf) },
-      // What a folder that is read in part adds to a document may be all that it has of it.
+      // A partly read folder may hold only additions to a document, so it does not show which layout is intended.
       ...(oldForm && drift.isThisCluster && !missing && { oldForm }),
       ...(missing && { isPart: true, missing }),
       ...(placeOf && { places: drift.differences.map(placeOf) }),
@@ -185,7 +184,7 @@ export async function compareNodes(
     if (!signal.aborted) store.setState((state) => ({ nodes: { ...state.nodes, ...nodes } }));
   }
 
-  /** The nodes of one call; those of the next wait until these are compared. */
+  /** Reads and compares the nodes of one call. The next call starts only after that. */
   async function readGroup(
     group: readonly NodeRecord[],
     entries: Readonly<Record<string, FolderConfiguration>>,
@@ -197,7 +196,7 @@ export async function compareNodes(
       const [entry, there] = [entries[node.address], reading.values.get(node.address)];
       const reason = reading.errors.get(node.address)?.message ?? reading.endpointFailure?.message ?? 'no response';
       if (entry) put({ [node.address]: there ? compare(node, entry, there) : { kind: 'unread', reason } });
-      // Keys are read between two nodes.
+      // Yielding between nodes lets key presses be handled.
       await new Promise((resolve) => setImmediate(resolve));
     }
   }
@@ -206,7 +205,7 @@ export async function compareNodes(
     const nodes = selectNodes(cluster.getState().nodes);
     const matched = nodes.map(matchedNode);
     const { entries, ambiguous, unmatched } = matchNodes(reading.entries, matched);
-    // The file of a node whose name is unknown looks like one for none.
+    // If a node's hostname is unknown, its file would wrongly appear to match no node.
     const isWhole = matched.every(({ hostname }) => hostname !== null);
     const forbidden = whyForbidden(cluster.getState());
     const known = store.getState().nodes;

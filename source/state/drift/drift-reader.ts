@@ -5,16 +5,15 @@ import type { ClusterState } from '../cluster.ts';
 import { whenSettled } from '../settled.ts';
 import { type CompareOptions, compareNodes } from './compare-nodes.ts';
 
-/** Hundreds of nodes are read in so long; then what is known is compared. In ms. */
+/** This is long enough to read hundreds of nodes. After it, whatever is known is compared. */
 const firstReadingMs = 60_000;
-/** Nothing says that a configuration was applied: the nodes are read again after so long. In ms. */
+/** The nodes are polled, because no event signals that a configuration was applied. */
 const intervalMs = 600_000;
-/** An upgrade changes several values of a node, one after the other. In ms. */
+/** An upgrade changes several values of a node, one after the other. */
 const upgradeMs = 2000;
-/** A file is saved in several steps, and an editor saves several files. In ms. */
+/** A file is saved in several steps, and an editor may save several files. */
 const quietMs = 300;
 
-/** Whether a node runs another version than before. */
 function hasUpgraded({ nodes }: ClusterState, { nodes: before }: ClusterState): boolean {
   if (nodes === before) return false;
   return nodes.ids.some((id) => {
@@ -30,11 +29,11 @@ function hasUpgraded({ nodes }: ClusterState, { nodes: before }: ClusterState): 
 
 export type DriftStore = StoreApi<DriftState>;
 
-/** The configuration folder of this cluster, wherever it is. */
+/** Gives access to this cluster's configuration folder, wherever it is. */
 export interface ConfigurationFolder {
-  /** Reads it, or has it rendered. What it does not say is taken from the running nodes. */
+  /** Reads or renders the folder. Values that it does not specify are taken from the running nodes. */
   read(cluster: ClusterState, signal: AbortSignal): Promise<FolderReading>;
-  /** Calls back when a file of it has changed. @returns ends that */
+  /** Calls `changed` when a file in the folder changes. Returns a function that stops watching. */
   watch(path: string, changed: () => void): () => void;
 }
 
@@ -45,11 +44,11 @@ export interface DriftReaderOptions extends CompareOptions {
 /** Compares the nodes with their configuration in the folder. */
 export interface DriftReader {
   readonly store: DriftStore;
-  /** Reads folder and nodes once. */
+  /** Reads the folder and the nodes once. */
   read(): Promise<void>;
-  /** Reads them now and then, when the folder or a version changes, and when the user refreshes. */
+  /** Reads periodically, and also when the folder or a version changes or the user refreshes. */
   keepUp(): void;
-  /** Reads them again, after a reading that is in progress. */
+  /** Reads again, after any read that is in progress. */
   again(): void;
   stop(): void;
 }
@@ -94,7 +93,7 @@ export function createDriftReader(options: DriftReaderOptions): DriftReader {
   function later(ms: number): void {
     clearTimeout(timer);
     if (signal.aborted) return;
-    // What changes while it is read is read after it.
+    // A read in progress may have missed the change, so a new one follows it.
     timer = setTimeout(() => void (underWay ?? Promise.resolve()).then(read).then(() => later(intervalMs)), ms);
   }
 
@@ -108,7 +107,7 @@ export function createDriftReader(options: DriftReaderOptions): DriftReader {
       endings.push(
         cluster.subscribe((now, before) => {
           if (now.refreshed !== before.refreshed) later(0);
-          // The folder is then behind: that can be written into it at once.
+          // An upgrade leaves the folder out of date, and a prompt read lets the user update it straight away.
           else if (hasUpgraded(now, before)) later(upgradeMs);
         }),
       );

@@ -2,15 +2,15 @@ import { createStore } from 'zustand/vanilla';
 import type { OfficialExtension, Proposal } from '../../domain/extensions/proposal.ts';
 import type { SchematicEdit } from '../../domain/schematic-change.ts';
 
-/** What the user has marked on the page of the extensions, and what the factory has said. */
+/** Holds the user's edits on the extensions page and the factory's responses. */
 export interface ExtensionsDraft {
-  /** The factory's list; null until the user asks for it. */
+  /** The factory's list of extensions, or null until the user asks for it. */
   readonly official: readonly OfficialExtension[] | null;
   readonly edits: readonly SchematicEdit[];
   readonly proposal: Proposal | null;
-  /** True while a request to the factory is in progress. */
+  /** Whether a request to the factory is in progress. */
   readonly isAsking: boolean;
-  /** Why the last request failed; null if it did not. */
+  /** The reason why the last request failed, or null if it succeeded. */
   readonly problem: string | null;
 }
 

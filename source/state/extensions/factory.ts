@@ -28,14 +28,14 @@ const noVersion: Problem = { problem: 'no node has reported its Talos version' }
 
 const hostOf = ({ url }: ImageFactory): string => new URL(url).host;
 
-/** A name goes into a schematic as it is, so it must need no quotes. */
+/** A name is inserted into a schematic verbatim, so it must not need quoting. */
 export const isExtensionName = (text: string): boolean => /^[a-z\d][\w.-]*\/[a-z\d][\w.-]*$/.test(text);
 
 const officialList = z
   .array(z.object({ name: z.string().refine(isExtensionName), description: z.string().nullish() }))
   .min(1);
 
-/** The newest Talos version that these nodes run; null if none reports one. */
+/** Returns null if no node reports a version. */
 export const newestVersion = (nodes: readonly NodeRecord[]): string | null =>
   nodes
     .flatMap((node) => talosVersionOf(node) ?? [])
@@ -43,7 +43,7 @@ export const newestVersion = (nodes: readonly NodeRecord[]): string | null =>
     .toSorted(compareVersions)
     .at(-1) ?? null;
 
-/** The extensions that the factory has for this Talos version, by name. */
+/** Returns the factory's extensions for this Talos version, sorted by name. */
 export async function readOfficial(
   factory: ImageFactory,
   version: string | null,
@@ -60,7 +60,7 @@ export async function readOfficial(
     .toSorted((a, b) => (a.name < b.name ? -1 : 1));
 }
 
-/** The text of a running schematic: from the node, from its list of extensions if that gives the same id, or from the factory. */
+/** The text comes from the node, from its extension list if that gives the same ID, or else from the factory. */
 async function contentsOf(factory: ImageFactory, { schematic, list, contents }: Extensions): Promise<string | Problem> {
   if (schematic === null || schematic === emptySchematic) {
     return list.length === 0 ? schematicText([]) : { problem: 'it runs a custom image' };
@@ -90,7 +90,7 @@ async function newSchematic(
   return { nodes: names, from: running.schematic, to, edits, text, builtBy };
 }
 
-/** The new schematic of each node. It sends none of them. */
+/** Builds each node's new schematic, without sending any to the factory. */
 export async function propose(
   factory: ImageFactory,
   nodes: readonly NodeRecord[],
@@ -115,7 +115,7 @@ export async function propose(
 const created = z.object({ id: z.string(), schematic: z.string().optional() });
 const withoutLayout = (text: string): string => text.replaceAll(/[\s'"]/g, '');
 
-/** A factory may lay the text out differently, which gives another id. Any other difference is refused. */
+/** A factory may reformat the text, which changes its ID. Any other difference is rejected. */
 async function register(factory: ImageFactory, one: NewSchematic): Promise<NewSchematic | Problem> {
   const host = hostOf(factory);
   if (host === publicFactory && (one.builtBy ?? host) !== host) {

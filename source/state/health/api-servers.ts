@@ -14,17 +14,16 @@ import { readTabs } from '../tabs/read-tabs.ts';
 import { noReadings, readingOf, type TabsState } from '../tabs/tab-store.ts';
 import type { AskServers } from './ask-servers.ts';
 
-/** The parts `pods` and `staticPods` of the control planes, by address. */
+/** The control planes' `pods` and `staticPods` readings, by address. */
 type Pods = Promise<ReadonlyMap<string, TabsState>>;
 
-/** Notes on each control plane what is wrong with its API server. */
+/** Records any API server problem on each control plane's node record. */
 export interface ApiServerWatch {
-  /** @param pods - if the caller reads them anyway */
+  /** Pass `pods` if the caller reads them anyway. */
   read(pods?: Pods): Promise<void>;
   /**
-   * Reads after the first complete refresh, then rarely, and when something suggests a change.
-   *
-   * @param isShown - the user sees the cluster's health: it is not "healthy" until the first reading ends
+   * Reads after the first complete refresh, then occasionally, and whenever something suggests a change.
+   * @param isShown - whether the cluster's health is displayed. It is not "healthy" until the first read ends.
    */
   keepUp(isShown: boolean): void;
   stop(): void;
@@ -35,17 +34,17 @@ export interface ApiServerWatchOptions {
   readonly client: Pick<Client, 'readPart'>;
   readonly askAll: Channel['askAll'];
   readonly askServers: AskServers;
-  /** True when the user named the nodes: then the Node objects are never listed. */
+  /** This is true if the user named the nodes, in which case the Node objects are never listed. */
   readonly fixedNodes: boolean;
 }
 
-/** A crash loop needs no polling: it changes the machine's status, which has events. In ms. */
+/** Polling can be rare, because a crash loop changes the machine's status, which triggers events. */
 const idleMs = 600_000;
 const troubledMs = 30_000;
 /** A restart changes the status several times. */
 const gatherMs = 5000;
 const firstReadingMs = 60_000;
-/** How long the first reading waits for the Node objects, before it asks the API servers instead. */
+/** The first read waits this long for the Node objects before it probes the API servers instead. */
 const listMs = 2000;
 
 const wanted = [
@@ -53,7 +52,7 @@ const wanted = [
   { part: 'staticPods', words: [] },
 ] as const;
 
-/** If the Node objects cannot be listed for such a reason, the API servers may be the cause. */
+/** If listing the Node objects fails in one of these ways, the API servers may be the cause. */
 const suspicious: readonly FailureKind[] = ['refused', 'timeout', 'unavailable'];
 
 const isSuspect = ({ kubernetesNodes }: ClusterState): boolean =>
@@ -64,7 +63,7 @@ const isListOver = ({ kubernetesNodes }: ClusterState): boolean => kubernetesNod
 const controlPlanes = ({ nodes }: ClusterState): readonly NodeRecord[] =>
   selectNodes(nodes).filter((node) => roleOfNode(node) === 'controlplane' && node.contact.state === 'answering');
 
-/** Whether the state suggests that an API server has changed. */
+/** Returns whether the state suggests that an API server has changed. */
 function isStirred(now: ClusterState, before: ClusterState): boolean {
   if (now.refreshed !== before.refreshed || isSuspect(now) !== isSuspect(before)) return true;
   const statusIn = ({ nodes }: ClusterState, address: string) => {
@@ -77,7 +76,7 @@ function isStirred(now: ClusterState, before: ClusterState): boolean {
   );
 }
 
-/** What a role may not read is not counted, as everywhere. */
+/** As elsewhere, a permission error does not count as a problem. */
 const unread = (error: Failure | null): ApiServerProblem | null =>
   error === null || error.kind === 'permission' ? null : { kind: 'unread', message: error.message };
 
@@ -102,7 +101,7 @@ export function watchApiServers({
   let unsubscribe = (): void => {};
   let underWay = Promise.resolve();
 
-  /** The list of Node objects usually shows that Kubernetes serves. Only without it is each API server asked. */
+  /** The Node list usually shows that Kubernetes is serving, so each API server is only probed without it. */
   async function responsesOf(nodes: readonly NodeRecord[], isShown: boolean): Promise<readonly Readyz[]> {
     if (isShown && !fixedNodes) await whenSettled(cluster, listMs, isListOver);
     const state = cluster.getState();
@@ -133,7 +132,7 @@ export function watchApiServers({
     update(cluster, (now) => problems.reduce((next, [address, one]) => withProblem(next, address, one), now));
   }
 
-  /** Reads in so many ms at the latest. */
+  /** Schedules a read within `ms`, unless an earlier one is already due. */
   function plan(ms: number, isShown: boolean): void {
     const at = performance.now() + ms;
     if (signal.aborted || at >= dueAt) return;

@@ -14,14 +14,13 @@ export interface ServerAskerOptions {
     server: { readonly host: string; readonly port: number },
     limits: { readonly signal: AbortSignal; readonly timeoutMs: number; readonly connectMs?: number },
   ) => Promise<Readyz>;
-  /** For each response, in ms. */
+  /** The timeout applies to each response. */
   readonly timeoutMs: number;
 }
 
 /**
- * The response of each of these API servers at `/readyz`; none without a kubeconfig.
- *
- * @param isRoutine - nothing suggests a problem, so a firewall that drops packets must not keep the user waiting
+ * Returns each API server's `/readyz` response, or an empty list if there is no kubeconfig.
+ * @param isRoutine - nothing suggests a problem, so a firewall that drops packets must not keep the user waiting.
  */
 export type AskServers = (
   addresses: readonly string[],
@@ -31,7 +30,7 @@ export type AskServers = (
 
 const routineConnectMs = 1000;
 
-/** Asks each API server at its own port. It reads the port once, and again when a server stops responding there. */
+/** Probes each API server on its own port. The port is cached until the server stops responding on it. */
 export function createServerAsker(options: ServerAskerOptions): AskServers {
   const { readKubeconfig, askReadyz, timeoutMs } = options;
   const ports = new Map<string, number>();
@@ -53,7 +52,7 @@ export function createServerAsker(options: ServerAskerOptions): AskServers {
       const response = await askReadyz(kubeconfig.value, { host: hostOf(address), port }, limits);
       if (response.kind === 'serving' || response.kind === 'failing') responding.add(address);
       else if (responding.delete(address)) {
-        // A new configuration may have moved it.
+        // A new configuration may have changed the port.
         await readPorts([address], signal);
         if ((ports.get(address) ?? port) !== port) return ask(address);
       }

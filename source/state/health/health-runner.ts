@@ -13,7 +13,7 @@ import { createHealthStore, type HealthStore } from './health-store.ts';
 export interface HealthRunnerOptions {
   readonly cluster: ClusterStore;
   readonly follow: Channel['follow'];
-  /** Now, in ms since the epoch. */
+  /** Returns the time in ms since the epoch. */
   readonly now: () => number;
 }
 
@@ -24,7 +24,7 @@ export interface HealthRunner {
   stop(): void;
 }
 
-/** It never runs through a worker, nor while no node responds. */
+/** The health check needs a responding control plane, because it never runs through a worker. */
 function nobodyToAsk({ trouble }: ClusterState): Failure {
   if (trouble) return trouble;
   return {
@@ -34,7 +34,7 @@ function nobodyToAsk({ trouble }: ClusterState): Failure {
   };
 }
 
-/** The control planes that can be asked, once that is known; null when it was aborted before. */
+/** Resolves to the usable control planes once they are known, or to null if it is aborted first. */
 async function whenTellersAreKnown(cluster: ClusterStore, signal: AbortSignal): Promise<readonly string[] | null> {
   const known = await whenIs(cluster, (state) => controlPlaneTellers(state) !== null, signal);
   return signal.aborted ? null : controlPlaneTellers(known);

@@ -4,14 +4,14 @@ import type { HealthReport } from '../../domain/health/types.ts';
 
 /** The state of `talosctl health`. */
 export interface HealthRunState {
-  /** The node that it runs on; null before the first run. */
+  /** The node that the command runs on, or null before the first run. */
   readonly node: string | null;
   readonly isRunning: boolean;
-  /** The steps of the current or last run; null if it printed nothing. */
+  /** The steps of the current or last run, or null if it printed nothing. */
   readonly report: HealthReport | null;
-  /** Why nothing was checked; null if something was. */
+  /** The reason why nothing was checked, or null if something was. */
   readonly error: Failure | null;
-  /** In ms since the epoch; null for not yet. */
+  /** Both times are in ms since the epoch, and null until they occur. */
   readonly startedAt: number | null;
   readonly endedAt: number | null;
 }

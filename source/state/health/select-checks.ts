@@ -5,7 +5,7 @@ import type { ClusterState } from '../cluster.ts';
 import { problemText, selectOtherProblems } from '../findings.ts';
 import { memoizeSteady, selectEtcd, selectNodes } from '../selectors.ts';
 
-/** The cluster's health as Talos reports it, from the current data. */
+/** Evaluates the health checks that Talos would report, using the current data. */
 export const selectTalosChecks: (state: ClusterState) => readonly HealthCheck[] = memoizeSteady((state) =>
   talosChecks({
     now: state.clock,
@@ -16,7 +16,7 @@ export const selectTalosChecks: (state: ClusterState) => readonly HealthCheck[] 
   }),
 );
 
-/** Only if there is a problem that no other check reports. */
+/** Returns a check only if there is a problem that no other check reports. */
 export function otherProblemChecks(state: ClusterState): readonly HealthCheck[] {
   const findings = selectOtherProblems(state).map((one) =>
     healthFinding('failed', problemText(state, one), null, remedyOf(one)),

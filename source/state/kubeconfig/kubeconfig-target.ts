@@ -5,24 +5,24 @@ import { makePrivateFolderSync, syncFolder } from '../../run-step/durable.ts';
 import { decodeText } from '../../text/decode.ts';
 import { AppError } from '../../text/errors.ts';
 
-/** The current state of the target file of a kubeconfig. */
+/** The current state of the file that a kubeconfig will be written to. */
 export interface KubeconfigTarget {
-  /** Its real path: with a symbolic link, not the one that was typed. */
+  /** The real path, which differs from the entered one if that is a symbolic link. */
   readonly path: string;
-  /** null if the file does not exist. */
+  /** This is null if the file does not exist. */
   readonly text: string | null;
-  /** The same as it lies there, for its copy: it may be in UTF-16. Empty where there is no such file. */
+  /** The raw content for the backup, since the file may be UTF-16. It is empty if the file does not exist. */
   readonly bytes: Uint8Array;
   readonly owner: { readonly uid: number; readonly gid: number } | null;
 }
 
-/** Writes files that are there whole or not at all, for their user alone (config/private-file.ts). */
+/** Writes files atomically and readable only by their owner (see config/private-file.ts). */
 export interface FileWriters {
   readonly createFile: (path: string, fill: (file: FileHandle) => Promise<void>) => Promise<void>;
   readonly replaceFile: (path: string, fill: (file: FileHandle) => Promise<void>) => Promise<void>;
 }
 
-/** In bytes: hundreds of clusters. */
+/** This is enough for hundreds of clusters. */
 const mostBytes = 4 * 1024 * 1024;
 
 const other = 'the file was not changed; choose another one';
@@ -31,7 +31,7 @@ function refused(what: string, hint: string = other): AppError {
   return new AppError('configuration', what, hint);
 }
 
-/** Its real path; null if nothing exists there. */
+/** Returns null if nothing exists at the path. */
 async function placeOf(named: string): Promise<string | null> {
   try {
     const found = await lstat(named);
@@ -54,14 +54,13 @@ function textOf(bytes: Uint8Array): string {
 }
 
 /**
- * Reads what is there. A symbolic link is followed: people keep such files elsewhere.
- *
- * @throws AppError `configuration` if it is not a file, or too large; other file system errors
+ * Reads the existing file. Symbolic links are followed, because people often keep these files elsewhere.
+ * @throws AppError `configuration` if it is not a regular file or is too large, or a file system error.
  */
 export async function readKubeconfigTarget(named: string): Promise<KubeconfigTarget> {
   const place = await placeOf(named);
   if (place === null) return { path: named, text: null, bytes: new Uint8Array(), owner: null };
-  // Opening a pipe would wait for its other end.
+  // O_NONBLOCK is needed because opening a pipe would otherwise wait for its other end.
   const file = await open(place, constants.O_RDONLY | constants.O_NONBLOCK | constants.O_NOFOLLOW);
   try {
     const found = await file.stat();
@@ -76,9 +75,7 @@ export async function readKubeconfigTarget(named: string): Promise<KubeconfigTar
   }
 }
 
-/**
- * Locks the file for kubectl and similar tools, in their own way (client-go, `lockFile` in tools/clientcmd).
- */
+/** Locks the file in the same way as kubectl and similar tools (client-go, `lockFile` in tools/clientcmd). */
 async function withLock<T>(file: string, work: () => Promise<T>): Promise<T> {
   const lock = `${file}.lock`;
   try {
@@ -95,7 +92,7 @@ async function withLock<T>(file: string, work: () => Promise<T>): Promise<T> {
   }
 }
 
-/** @throws what the file system says where it is somebody else's and cannot be given back to them. */
+/** @throws a file system error if the file belonged to another user and that owner cannot be restored. */
 async function fill(file: FileHandle, content: string | Uint8Array, owner: KubeconfigTarget['owner']): Promise<void> {
   await file.writeFile(content);
   const own = await file.stat();
@@ -104,15 +101,13 @@ async function fill(file: FileHandle, content: string | Uint8Array, owner: Kubec
 
 export interface WriteOptions {
   readonly writers: FileWriters;
-  /** Where the file before is to be kept beside it, how that is called: its name with this behind it; null for not at all. */
+  /** The suffix that is appended to the file's name for its backup, or null for no backup. */
   readonly backupEnding: string | null;
 }
 
 /**
- * Replaces the file in one step; if that fails, the old file stays.
- *
- * @returns the path of the backup; null without one.
- * @throws AppError `configuration` if it has changed since it was read; other file system errors
+ * Replaces the file atomically, and returns the path of the backup or null if there is none.
+ * @throws AppError `configuration` if the file has changed since it was read, or a file system error.
  */
 export async function writeTarget(
   target: KubeconfigTarget,

@@ -18,30 +18,29 @@ import type { Result } from '../preflight/survey-store.ts';
 import type { ClusterStore } from '../store.ts';
 import { type FileWriters, type KubeconfigTarget, readKubeconfigTarget, writeTarget } from './kubeconfig-target.ts';
 
-/** What to do with the kubeconfig. */
+/** Specifies where and how to write the kubeconfig. */
 export interface KubeconfigRequest extends Wishes {
-  /** Absolute. */
+  /** The path is absolute. */
   readonly path: string;
 }
 
-/** What a request would do. */
 export interface KubeconfigLook {
   readonly request: KubeconfigRequest;
-  /** Where the file really lies. */
+  /** The file's real path, with symbolic links resolved. */
   readonly path: string;
-  /** null if unknown: `problem` has the reason. */
+  /** This is null if no plan could be made, in which case `problem` gives the reason. */
   readonly plan: KubeconfigPlan | null;
   readonly problem: string | null;
 }
 
-/** The state of the page, without secrets. */
+/** The state of the kubeconfig page. It contains no secrets. */
 export interface KubeconfigState {
-  /** While it is read from the cluster. */
+  /** Whether the kubeconfig is being read from the cluster. */
   readonly isReading: boolean;
   readonly offered: Offered | null;
-  /** Why it could not be read from the cluster. */
+  /** The reason why the kubeconfig could not be read from the cluster. */
   readonly failure: Failure | null;
-  /** For the last request; null while it is checked. */
+  /** The preview of the last request, or null while that is being checked. */
   readonly look: KubeconfigLook | null;
 }
 
@@ -50,46 +49,45 @@ export type KubeconfigWritten =
   | { readonly path: string; readonly backup: string | null; readonly plan: KubeconfigPlan }
   | { readonly problem: string };
 
-/** The kubeconfig of the cluster, in memory until it is written. */
+/** Holds the cluster's kubeconfig in memory until it is written. */
 export interface KubeconfigFiles {
   getState(): KubeconfigState;
   subscribe(listener: () => void): () => void;
-  /** Reads it from the cluster. */
+  /** Reads the kubeconfig from the cluster. */
   open(): Promise<void>;
   /** Checks what a request would do. */
   look(request: KubeconfigRequest): Promise<void>;
-  /** Writes the last checked request; further calls wait for the same write. */
+  /** Writes the last checked request. Concurrent calls share the same write. */
   write(): Promise<KubeconfigWritten>;
-  /** The whole file, only for standard output; null before it was read. */
+  /** Returns the whole kubeconfig, for standard output only, or null if it has not been read. */
   print(contextName: string | null): string | null;
-  /** Forgets it, and stops reading. */
+  /** Discards the kubeconfig and stops reading. */
   close(): void;
 }
 
 export interface KubeconfigOptions {
   readonly cluster: ClusterStore;
   readonly survey: Pick<SurveyReader, 'readKubeconfig' | 'programVersion'>;
-  /** @throws AppError `configuration` for a text that is no kubeconfig */
+  /** @throws AppError `configuration` if the text is not a kubeconfig. */
   readonly openOffer: (text: string) => KubeconfigOffer | Promise<KubeconfigOffer>;
   readonly writers: FileWriters;
-  /** The files that kubectl reads as one (KUBECONFIG), absolute, in their order. */
+  /** The absolute paths, in order, of the files in KUBECONFIG, which kubectl merges. */
   readonly listed: readonly string[];
-  /** Why a file could not be written or read, and what to do about it. */
+  /** Explains why a file could not be read or written, and what to do about it. */
   readonly fileWords: (error: unknown) => { readonly why: string; readonly next: string };
-  /** In ms since the epoch. */
+  /** Returns the time in ms since the epoch. */
   readonly now: () => number;
 }
 
 const initial: KubeconfigState = { isReading: false, offered: null, failure: null, look: null };
 
-/** How long to wait for a control plane to respond, in ms. */
 const tellersMs = 30_000;
 
-/** The kubeconfig from the first control plane that returns it. */
+/** Tries the control planes in turn until one returns the kubeconfig. */
 async function ask({ cluster, survey }: KubeconfigOptions, signal: AbortSignal): Promise<Result<string>> {
   const asked = new Set<string>();
   let failure: Failure | null = null;
-  // The way to get it depends on the version of talosctl.
+  // The command for getting the kubeconfig depends on the version of talosctl.
   await survey.programVersion(signal);
   const isKnown = (state: ClusterState): boolean => controlPlaneTellers(state, asked) !== null;
   const until = AbortSignal.any([signal, AbortSignal.timeout(tellersMs)]);
@@ -116,9 +114,8 @@ async function read(options: KubeconfigOptions, signal: AbortSignal): Promise<Ku
 }
 
 /**
- * What the other files hold that kubectl reads together with this one; empty for a file that is not listed.
- *
- * @throws AppError `configuration` for one that cannot be read, with its path
+ * Summarises the other files in KUBECONFIG. Returns nothing if the target is not one of the listed files.
+ * @throws AppError `configuration`, with the file's path, if one cannot be read.
  */
 async function readListed(
   { path }: KubeconfigTarget,
@@ -141,7 +138,7 @@ async function readListed(
   return (await Promise.all(others)).flat();
 }
 
-/** An error about another file than the typed one includes its path. */
+/** An error about a file other than the one that the user entered must include its path. */
 async function naming<T>(file: string, work: () => Promise<T>): Promise<T> {
   try {
     return await work();
@@ -160,7 +157,7 @@ export function createKubeconfigFiles(options: KubeconfigOptions): KubeconfigFil
   let looks = 0;
   let writing: Promise<KubeconfigWritten> | null = null;
 
-  /** @throws an error that is a mistake of ours */
+  /** @throws the error itself if it is a bug rather than an AppError or a file system error. */
   function problemOf(error: unknown): string {
     if (error instanceof AppError) return [error.message, ...(error.hint ? [error.hint] : [])].join(': ');
     const { why, next } = fileWords(error);
@@ -241,5 +238,5 @@ export function createKubeconfigFiles(options: KubeconfigOptions): KubeconfigFil
   };
 }
 
-/** This file would be replaced whole, so its content does not matter. */
+/** This stands in for a file that will be replaced entirely, since its content does not matter. */
 const nothing = { clusters: [], users: [], contexts: [], current: null } as const;

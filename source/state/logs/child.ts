@@ -6,31 +6,31 @@ import { createFeeder } from './intake.ts';
 import { longTailOf } from './joining.ts';
 import type { Track } from './track.ts';
 
-/** Lines that have not arrived after this time will not come. In ms. */
+/** Lines that have not arrived after this long are assumed not to be coming. */
 const silenceMs = 1000;
 /**
- * A busy log is never silent, so its past counts as read after this time, plus this much for each log of the
- * child. 1 MiB takes a while over a slow link. In ms.
+ * A busy log is never silent, so its backlog counts as read after `all` plus `each` per log of the process. Reading 1
+ * MiB takes a while over a slow link.
  */
 const pastMs = { all: 30_000, each: 1000 };
 
-/** After this many lines, standard error is ignored; no fleet has more nodes to report. */
+/** Standard error is ignored after this many lines, because no cluster has more nodes to report on. */
 const mostErrorLines = 2000;
 
 export interface LogChildOptions {
-  /** The logs it follows: one command over their nodes. */
+  /** The logs to follow, with one command for all their nodes. */
   readonly tracks: readonly Track[];
   readonly follow: Channel['follow'];
   readonly wanted: AbortSignal;
-  /** It has printed something. */
+  /** This is called whenever the process prints something. */
   readonly onPiece: () => void;
-  /** A whole line of its standard error. */
+  /** This is called with each complete line of standard error. */
   readonly onError: (line: string) => void;
-  /** Its output is not enough: a new child must read more of the past. */
+  /** This is called if the output does not go back far enough, so a new process must read a longer backlog. */
   readonly onTooShort: () => void;
 }
 
-/** Waits until a stream ends or is canceled; a stalled child takes a moment to end. */
+/** Resolves to null as soon as the stream is cancelled, because a stalled process takes a moment to exit. */
 export function streamEndOf(end: Promise<StreamEnd>, wanted: AbortSignal): Promise<StreamEnd | null> {
   const { promise, resolve } = Promise.withResolvers<null>();
   const stop = (): void => resolve(null);
@@ -39,7 +39,7 @@ export function streamEndOf(end: Promise<StreamEnd>, wanted: AbortSignal): Promi
   return Promise.race([end, promise]).finally(() => wanted.removeEventListener('abort', stop));
 }
 
-/** Notifies logs that are still joining their lines after a silence, or if lines keep coming. */
+/** Notifies the logs that are still joining their backlog after a silence, or after a timeout if output never stops. */
 function createSilence(tracks: readonly Track[], onSilence: () => void) {
   let silence: NodeJS.Timeout | null = null;
   let past: NodeJS.Timeout | null = null;
@@ -59,7 +59,7 @@ function createSilence(tracks: readonly Track[], onSilence: () => void) {
 
   return {
     stop,
-    /** Something has come. */
+    /** Call this when output arrives. */
     break(): void {
       if (!tracks.some(({ isJoining }) => isJoining)) {
         stop();
@@ -72,14 +72,14 @@ function createSilence(tracks: readonly Track[], onSilence: () => void) {
   };
 }
 
-/** A negative one asks for all. */
+/** A negative tail requests the whole log. */
 function longestOf(tails: readonly number[]): number {
   return tails.some((tail) => tail < 0) ? -1 : Math.max(...tails);
 }
 
 /**
- * Runs one process that follows logs, until it ends. Returns how it ended, or null if it was canceled; then
- * it reports nothing more, but may take a moment to end.
+ * Runs one process that follows logs, and returns how it ended, or null if it was cancelled. A cancelled process
+ * reports nothing more, but may take a moment to exit.
  */
 export async function runChild(options: LogChildOptions): Promise<StreamEnd | null> {
   const { tracks, follow, wanted, onPiece, onError, onTooShort } = options;

@@ -1,18 +1,18 @@
 import { type LogSource, sourceKey } from '../../domain/logs/source.ts';
 
-/** Sources with the same key can share a child: one command for several nodes. */
+/** Sources with the same key can share a process that runs one command for several nodes. */
 function commandKey({ kind, name }: LogSource): string {
   return `${kind} ${name}`;
 }
 
-/** A name that talosctl would take for a flag. */
+/** talosctl would take a name that starts with a dash for a flag. */
 function isAskable({ name }: LogSource): boolean {
   return !name.startsWith('-');
 }
 
 /**
- * Prints a log: the last lines, or all of it (`tail` null), and goes on with what comes or ends (events: they never
- * end). `--tail` of dmesg is a switch ("only new ones"): it tells everything.
+ * A null `tail` prints the whole log, and events are always followed. dmesg always prints everything, because its
+ * `--tail` is a switch that means "only new messages".
  */
 export function logCommand(
   { kind, name }: LogSource,
@@ -34,16 +34,16 @@ export function logCommand(
   }
 }
 
-/** The sources that one child follows: one command over their nodes. */
+/** The sources that one process follows, with one command for all their nodes. */
 export type ChildPlan = readonly LogSource[];
 
-/** Which child follows which sources, and why some sources are not followed. */
+/** Assigns sources to processes, and gives the reason for each source that cannot be followed. */
 interface Plan {
   readonly children: readonly ChildPlan[];
   readonly refused: readonly { readonly source: LogSource; readonly error: string }[];
 }
 
-/** Those that one child could follow, in the order given. A container is on one node only, and a file is read from one. */
+/** The order is preserved. A container runs on one node and a file is read from one, so those are never grouped. */
 function groupsOf(sources: readonly LogSource[], isAlone: (source: LogSource) => boolean): ChildPlan[] {
   const groups = Map.groupBy(sources, (source) => {
     const isSingle = source.kind === 'container' || source.kind === 'earlier-boot' || isAlone(source);
@@ -53,10 +53,9 @@ function groupsOf(sources: readonly LogSource[], isAlone: (source: LogSource) =>
 }
 
 /**
- * One child a source while there are at most `most` of them. If there are more, the largest groups share one,
- * as few as necessary; the rest is refused.
- *
- * @param isAlone - a source that keeps all others of its child from being read
+ * Gives each source its own process, up to `maxProcesses`. Beyond that, the largest groups share a process, and any
+ * sources that still do not fit are rejected.
+ * @param isAlone - returns true for a source that would block the others in its process.
  */
 export function planChildren(
   sources: readonly LogSource[],

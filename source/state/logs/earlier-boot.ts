@@ -6,13 +6,13 @@ import { safeLogLine } from './intake.ts';
 import { type KeptLogProblem, readKeptLog } from './kept-log.ts';
 import type { Track } from './track.ts';
 
-/** The kernel messages of the boot that the source names, sanitised. */
+/** Returns the sanitised kernel messages of the boot that the source names. */
 export async function readEarlierBoot(
   follow: Channel['follow'],
   { address, moment }: LogSource,
   signal: AbortSignal,
 ): Promise<{ readonly lines: readonly string[] } | KeptLogProblem> {
-  // The boot that is wanted began at an unknown time before the moment.
+  // The whole file is read, because the requested boot started at an unknown time before `moment`.
   const kept = await readKeptLog(follow, address, { signal, since: moment ? 0 : undefined });
   if ('problem' in kept) return kept;
   const boot = bootLogAt(splitBoots(kept.text), moment);
@@ -25,7 +25,7 @@ export async function readEarlierBoot(
 
 const retryMs = 5000;
 
-/** Reads an earlier boot into its log once. It is tried again only while the node does not answer. */
+/** Reads an earlier boot into its log once. It only retries while the node is not responding. */
 export async function showEarlierBoot(track: Track, follow: Channel['follow'], signal: AbortSignal): Promise<void> {
   while (!signal.aborted) {
     const read = await readEarlierBoot(follow, track.source, signal);

@@ -4,23 +4,22 @@ import type { LogSource } from '../../domain/logs/source.ts';
 import { type ClassifiedFailure, readErrors } from '../../talosctl/failures.ts';
 import type { StreamEnd } from '../../talosctl/runner.ts';
 
-/** Why a log is interrupted. */
 export interface FollowTrouble {
-  /** What failed and what happens next, as one sentence. */
+  /** One sentence that says what failed and what happens next. */
   readonly error: string;
-  /** True if a quick retry is useless, because nothing is broken. */
+  /** This is true if retrying soon is pointless, because nothing is broken. */
   readonly slow: boolean;
 }
 
-/** Talos' message for a service that has written nothing since the boot, or does not exist (recorded). */
+/** As recorded, Talos gives this error for a service that does not exist or has logged nothing since boot. */
 export function saysNoLog(message: string): boolean {
   return /was not registered/.test(message);
 }
 
-/** The error of a broken connection (recorded in upgrades: `error reading from server: EOF`). */
+/** This error was recorded during upgrades, as `error reading from server: EOF`. */
 const brokenOff = /error reading from server: (?:EOF|read tcp)|unexpected EOF/;
 
-/** What talosctl prints when it is stopped. */
+/** talosctl prints this notice when it is stopped. */
 const notice = /^Signal received/;
 
 function troubleOf(failure: Failure | ClassifiedFailure | null, { address, kind, name }: LogSource): FollowTrouble {
@@ -41,17 +40,12 @@ function troubleOf(failure: Failure | ClassifiedFailure | null, { address, kind,
   return { error: `no response from ${failure.dialled ?? address}; trying again`, slow: false };
 }
 
-/**
- * With several nodes, the error of one contains its address only in the dial text (recorded in node-down).
- */
+/** With several nodes, an error names its node only in the dial text (see the node-down recording). */
 function isOf({ address }: LogSource, failure: ClassifiedFailure): boolean {
   return failure.dialled !== null && failure.dialled === hostOf(address);
 }
 
-/**
- * What the end of a child means for one of its logs. Following an existing log never ends on its own. Null:
- * we stopped it.
- */
+/** A followed log never ends by itself, so any end is an interruption. Returns null if talos-tui stopped it. */
 export function describeEnd({ stderr, failure }: StreamEnd, source: LogSource): FollowTrouble | null {
   if (failure?.kind === 'cancelled') return null;
   const { byNode, unnamed } = readErrors(stderr);
@@ -59,14 +53,14 @@ export function describeEnd({ stderr, failure }: StreamEnd, source: LogSource): 
   return troubleOf(failure ?? own ?? byNode.values().next().value ?? unnamed[0] ?? null, source);
 }
 
-/** What a running child reports about one of its nodes, or about an unknown one. */
+/** An error that a running process reports about one of its nodes, which it may not name. */
 export interface NodeTrouble {
   readonly of: (source: LogSource) => boolean;
   readonly isNamed: boolean;
   readonly trouble: (source: LogSource) => FollowTrouble;
 }
 
-/** Parses one line of a child's standard error. Null if it is not about a node. */
+/** Parses one line of a process's standard error. Returns null if the line is not about a node. */
 export function readNodeTrouble(line: string, sources: readonly LogSource[]): NodeTrouble | null {
   if (notice.test(line)) return null;
   const { byNode, unnamed } = readErrors(line);

@@ -10,7 +10,7 @@ import { type ListContainers, watchContainer } from './successor-watch.ts';
 import type { Track } from './track.ts';
 
 export interface FollowerOptions {
-  /** The logs it follows: one command over their nodes. */
+  /** The logs to follow, with one command for all their nodes. */
   readonly tracks: readonly Track[];
   readonly follow: Channel['follow'];
   readonly signal: AbortSignal;
@@ -19,25 +19,21 @@ export interface FollowerOptions {
   readonly isAnswering: (address: string) => boolean;
   readonly gate: Gate;
   readonly listContainers: ListContainers;
-  /** This log stalls its reader, so it must not be followed together with others. */
+  /** This is called for a log that stalls its reader, and so must not share a process with others. */
   readonly onStalling: (source: LogSource) => void;
 }
 
-/**
- * Pauses between an end and the next start; after a run longer than the longest pause, they start from the
- * first.
- */
+/** The delay before a restart doubles each time, and resets after a run that outlasts the longest delay. */
 const retryMs = { first: 1000, longest: 30_000 };
-/** A healthy log has shown a line of its past by then. In ms. */
+/** A healthy log prints a line of its backlog within this time. */
 const firstLinesMs = 1000;
-/** A doubtful stream restarts if it has shown no line by then. In ms. */
+/** A stream that may be dead is restarted if it prints no line within this time. */
 const proofMs = 1000;
 /**
- * What a child that has printed nothing gets in addition the next time, then twice as much: on a busy machine or by a jump host
- * it may take longer to begin than a request takes altogether.
+ * A process that printed nothing gets this much extra time on the next attempt, doubling each time. On a busy machine
+ * or through a jump host, starting can take longer than a whole request.
  */
 const graceMs = { first: 5000, longest: dialledMs };
-/** How many logs of a stalled child are read at once. */
 const recoveriesAtOnce = 4;
 
 function createRetries() {
@@ -56,7 +52,7 @@ function createRetries() {
 
 type Retries = ReturnType<typeof createRetries>;
 
-/** Reports to the logs why their child has ended. Null: the whole program is ending. */
+/** Reports to the logs why their process ended. Returns null if the whole program is exiting. */
 function tellEnd(tracks: readonly Track[], end: StreamEnd): { readonly isSlow: boolean } | null {
   const troubles = tracks.map((track) => ({ track, trouble: describeEnd(end, track.source) }));
   for (const { track, trouble } of troubles) if (trouble) track.interrupt(trouble.error);
@@ -65,10 +61,8 @@ function tellEnd(tracks: readonly Track[], end: StreamEnd): { readonly isSlow: b
 }
 
 /**
- * One node failed while the others continue: reports it, and after a while starts a new child for all of
- * them. An error without a node belongs to the silent ones.
- *
- * @returns whether a new child is due: some lines on standard error are no error of a node.
+ * Reports that one node failed while the others continue, then waits before the restart. An error that names no node is
+ * attributed to the logs without output. Returns whether to start a new process.
  */
 async function loseNode(
   tracks: readonly Track[],
@@ -108,26 +102,26 @@ function canStall([first]: readonly Track[]): boolean {
 }
 
 /**
- * Follows one or several logs until the signal: one process at a time, restarted with growing pauses. Reports
- * nothing after the signal; the last process may take a moment to end (`Runner`).
+ * Follows logs until the signal aborts, with one process at a time, restarted after growing delays. Nothing is reported
+ * after the abort, but the last process may take a moment to exit (see `Runner`).
  */
 export async function followLogs(options: FollowerOptions): Promise<void> {
   const { tracks, follow, signal, onRenewal, isAnswering, gate } = options;
   const retries = createRetries();
   let renewal = new AbortController();
-  /** When something came last, or the child began: monotonic, and since the epoch (ms). */
+  /** The time of the last output or of the process's start, in ms on the monotonic clock and since the epoch. */
   let last = { monotonic: 0, epoch: 0 };
-  /** Newer lines must be read step by step, because the log has stalled or would stall. */
+  /** If true, newer lines must be read step by step, because the log has stalled or would stall. */
   let needsMending = false;
 
-  /** What the next child gets; see `graceMs`. */
+  /** The extra start-up time for the next process. See `startupGracePeriodsMs`. */
   let grace = 0;
 
-  /** While a child runs. */
+  /** This is null unless a process is running. */
   let life: AbortController | null = null;
 
   const renew = (): void => renewal.abort();
-  /** As long as lines arrive, the stream is kept, because a new one could miss some lines. */
+  /** The stream is kept as long as lines arrive, because a new one could miss some. */
   async function doubt(track: Track): Promise<void> {
     const { heard } = track;
     const running = life;
@@ -156,7 +150,7 @@ export async function followLogs(options: FollowerOptions): Promise<void> {
     renew();
   }
 
-  /** One child; null if it was canceled. */
+  /** Runs one process. Returns null if it was cancelled. */
   async function once(wanted: AbortSignal): Promise<StreamEnd | null> {
     touch();
     const own = new AbortController();
@@ -206,7 +200,7 @@ export async function followLogs(options: FollowerOptions): Promise<void> {
     const told = tellEnd(tracks, end);
     if (!told) break;
     await pause(retries.next(told.isSlow), wanted);
-    // There is a reason to restart early.
+    // A requested restart resets the backoff.
     if (renewal.signal.aborted) retries.reset();
   }
   for (const stop of stops) stop();

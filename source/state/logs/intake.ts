@@ -4,7 +4,7 @@ import { createEventReader, eventTime } from '../../talosctl/parse/events.ts';
 import { sanitizeText } from '../../text/sanitize.ts';
 import type { Track } from './track.ts';
 
-/** Longer lines are cut; talosctl itself cannot print lines of 64 KiB. In bytes. */
+/** Longer lines are truncated. talosctl itself cannot print lines of 64 KiB. */
 const longestLine = 65_536;
 const lineFeed = 10;
 const carriageReturn = 13;
@@ -16,22 +16,20 @@ const notPlain = /[^\x20-\x7e]/;
 const notPlainNorLineFeed = /[^\x20-\x7e\n]/;
 
 /**
- * One sanitised line: `bytes[from, to)` is clean UTF-8 with the same content as `text`. The bytes are valid
- * only during the call.
- *
- * @param node - its place among the nodes of the child
+ * Receives one sanitised line. `node` is an index into the process's nodes. `bytes[from, to)` holds `text` as UTF-8,
+ * and is only valid during the call.
  */
 type OnLine = (node: number, bytes: Uint8Array, from: number, to: number, text: string) => void;
 
-/** Splits the output of a child, for one or several nodes, into sanitised lines. */
+/** Splits a process's output, for one or several nodes, into sanitised lines. */
 interface Intake {
-  /** An unfinished line is dropped; the next read has it whole. */
+  /** A line that is unfinished when the output ends is dropped, because the next read gets all of it. */
   push(piece: Buffer): void;
-  /** How many lines were longer than 64 KiB, and were cut. */
+  /** The number of lines that were truncated at 64 KiB. */
   readonly cut: number;
 }
 
-/** The rest of an overlong line is neither kept nor copied. */
+/** Bytes beyond the limit are neither stored nor copied. */
 function createOpenLine() {
   let parts: Buffer[] = [];
   let kept = 0;
@@ -54,7 +52,7 @@ function createOpenLine() {
   };
 }
 
-/** Finds the node of a line, and where it starts after talosctl's prefix. */
+/** Finds which node a line belongs to, and where its text starts after talosctl's prefix. */
 function createRouter(nodes: readonly string[]) {
   const prefixes = nodes.map((node) => `${node}${prefixEnd}`);
   let last = 0;
@@ -71,7 +69,7 @@ function createRouter(nodes: readonly string[]) {
 
   return {
     node: () => last,
-    /** How many characters of `text` from there on, up to `to`, are a prefix. */
+    /** Returns the length of the prefix at the start of `text[from, to)`. */
     prefix(text: string, from: number, to: number): number {
       const length = ownPrefix(text, from);
       if (length > 0) {
@@ -79,26 +77,24 @@ function createRouter(nodes: readonly string[]) {
         return Math.min(length, to - from);
       }
       if (hasPrefixes || nodes.length > 1) return 0;
-      // A worker that is its own endpoint is called by its peer's address (docs/dev/talos.md, "Reading").
+      // A worker that is its own endpoint is labelled with its peer address (docs/dev/talos.md, "Reading").
       const end = text.slice(from, Math.min(to, from + 48)).indexOf(prefixEnd);
       return end > 0 && isIP(text.slice(from, from + end)) !== 0 ? end + prefixEnd.length : 0;
     },
   };
 }
 
-/**
- * Sanitises a text as one line: carriage returns of progress bars must not create lines; indentation is kept.
- */
+/** Carriage returns become spaces, so that progress bars do not create extra lines. Indentation is preserved. */
 export function safeLogLine(text: string): string {
   return sanitizeText(text.replace(/\r$/, '').replaceAll('\r', ' ')).trimEnd().slice(0, longestLine).toWellFormed();
 }
 
-/** `talosctl dmesg` puts its prefix before each block of what a machine sends, not only before each line. In bytes. */
+/** `talosctl dmesg` prints its prefix before each block that a machine sends, not only before each line. */
 const kernelBlock = 32_768;
 
 /**
- * Takes prefixes out of the middle of kernel lines: where a machine sends its messages in blocks, one stands at
- * the seam of two (recorded: `kern: err: [2026-11-23192.168.1.101: T04:56:44.17Z]: …`).
+ * Removes the prefix that lands in the middle of a kernel line at a block boundary, as in the recorded line `kern: err:
+ * [2026-11-23192.168.1.101: T04:56:44.17Z]: …`.
  */
 function createSeamMender(nodes: readonly string[]) {
   const taken = nodes.map(() => 0);
@@ -113,14 +109,14 @@ function createSeamMender(nodes: readonly string[]) {
 }
 
 /**
- * @param nodes - as passed to `-n`: talosctl puts them before each line, also when only one was asked
- * @param isKernel - what is read is `dmesg`
+ * @param nodes - the nodes as passed to `-n`. talosctl prefixes each line with one, even for a single node.
+ * @param isKernel - whether the output comes from `dmesg`.
  */
 export function createIntake(nodes: readonly string[], onLine: OnLine, isKernel = false): Intake {
   const router = createRouter(nodes);
   const mend = isKernel ? createSeamMender(nodes) : null;
   const open = createOpenLine();
-  /** A prefix, a line, and a byte more: so that it shows where a line was cut. */
+  /** The limit covers a prefix, a line and one more byte, so that truncation can be detected. */
   const mostOpen = Math.max(0, ...nodes.map(({ length }) => length)) + prefixEnd.length + longestLine + 1;
   let cut = 0;
 
@@ -152,7 +148,7 @@ export function createIntake(nodes: readonly string[], onLine: OnLine, isKernel 
     tell(bytes, bytes.toString('latin1'), 0, to, false);
   }
 
-  /** Completes the open line if its end is in this piece; returns the position after it. */
+  /** Completes the partial line if this chunk contains its end, and returns the position after it. */
   function closeOpen(piece: Buffer): number {
     if (open.isEmpty) return 0;
     const end = piece.indexOf(lineFeed);
@@ -181,7 +177,7 @@ export function createIntake(nodes: readonly string[], onLine: OnLine, isKernel 
   };
 }
 
-/** An event is one line: `TIME TYPE ACTOR MESSAGE`. It is known by its ID. */
+/** Each event becomes one line, `TIME TYPE ACTOR MESSAGE`, and is identified by its ID. */
 function createEventFeeder(tracks: readonly Track[]): (piece: Buffer) => void {
   const splitter = createLineSplitter();
   const reader = createEventReader();
@@ -197,7 +193,7 @@ function createEventFeeder(tracks: readonly Track[]): (piece: Buffer) => void {
   };
 }
 
-/** Passes the output of a child to its logs, line by line. */
+/** Passes a process's output to its logs, line by line. */
 export function createFeeder(tracks: readonly Track[]): (piece: Buffer) => void {
   if (tracks[0]?.source.kind === 'events') return createEventFeeder(tracks);
   const nodes = tracks.map(({ source }) => source.address);

@@ -5,13 +5,13 @@ import type { LogKind } from '../../domain/logs/source.ts';
 /** The parts of a line that identify it. */
 export interface JoinLine {
   readonly key: string;
-  /** When it was written, in ms since the epoch; null if unknown. */
+  /** The time at which the line was written, in ms since the epoch, or null if it is unknown. */
   readonly at: number | null;
 }
 
 /**
- * What is known so far: nothing; that the first `known` of the lines pushed were known before, and all others are
- * new; or that the lines do not join up with what was known.
+ * `{ known }` means that this many of the pushed lines were already known and the rest are new. 'apart' means that the
+ * lines do not overlap the known ones.
  */
 export type JoinVerdict = 'undecided' | 'apart' | { readonly known: number };
 
@@ -19,35 +19,31 @@ export type JoinVerdict = 'undecided' | 'apart' | { readonly known: number };
 export interface Join {
   push(line: JoinLine): JoinVerdict;
   /**
-   * Nothing has arrived for a while, so all existing lines were read.
-   *
-   * @param mayStall - more may be on its way: not where the lines are older than what is known.
+   * Call this when nothing has arrived for a while, which suggests that all existing lines have been read.
+   * @param mayStall - more may still arrive, so lines that are older than the known ones decide nothing.
    */
   silent(mayStall?: boolean): JoinVerdict;
 }
 
 export interface JoinOptions {
-  /** The last known lines, without gaps; at least one. */
+  /** The last known lines, without gaps. There must be at least one. */
   readonly known: readonly JoinLine[];
-  /** How many past lines were requested. */
+  /** The number of past lines that were requested. */
   readonly history: number;
-  /**
-   * How much the time of a line may differ between two reads, in ms; null: not at all (it is part of the
-   * key).
-   */
+  /** How much a line's time may differ between two reads, in ms. Null means that the time is part of the key. */
   readonly tolerance: number | null;
 }
 
-/** So many of the last known lines are looked for where the reading may begin before them. */
+/** If a read may start before the known lines, it is searched for this many of the last known ones. */
 const patternLines = 50;
-/** Fewer lines than this, all without a time, may match by accident. */
+/** A shorter overlap of lines without timestamps could match by accident. */
 const fewLines = 4;
-/** With a difference this small, the lines are the same. In ms. */
+/** Lines whose times differ by no more than this are an exact match. */
 const sameMoment = 5;
 
 /**
- * Lines written so long (ms) after the last known one do not stand before it: of so many it is believed, as a line may
- * tell a wrong time.
+ * A line written `ms` after the last known one cannot precede it. It takes `lines` such lines to be sure, because a
+ * single line may have a wrong time.
  */
 const later = { ms: 10_000, lines: 4 };
 
@@ -57,7 +53,7 @@ function distance(a: JoinLine, b: JoinLine): number {
   return a.at === null || b.at === null ? 0 : Math.abs(a.at - b.at);
 }
 
-/** The reading begins at one of the known lines: which it may be. */
+/** Handles a read that starts at one of the known lines, by tracking the possible start positions. */
 function createWithin({ known, history, tolerance }: JoinOptions, same: Same) {
   let places: readonly number[] = [];
   let count = 0;
@@ -84,9 +80,7 @@ function createWithin({ known, history, tolerance }: JoinOptions, same: Same) {
         });
       count++;
     },
-    /**
-     * How many of the lines are known, according to the best match that reaches the end of the known lines.
-     */
+    /** Returns how many lines are already known, according to the best match that reaches the end of the known lines. */
     decided(isAll: boolean): number | null {
       const isThrough = (place: number): boolean => place + count >= known.length;
       places = places.filter((place) => !isThrough(place) || !isWeak(place));
@@ -97,11 +91,11 @@ function createWithin({ known, history, tolerance }: JoinOptions, same: Same) {
   };
 }
 
-/** The reading begins before the known lines: their end is looked for in it. */
+/** Handles a read that starts before the known lines, by searching it for the last of them. */
 function createBefore({ known, tolerance }: JoinOptions, same: Same) {
   const pattern = known.slice(-patternLines);
   const last = pattern.at(-1);
-  /** How many lines of the pattern have been found, of each place at which it may begin. */
+  /** Each entry is the number of pattern lines matched so far from one possible start. */
   let begun: number[] = [];
   let count = 0;
   let best: { readonly known: number; readonly off: number } | null = null;
@@ -118,7 +112,7 @@ function createBefore({ known, tolerance }: JoinOptions, same: Same) {
       const off = tolerance === null ? 0 : distance(last, line);
       if (best === null || off < best.off) best = { known: count, off };
     },
-    /** The place whose times differ least: no later one can be better. */
+    /** Returns the match with the smallest time difference, once no later match can be better. */
     decided(line: JoinLine | null): number | null {
       if (!best) return null;
       const isPast = line === null || (line.at ?? 0) > (last?.at ?? 0) + best.off;
@@ -127,7 +121,7 @@ function createBefore({ known, tolerance }: JoinOptions, same: Same) {
   };
 }
 
-/** How far the reading has come, by the times of its lines: before the end of the known ones, or well behind it. */
+/** Uses the timestamps to track whether the read is before the end of the known lines or well past it. */
 function createProgress(known: readonly JoinLine[]) {
   const times = known.flatMap(({ at }) => at ?? []);
   const end = times.length === 0 ? null : Math.max(...times);
@@ -145,8 +139,8 @@ function createProgress(known: readonly JoinLine[]) {
 }
 
 /**
- * Lines are aligned with the known ones as they come, without a clock. Of several places the one that leaves the
- * fewest lines new is taken; with a tolerance, the one whose times differ least.
+ * Aligns lines with the known ones as they arrive, without a timer. Of several matches, the one that leaves the fewest
+ * new lines wins, or with a tolerance, the one with the smallest time difference.
  */
 export function createJoin(options: JoinOptions): Join {
   const { known, history, tolerance } = options;
@@ -183,19 +177,18 @@ export function createJoin(options: JoinOptions): Join {
   };
 }
 
-/** At most this many known lines are compared. */
 export const mostKnown = 1000;
 
-/** `kern: info: [2026-11-23T04:48:21.670166897Z]: eth0: Link is Up` */
+/** Matches a line such as `kern: info: [2026-11-23T04:48:21.670166897Z]: eth0: Link is Up`. */
 const kernelStamp = /^([^[]{0,40}\[)(\d{4}-[^\]]{10,30})(\]: .*)$/;
 
 /**
- * The stamp of a kernel message differs by up to a second from one reading to the next: Talos computes it each time
- * from the time of the boot, which it computes again. In ms.
+ * A kernel message's timestamp varies by up to a second between reads, because Talos recomputes the boot time that it
+ * is based on.
  */
 export const kernelTolerance = 1500;
 
-/** @param near - see `readHead`; only whether there is a time matters for all but the kernel. */
+/** For `near`, see `readHead`. Except for kernel lines, it only matters whether a line has a time at all. */
 export function joinLine(kind: LogKind, text: string, near: number): JoinLine {
   if (kind !== 'kernel') return { key: text, at: readHead(text, near).time };
   const [, before = '', stamp = '', after = ''] = kernelStamp.exec(text) ?? [];
@@ -203,7 +196,7 @@ export function joinLine(kind: LogKind, text: string, near: number): JoinLine {
   return Number.isNaN(at) ? { key: text, at: null } : { key: `${before}${after}`, at };
 }
 
-/** How many lines stand behind the last mark that says that some are missing (as many as are looked at), and that mark. */
+/** Returns the lines after the last mark of missing lines, up to `maxComparedLines`, and that mark's position. */
 export function linesSinceBreak(ring: LogRing): {
   readonly lines: readonly number[];
   readonly breakAt: number | null;

@@ -2,28 +2,27 @@ import type { LogKind } from '../../domain/logs/source.ts';
 import { createJoin, type Join, type JoinLine, type JoinVerdict, kernelTolerance } from './join.ts';
 import type { Ledger } from './ledger.ts';
 
-/** A line that waits for the decision. */
 interface HeldLine {
   readonly text: string;
   readonly key: JoinLine;
 }
 
-/** Lines that wait until it is known which of them are new. */
+/** Holds lines until it is known which of them are new. */
 interface HeldLines {
   add(line: HeldLine): void;
-  /** Those from this one on, counted from the first that was ever added. */
+  /** Returns the lines from this index on, counted from the first line ever added. */
   from(count: number): readonly HeldLine[];
 }
 
 const most = { lines: 40_000, characters: 8 * 1024 * 1024 };
 
-/** Limited: the oldest are dropped. */
+/** The oldest lines are dropped when the buffer is full. */
 function createHeldLines(): HeldLines {
   let lines: HeldLine[] = [];
   let first = 0;
   let characters = 0;
 
-  /** By half, so that it is not done for each line. */
+  /** The buffer shrinks to half its limit, so that this does not run for every line. */
   function shrink(): void {
     let gone = 0;
     while (lines.length - gone > most.lines / 2 || characters > most.characters / 2) {
@@ -47,22 +46,22 @@ function createHeldLines(): HeldLines {
 /** Talos keeps about 1 MiB of a log. */
 export const longTail = 20_000;
 
-/** Limits the waiting lines of all logs of one child, because they are kept in memory. */
+/** The logs of one process share the limit, because their pending lines are held in memory. */
 export function longTailOf(logs: number): number {
   return Math.max(1000, Math.floor(longTail / logs));
 }
 
-/** Compares the first output of a child with the known lines. */
+/** Compares a new process's first output with the known lines, so that only new lines are added. */
 export function createJoining(kind: LogKind, ledger: Ledger) {
   let join: Join | null = null;
   let held = createHeldLines();
   let needsLongTail = false;
   let askedLong = false;
   let recovery: 'none' | 'needed' | 'tried' = 'none';
-  /** Since when its lines are missing, and whether the user knows. */
+  /** This records when the interruption started, and whether the user was told about it. */
   let interruption: { readonly from: number; readonly isTold: boolean } | null = null;
 
-  /** The lines that were kept back are new from this one on. */
+  /** Appends the pending lines from this index on, which are the new ones. */
   function settle(from: number): void {
     for (const { text, key } of held.from(from)) ledger.appendText(text, key);
     stop();
@@ -77,9 +76,9 @@ export function createJoining(kind: LogKind, ledger: Ledger) {
     interruption = null;
   }
 
-  /** Whether to read more of the past before lines count as missing. */
+  /** Returns whether more of the backlog should be read before lines count as missing. */
   function askForMore(): boolean {
-    // All of the kernel's messages are read each time.
+    // The kernel log is always read in full.
     if (kind === 'kernel') return false;
     if (!ledger.isBehindStall()) {
       needsLongTail = !askedLong;
@@ -109,7 +108,7 @@ export function createJoining(kind: LogKind, ledger: Ledger) {
     isOn: () => join !== null,
     needsLongTail: () => needsLongTail,
     needsRecovery: () => recovery === 'needed',
-    /** `isLong`: as much of the past is asked for as is ever. */
+    /** `isLong` is true if the maximum backlog was requested. */
     begin(tail: number, isLong: boolean): void {
       if (recovery === 'needed') recovery = 'tried';
       askedLong = needsLongTail && isLong;
@@ -125,10 +124,10 @@ export function createJoining(kind: LogKind, ledger: Ledger) {
       held.add({ text, key });
       conclude(join.push(key));
     },
-    /** `mayStall`: more may be on its way. */
+    /** `mayStall` is true if more lines may still arrive. */
     silent(mayStall: boolean): void {
       if (!join || isWaiting()) return;
-      // A short reading costs little, and is followed by a long one.
+      // A short read is cheap and is followed by a long one, so it is not worth waiting for.
       conclude(join.silent(mayStall && (askedLong || kind === 'kernel')));
     },
     interrupt(isTold: boolean): void {
@@ -136,7 +135,7 @@ export function createJoining(kind: LogKind, ledger: Ledger) {
       const { from, isTold: wasTold } = interruption ?? { from: Date.now(), isTold: false };
       interruption = { from, isTold: isTold || wasTold };
     },
-    /** Lines arrive, but there are no known lines to compare with. */
+    /** Call this when lines arrive but there are no known lines to compare them with. */
     flows(): void {
       interruption = null;
     },

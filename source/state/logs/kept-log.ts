@@ -6,10 +6,10 @@ import { takeFile } from '../take-file.ts';
 export const keptLog = { directory: '/var/log', name: 'kernel.log' } as const;
 const path = `${keptLog.directory}/${keptLog.name}`;
 
-/** Why the earlier boots are unknown. Only `failed` is worth another try. */
+/** The reason why earlier boots cannot be read. Only `failed` is worth retrying. */
 export interface KeptLogProblem {
   readonly kind: 'old-talos' | 'role' | 'no-file' | 'failed';
-  /** Without the node's name. */
+  /** The message does not include the node's name. */
   readonly problem: string;
 }
 
@@ -22,7 +22,7 @@ type Kept = { readonly text: string } | KeptLogProblem;
 
 async function readOne(follow: Channel['follow'], address: string, file: string, signal: AbortSignal): Promise<Kept> {
   const { bytes, cut, end } = await takeFile(follow, address, file, signal);
-  // The end of the file is what matters, so a part of it is of no use.
+  // A truncated read is useless, because the end of the file is what matters.
   if (cut !== null) return { kind: 'failed', problem: `${file} is too large or arrives too slowly` };
   if (end.failure === null && end.exitCode === 0) return { text: bytes.toString() };
   const { kind, message } = end.failure ?? classify(end.stderr);
@@ -34,8 +34,8 @@ async function readOne(follow: Channel['follow'], address: string, file: string,
 }
 
 /**
- * The kernel log that a machine keeps across boots. Talos renames the file at 5 MiB; that older part is read too if the
- * newer one has no whole boot before the current one, or does not reach back to `since`.
+ * Reads the kernel log that a machine saves across boots. Talos rotates the file at 5 MiB. The older file is read too
+ * if the newer one has no complete earlier boot or does not go back to `since`.
  */
 export async function readKeptLog(
   follow: Channel['follow'],

@@ -4,38 +4,35 @@ import type { LogMark, LogRing } from '../../domain/logs/ring.ts';
 import type { LogSource } from '../../domain/logs/source.ts';
 import { type JoinLine, joinLine, linesSinceBreak, mostKnown } from './join.ts';
 
-/** The stored lines of one log, and the marks between them. */
+/** Stores the lines of one log, and the marks between them. */
 export interface Ledger {
-  /** One line: `bytes[from, to)`, which `text` says, too. `key`: what it is known by, if not its text. */
+  /** Appends a line. `bytes[from, to)` holds the same content as `text`. `key` identifies it if its text does not. */
   append(bytes: Uint8Array, from: number, to: number, text: string, key: JoinLine | null): void;
-  /** The same for a line that exists only as text. */
+  /** Appends a line that is only available as text. */
   appendText(text: string, key: JoinLine | null): void;
-  /** The last lines, with nothing missing between them. */
+  /** Returns the last lines that have no gap between them. */
   known(): readonly JoinLine[];
   knownCount(): number;
-  /** Whether the lines that are known begin behind a line of 64 KiB. */
+  /** Returns whether the known lines start after a 64 KiB line that stalled talosctl. */
   isBehindStall(): boolean;
-  /** It was interrupted at `from` (ms since the epoch), and nothing is missing. */
+  /** Marks an interruption that started at `from` (ms since the epoch) and lost no lines. */
   markResumed(from: number): void;
-  /**
-   * It was interrupted at `from`, and lines are missing, because the node has rebooted or for an unknown
-   * reason.
-   */
+  /** Marks an interruption that started at `from` and lost lines, through a reboot or for an unknown reason. */
   markMissing(from: number): void;
   markStalled(from: number): void;
   markReplaced(): void;
-  /** Where it was not known so far, the boot that the node is in is that of the lines which are known. */
+  /** Attributes the known lines to the node's current boot, if their boot was unknown so far. */
   learnBoot(): void;
-  /** New lines belong to the current boot of the node. */
+  /** Records that new lines belong to the node's current boot. */
   noteBoot(): void;
-  /** Corrects a gap whose reason became known only now; true if there was one. */
+  /** Relabels the last gap as a reboot if that has just become known, and returns whether it did. */
   explainGap(): boolean;
 }
 
-/** A boot is noticed some time after the log of the new one was read. In ms. */
+/** A reboot may be detected up to this long after the new boot's log was read. */
 const lateBootMs = 120_000;
 
-/** Keys for lines that their text does not identify: the IDs of events. */
+/** Stores the keys of lines that their text does not identify, namely the IDs of events. */
 function createKeys() {
   let keys: JoinLine[] = [];
   return {
@@ -50,7 +47,7 @@ function createKeys() {
   };
 }
 
-/** Puts marks into a ring, and says where; one that follows another of its kind takes its place. */
+/** The returned function adds a mark and returns its position. Consecutive marks of the same kind are merged. */
 function createMarker(archive: LogArchive, ring: LogRing): (mark: LogMark) => number {
   return (mark) => {
     const line = ring.next - 1;
@@ -64,7 +61,7 @@ function createMarker(archive: LogArchive, ring: LogRing): (mark: LogMark) => nu
   };
 }
 
-/** @param bootMarker - changes with each boot of the node; null where it is not known (yet) */
+/** `bootMarker` returns a value that changes with each boot of the node, or null if it is unknown. */
 export function createLedger(source: LogSource, archive: LogArchive, bootMarker: () => string | null): Ledger {
   const { kind } = source;
   const ring = archive.open(source);

@@ -9,14 +9,11 @@ import { createGate } from './stall-watch.ts';
 import type { ListContainers } from './successor-watch.ts';
 import { createTrack, type FollowedLog, type Track } from './track.ts';
 
-/**
- * The state of the logs for the screen. Their lines are in the archive, because they arrive often and are
- * never copied.
- */
+/** The lines themselves live in the archive, because they arrive often and must not be copied. */
 export interface LogState {
-  /** That of the archive (`LogArchive.version`) when it was last told: another one means other lines. */
+  /** The value of `LogArchive.version` at the last update. A different value means that the lines have changed. */
   readonly version: number;
-  /** The logs that are shown, in the order they were asked for. */
+  /** The logs that are shown, in the order in which they were requested. */
   readonly sources: readonly FollowedLog[];
 }
 
@@ -28,10 +25,7 @@ export function createLogStore(): LogStore {
 
 /** Fills the archive with the lines of the logs on the screen, and keeps the store up to date. */
 export interface LogTail {
-  /**
-   * Follows these logs from now on, and no others; none: `[]`. Those that are followed already go on as they
-   * are. The lines of the others are dropped.
-   */
+  /** Follows exactly these logs from now on. Those already followed continue, and the others' lines are dropped. */
   show(sources: readonly LogSource[]): void;
   stop(): void;
 }
@@ -39,26 +33,23 @@ export interface LogTail {
 export interface LogTailOptions {
   readonly store: LogStore;
   readonly archive: LogArchive;
-  /** Each start goes through the endpoint that is in use then. */
+  /** Each new stream goes through the endpoint that is in use at that time. */
   readonly follow: Channel['follow'];
-  /** Calls back when streams from this node should begin again (replaced.ts); returns how to stop that. */
+  /** Calls back when this node's streams should restart (see replaced.ts). Returns an unsubscribe function. */
   readonly onRenewal: (address: string, callback: () => void) => () => void;
-  /** Changes with each boot of the node; null where it is not known (yet). */
+  /** Returns a value that changes with each boot of the node, or null if it is unknown. */
   readonly bootMarker: (address: string) => string | null;
   readonly isAnswering: (address: string) => boolean;
   readonly listContainers: ListContainers;
-  /** How many earlier lines are shown when a log is opened; negative: all. */
+  /** The number of earlier lines to show when a log is opened. A negative number means all. */
   readonly tailLines: number;
 }
 
-/** A log is opened only after this time, because a moving cursor passes many. In ms. */
+/** A log is only opened after this delay, because a moving cursor passes over many. */
 const settleMs = 250;
-/** The store is told at most this often. In ms. */
 const tellMs = 100;
-/** The most processes for logs. */
 const mostChildren = 16;
 
-/** The followers of these logs. */
 interface RunningChild {
   readonly abort: AbortController;
   readonly tracks: readonly Track[];
@@ -98,9 +89,9 @@ function createTeller(
 export function createLogTail(options: LogTailOptions): LogTail {
   const { store, archive, follow, onRenewal, bootMarker, isAnswering, tailLines } = options;
   const gate = createGate();
-  /** By source, in the order shown. */
+  /** The key is the source, and the order is the display order. */
   let tracks = new Map<string, Track>();
-  /** By what they follow. */
+  /** The key is the set of sources that the process follows. */
   const children = new Map<string, RunningChild>();
   const stalling = new Set<string>();
   const teller = createTeller(store, archive, () => [...tracks.values()].map(({ followed }) => followed));
@@ -137,7 +128,7 @@ export function createLogTail(options: LogTailOptions): LogTail {
     const plan = planChildren(sources, mostChildren, (source) => stalling.has(sourceKey(source)));
     const wanted = new Set(plan.children.map(planKey));
     for (const [key, child] of children) {
-      // A log may have been left out and asked for again since: that is another track.
+      // A log that was closed and reopened in the meantime has a new track, so its process must restart.
       const isOfOthers = child.tracks.some((track) => tracks.get(sourceKey(track.source)) !== track);
       if (wanted.has(key) && !isOfOthers) continue;
       child.abort.abort();

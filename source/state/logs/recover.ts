@@ -9,19 +9,16 @@ import type { Track } from './track.ts';
 
 /** The last lines of one log on some nodes, read once. */
 interface TailReading {
-  /** For each of the sources, in their order. */
+  /** There is one array for each source, in the same order. */
   readonly lines: readonly (readonly string[])[];
-  /** `hung`: it stalled before the end; `failed`: talosctl reported an error, or it was canceled. */
+  /** `hung` means that the read stalled, and `failed` that talosctl reported an error or was cancelled. */
   readonly outcome: 'whole' | 'hung' | 'failed';
 }
 
-/** Longer than any log. In bytes. */
+/** This is larger than any log. */
 const mostBytes = 16 * 1024 * 1024;
 
-/**
- * Reads the last lines of the same log on one or several nodes, without following it. Does not wait for a
- * hanging child to end.
- */
+/** Reads the last lines of one log on one or more nodes, once. It does not wait for a hanging process to exit. */
 export async function readTail(
   follow: Channel['follow'],
   sources: readonly LogSource[],
@@ -43,7 +40,7 @@ export async function readTail(
     signal: wanted,
     onBytes(piece) {
       if (wanted.aborted) return;
-      // Over a slow line a long tail takes its time.
+      // The timeout restarts with each chunk, because a long tail takes a while over a slow link.
       timer.refresh();
       bytes += piece.length;
       if (bytes > mostBytes) limit.abort();
@@ -57,7 +54,7 @@ export async function readTail(
   return { lines, outcome: end.exitCode === 0 && !end.failure ? 'whole' : 'failed' };
 }
 
-/** How long the node takes for a request unrelated to logs, in ms; null: it does not respond. */
+/** Times a request that is unrelated to logs, in ms. Returns null if the node does not respond. */
 async function answersWithin(
   follow: Channel['follow'],
   address: string,
@@ -73,11 +70,11 @@ async function answersWithin(
   return end?.exitCode === 0 ? performance.now() - begun : null;
 }
 
-/** How many of the last lines to request, as long as each answer arrives. */
+/** These numbers of lines are requested in turn, for as long as each response arrives. */
 const tails = [1, 2, 8, 32, 128, 512, 2048, 8192, longTail];
-/** A line of 64 KiB in the answer stalls it, which shows after this silence. In ms. */
+/** A 64 KiB line stalls the response, which is detected after this much silence. */
 const answerMs = 2000;
-/** A node that takes longer for any other request is slow in general, in ms. */
+/** A node that takes longer than this for an unrelated request is slow in general. */
 const slowMs = 500;
 
 function alignment(known: readonly JoinLine[], lines: readonly JoinLine[]): JoinVerdict {
@@ -90,10 +87,9 @@ function alignment(known: readonly JoinLine[], lines: readonly JoinLine[]): Join
   return join.silent();
 }
 
-/** The last lines of the log. */
 type ReadLines = (tail: number) => Promise<readonly string[] | 'hung' | 'failed'>;
 
-/** Adds the new ones of these lines, if they continue the known ones. */
+/** Appends the new lines if these lines continue the known ones, and returns whether they do. */
 function joinUp(track: Track, known: readonly JoinLine[], texts: readonly string[]): boolean {
   const now = Date.now();
   const lines = texts.map((text) => joinLine(track.source.kind, text, now));
@@ -103,7 +99,7 @@ function joinUp(track: Track, known: readonly JoinLine[], texts: readonly string
   return true;
 }
 
-/** The newest lines, so that the next child finds the end of the shown lines among them. */
+/** Marks the gap and appends the newest lines, so that the next process finds an overlap with the shown lines. */
 async function giveUp(track: Track, read: ReadLines, count: number, since: number): Promise<boolean> {
   const newest = count === 0 ? [] : await read(count);
   if (newest === 'failed') return false;
@@ -112,18 +108,17 @@ async function giveUp(track: Track, read: ReadLines, count: number, since: numbe
   return true;
 }
 
-/** Its child finds out what has become of it, unless it asks for no past. */
+/** The next process detects that the log restarted, unless it requests no backlog, so then the lines are added here. */
 function begunAnew(track: Track, texts: readonly string[]): false {
   if (track.wantedTail() === 0) track.fill(texts);
   return false;
 }
 
 /**
- * After a stall: fetches what was written since. Where it joins up with what is known, nothing was missed; where an
- * answer stalls, too, a line of 64 KiB stands before what the last answer had, and both are told.
- *
- * @param since - when the last line came, in ms since the epoch
- * @returns whether such a line stands in the log: it is not to be asked for again.
+ * Fetches the lines written since a stall. If they overlap the known ones, nothing was missed. If a read stalls too, a
+ * 64 KiB line precedes the last successful read, so a gap is marked before that read's lines.
+ * @param since - the time of the last line, in ms since the epoch.
+ * @returns whether the log contains such a line, which must not be requested again.
  */
 export async function recover(
   track: Track,
@@ -135,10 +130,10 @@ export async function recover(
   const read: ReadLines = async (tail) => {
     let { lines, outcome } = await ask(tail, answerMs);
     if (outcome === 'hung') {
-      // Where nothing else gets through either, it is the way to the node that hangs: its log is followed again once it does.
+      // If other requests hang too, the connection is at fault, and the log is followed again once it recovers.
       const otherMs = await answersWithin(follow, track.source.address, answerMs, signal);
       if (otherMs === null) return 'failed';
-      // If everything is slow, so is the log.
+      // If the node is slow in general, the log gets a longer timeout.
       if (otherMs > slowMs) ({ lines, outcome } = await ask(tail, answerMs + 3 * otherMs));
     }
     return outcome === 'whole' ? (lines[0] ?? []) : outcome;
@@ -154,7 +149,7 @@ export async function recover(
       return false;
     }
     if (joinUp(track, known, texts)) return false;
-    // Less than was asked for is all there is: it has begun anew.
+    // Fewer lines than requested means that this is the whole log, so it has restarted.
     if (texts.length < tail) return begunAnew(track, texts);
     count = tail;
   }

@@ -3,7 +3,7 @@ import { pause } from '../pause.ts';
 import { readTail } from './recover.ts';
 import type { Track } from './track.ts';
 
-/** Allows at most one check a second for all followers. */
+/** Allows at most one check per second across all followers. */
 export type Gate = (signal: AbortSignal) => Promise<void>;
 
 const betweenProbesMs = 1000;
@@ -19,30 +19,30 @@ export function createGate(): Gate {
 }
 
 /**
- * A follower is doubted after the first silence of this length; one that turned out to be a pause of the log makes
- * the next wait longer, up to `longest`, so that a log with a line every few seconds is not looked at all the time. In ms.
+ * A follower is checked after a silence of `first`. Each false alarm adds `more`, up to `longest`, so that a log with a
+ * line every few seconds is not checked constantly.
  */
 const patience = { first: 3000, more: 1000, longest: 5000 };
-/** While the silence lasts it is looked at again after these pauses, the longer it lasts the more seldom. In ms. */
+/** The longer a silence lasts, the less often it is rechecked. Times are in ms. */
 const again = [
   { until: 60_000, every: 6000 },
   { until: 600_000, every: 30_000 },
   { until: Number.POSITIVE_INFINITY, every: 60_000 },
 ] as const;
 const probeMs = 4000;
-/** The follower may be about to receive the same lines. In ms. */
+/** The follower may be about to receive the same lines, so it gets this much time. */
 const onItsWayMs = 1000;
 
 export interface StallWatchOptions {
-  /** The logs of one child. */
+  /** The logs of one process. */
   readonly tracks: readonly Track[];
   readonly follow: Channel['follow'];
   readonly gate: Gate;
-  /** Whether the node responds to other requests; then the log causes the hang. */
+  /** Returns whether the node responds to other requests. If it does, the log itself causes the hang. */
   readonly isAnswering: (address: string) => boolean;
-  /** When the child last printed something, or began (monotonic, ms). */
+  /** Returns when the process last printed something or started, in ms on the monotonic clock. */
   readonly lastPieceAt: () => number;
-  /** So much longer the child may take to print anything at all, because an earlier one was ended too soon. In ms. */
+  /** The extra time that the process gets for its first output, because an earlier one was stopped too soon. */
   readonly graceMs: number;
   readonly signal: AbortSignal;
 }
@@ -59,12 +59,12 @@ async function look(options: StallWatchOptions): Promise<Finding> {
     return last !== undefined && last !== track.lastText;
   });
   if (isBehind) return 'behind';
-  // Where nothing is known of a log, its last line is the one that has stalled it before.
+  // If a log has no known line, its last line is the one that stalled it before, so a hang proves nothing.
   const mayHang = tracks.every(({ lastText, source }) => lastText !== null && isAnswering(source.address));
   return outcome === 'hung' && mayHang ? 'hung' : 'well';
 }
 
-/** Checks a silence, first and repeatedly; null if lines have arrived since. */
+/** Checks whether a silence is a stall. Returns null if lines arrive in the meantime. */
 async function lookAtSilence(options: StallWatchOptions): Promise<Finding | null> {
   const { gate, lastPieceAt, signal } = options;
   const begun = lastPieceAt();
@@ -73,7 +73,7 @@ async function lookAtSilence(options: StallWatchOptions): Promise<Finding | null
   if (isBroken()) return null;
   const askedAt = performance.now();
   const finding = await look(options);
-  // A follower that has just begun may need as long as the look did.
+  // A follower that has just started may need as long as the probe took.
   const onItsWay = Math.max(onItsWayMs, performance.now() - askedAt);
   if (finding === 'behind' && !isBroken()) await pause(onItsWay, signal);
   return isBroken() ? null : finding;
@@ -83,7 +83,7 @@ function pauseAfter(silence: number): number {
   return again.find(({ until }) => silence < until)?.every ?? 0;
 }
 
-/** Waits as long as the child may need to begin; once it has printed something, it has begun. */
+/** Waits until the process prints something or its grace period ends. */
 async function untilBegun({ lastPieceAt, graceMs, signal }: StallWatchOptions): Promise<void> {
   const begun = lastPieceAt();
   const isBeginning = (): boolean => lastPieceAt() === begun && performance.now() < begun + graceMs;
@@ -91,10 +91,8 @@ async function untilBegun({ lastPieceAt, graceMs, signal }: StallWatchOptions): 
 }
 
 /**
- * A line of 64 KiB makes talosctl print nothing more for good (docs/dev/talos.md, "Events and logs"). So a follower that is silent is
- * held against the last line of its logs, read again.
- *
- * @returns true when it has stalled; false when it is not wanted any more.
+ * A 64 KiB line silences talosctl permanently (docs/dev/talos.md, "Events and logs"), so a silent follower is compared
+ * with a fresh read of its logs' last line. Returns true if it has stalled, or false if aborted.
  */
 export async function watchForStall(options: StallWatchOptions): Promise<boolean> {
   const { lastPieceAt, signal } = options;

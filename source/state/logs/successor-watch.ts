@@ -3,7 +3,7 @@ import { pause } from '../pause.ts';
 import type { Gate } from './stall-watch.ts';
 import type { Track } from './track.ts';
 
-/** Lists the Kubernetes containers of a node; null if they cannot be read. */
+/** Lists a node's Kubernetes containers, or returns null if they cannot be read. */
 export type ListContainers = (address: string) => Promise<readonly ListedContainer[] | null>;
 
 interface SuccessorWatchOptions {
@@ -12,7 +12,7 @@ interface SuccessorWatchOptions {
   readonly listContainers: ListContainers;
   readonly gate: Gate;
   readonly signal: AbortSignal;
-  /** The follower must start again, because the track now names another container. */
+  /** This is called when the track switches to another container, so that the follower restarts. */
   readonly onReplaced: () => void;
 }
 
@@ -20,8 +20,8 @@ interface SuccessorWatchOptions {
 const intervalMs = { min: 3000, max: 30_000 };
 
 /**
- * Talos keeps the stream of a stopped container open and silent, so only the list of containers shows that it was replaced.
- * This reads the list at the start, and then whenever the log is silent, until the signal.
+ * Talos keeps a stopped container's stream open and silent, so only the container list shows a replacement. The list is
+ * read at the start and whenever the log is silent, until the signal aborts.
  */
 export async function watchContainer(options: SuccessorWatchOptions): Promise<void> {
   const { tracks, listContainers, gate, signal, onReplaced } = options;

@@ -8,84 +8,80 @@ import { createLedger, type Ledger } from './ledger.ts';
 export interface FollowedLog {
   readonly source: LogSource;
   /**
-   * `starting`: nothing has come yet; `waiting`: its follower has ended (or there is none), and is started again; `ended`: it is
-   * of an earlier boot, and was read.
+   * `starting`: nothing has arrived yet. `waiting`: the follower has ended or is missing, and will be started. `ended`:
+   * the log belongs to an earlier boot and has been read.
    */
   readonly status: 'starting' | 'following' | 'waiting' | 'ended';
-  /** What failed and what happens next, as one sentence; null if nothing did. */
+  /** One sentence that says what failed and what happens next, or null if nothing failed. */
   readonly error: string | null;
 }
 
-/** One log on the screen: puts its lines into the archive, without gaps or repeated lines. */
+/** Represents one log on the screen, and writes its lines to the archive without gaps or duplicates. */
 export interface Track {
   readonly source: LogSource;
-  /** The log that talosctl reads: the source, or the container that has replaced it. */
+  /** The log that talosctl reads. This is the source, or the container that has replaced it. */
   readonly current: LogSource;
-  /** Its state, and what is wrong. */
+  /** The log's status and error. */
   readonly followed: FollowedLog;
-  /** Its last line, shown or not; null if there is none. */
+  /** The last line, whether shown or not, or null if there is none. */
   readonly lastText: string | null;
-  /** Whether its current child has printed anything. */
+  /** Whether the current process has printed anything. */
   readonly hasLines: boolean;
-  /** How many lines its children have printed. */
+  /** The total number of lines that this log's processes have printed. */
   readonly heard: number;
-  /** It is not known yet where new lines continue the known ones. */
+  /** This is true until it is known where the incoming lines continue the known ones. */
   readonly isJoining: boolean;
-  /** The lines do not overlap with the known ones, so the child must restart with a long tail. */
+  /** This is true if the lines do not overlap the known ones, so the process must restart with a long tail. */
   readonly needsLongTail: boolean;
-  /**
-   * The same, but a long tail would stall talosctl, so the missing lines must be read step by step
-   * (`recover`).
-   */
+  /** This is true if a long tail is needed but would stall talosctl, so `recoverStalledLog` must read in steps. */
   readonly needsRecovery: boolean;
-  /** How many past lines its child should request; negative: all. */
+  /** Returns how many past lines the process should request. A negative number means all. */
   wantedTail(): number;
-  /** How many of its newest lines are wanted while none are known: behind a line of 64 KiB, all. */
+  /** The number of recent lines to show while none are known. After a 64 KiB line, it is unlimited. */
   readonly wantedPast: number;
-  /** The last lines, with nothing missing between them; where no past is shown, the very last one. */
+  /** Returns the last lines that have no gap between them, or just the last line if no backlog is shown. */
   known(): readonly JoinLine[];
-  /** Its child begins, and prints at most so many lines of the past; negative: all. `isLong`: more are never asked for. */
+  /** Call this when a process starts with a backlog of `tail` lines (all if negative). `isLong` marks the maximum. */
   begin(tail: number, isLong?: boolean): void;
-  /** One line: `bytes[from, to)`, which `text` says, too. `key`: what it is known by (an event's ID), if not its text. */
+  /** Adds a line. `bytes[from, to)` holds the same content as `text`. `key` identifies an event by its ID. */
   line(bytes: Uint8Array, from: number, to: number, text: string, key?: JoinLine): void;
-  /** Lines that are known to follow what is there. Those before `from` are not shown. */
+  /** Appends lines that are known to follow the existing ones. Lines before index `from` are not shown. */
   fill(texts: readonly string[], from?: number): void;
-  /** Nothing has come for a second (more may be on its way), or what there was has had all the time it takes. */
+  /** Reports a second of silence (`mayStall`, as more may arrive), or that the time for the backlog has run out. */
   silent(mayStall: boolean): void;
-  /** Its child has ended or lost it. `error`: the message for the user; null if harmless. */
+  /** Reports that the process has ended or lost this log. `error` is for the user, and null if this is harmless. */
   interrupt(error: string | null): void;
-  /** It is connected, but silent. */
+  /** Reports that the stream is connected but silent. */
   quiet(): void;
-  /** It cannot be followed, for this reason. */
+  /** Reports why the log cannot be followed. */
   refuse(error: string): void;
-  /** It has no more lines, and is not read again. `error`: why it has none. */
+  /** Reports that the log is complete and will not be read again. `error` explains why it is empty. */
   end(error: string | null): void;
-  /** talosctl stalled, and the lines since then (ms since the epoch) are lost. */
+  /** Reports that talosctl stalled, and that the lines after `since` (ms since the epoch) are lost. */
   stalled(since: number): void;
-  /** Its container was replaced by the one with this ID. */
+  /** Switches to the container with this ID, which has replaced the current one. */
   replace(id: string): void;
-  /** Its container has stopped, and has no successor yet. */
+  /** Reports that the container has stopped and has no successor yet. */
   stopped(): void;
-  /** Its node may have booted. */
+  /** Reports that the node may have rebooted. */
   noteBoot(): void;
-  /** It is no longer on the screen, so new lines are ignored. */
+  /** Call this when the log leaves the screen. New lines are then ignored. */
   close(): void;
 }
 
 export interface TrackOptions {
   readonly source: LogSource;
   readonly archive: LogArchive;
-  /** How many earlier lines are shown at first; negative: all. */
+  /** The number of earlier lines to show at first. A negative number means all. */
   readonly tailLines: number;
-  /** Changes with each boot of the node; null where it is not known (yet). */
+  /** Returns a value that changes with each boot of the node, or null if it is unknown. */
   readonly bootMarker: () => string | null;
   readonly onChange: () => void;
 }
 
-/** Requests more lines if the known ones are too few for a safe match. */
+/** At least this many lines are requested, even if too few are known for a reliable match. */
 const leastTail = 50;
 
-/** How far a log has come, as the store has it. */
 function createStatus(source: LogSource, onChange: () => void) {
   let followed: FollowedLog = { source, status: 'starting', error: null };
   return {
@@ -98,7 +94,7 @@ function createStatus(source: LogSource, onChange: () => void) {
   };
 }
 
-/** The methods of a track that change its status and add no lines. */
+/** Returns the methods of a track that change its status without adding lines. */
 function statusChanges(
   status: ReturnType<typeof createStatus>,
   joining: ReturnType<typeof createJoining>,
@@ -122,7 +118,7 @@ function statusChanges(
   };
 }
 
-/** How many past lines a new child must print to find the end of the known ones. */
+/** Returns how many past lines a new process must print to overlap the known ones. */
 function tailFor(ledger: Ledger, withoutKnownLines: number): number {
   const count = ledger.knownCount();
   if (ledger.isBehindStall()) return count;
@@ -188,7 +184,7 @@ export function createTrack(options: TrackOptions): Track {
       if (lines.length > 0 || lastText === null) return lines;
       return [joinLine(source.kind, lastText, Date.now())];
     },
-    // Every line of a successor is new.
+    // All lines of a replacement container are new, so its whole log is requested.
     wantedTail: () => (joining.needsLongTail() ? longTail : tailFor(ledger, current === source ? tailLines : -1)),
     begin(tail, isLong = false) {
       hasLines = false;

@@ -19,29 +19,29 @@ import { selectMeters } from './select-meters.ts';
 
 type Gauge = Exclude<keyof Gauges, 'recent'>;
 
-/** Each reading starts a talosctl; with three nodes these add up to 1.8 a minute. In ms. */
+/** Each read starts a talosctl process. With three nodes, these intervals add up to 1.8 processes a minute. */
 const intervals: Readonly<Record<Gauge, number>> = {
   disk: 300_000,
   temperature: 300_000,
   traffic: 120_000,
   pods: 120_000,
 };
-/** While nobody is looking, the gauges are read at this interval. In ms. */
+/** This interval applies while the user is away. */
 const unwatchedMs = 600_000;
 const gauges = Object.keys(intervals) as readonly Gauge[];
-/** What takes one call per node is read for at most this many. */
+/** Gauges that need one call per node are read for all nodes only up to this cluster size. */
 export const mostNodesAlone = 6;
 const callsAtOnce = 3;
 /** The wait for the selection to rest. In ms. */
 const settleMs = 700;
-/** The time between the first two readings of counters. In ms. */
+/** This is the time between the first two samples of a counter. */
 const firstRateMs = 1500;
 
-/** What is known of a node until it reboots or stops responding. */
+/** This state is kept until the node reboots or stops responding. */
 interface Visit {
   readonly address: string;
   readonly bootMarker: string | null;
-  /** When each gauge is outdated, in ms since the epoch; missing if it has no value. */
+  /** The time at which each gauge expires, in ms since the epoch. A gauge without a value has no entry. */
   readonly dueAt: Partial<Record<Gauge, number>>;
   sensor?: Sensor | 'none';
   counters?: TrafficSample | null;
@@ -52,11 +52,11 @@ interface GaugeReaderOptions {
   readonly store: ClusterStore;
   readonly client: Pick<Client, 'readPart'>;
   readonly channel: Pick<Channel, 'askAll'>;
-  /** Whether somebody is looking at the screen; by default always. */
+  /** Returns whether the user is watching the screen. The default is always true. */
   readonly isWatched?: () => boolean;
 }
 
-/** CPU is among the last values that the live view reads of a node, and the health must not wait for a gauge. */
+/** Gauges must not delay the health data, so they wait for the CPU fact, which the live view reads late. */
 export const isReadyForGauges = ({ contact, facts }: NodeRecord): boolean =>
   contact.state === 'answering' && facts.cpu.status !== 'loading';
 
@@ -86,7 +86,7 @@ export class GaugeReader {
     this.#lookSoon();
   };
 
-  /** Reads what has become outdated while nobody was looking. */
+  /** Reads the gauges that expired while the user was away. */
   wake(): void {
     this.#lookSoon();
   }
@@ -146,10 +146,10 @@ export class GaugeReader {
     }
   }
 
-  /** The nodes to read now. An outdated value that is not read again is removed. */
+  /** Returns the nodes to read now. An expired value that is not read again is removed. */
   #takeDue(gauge: Gauge, visits: readonly Visit[], isWanted: (visit: Visit) => boolean): readonly Visit[] {
     const now = Date.now();
-    // A time too far ahead means that the clock was set back.
+    // A due time too far in the future means that the clock was set back.
     const graceMs = this.#options.isWatched?.() === false ? unwatchedMs - intervals[gauge] : 0;
     const isDue = (at = 0): boolean => at + graceMs <= now || at > now + intervals[gauge];
     const due = visits.filter(({ dueAt }) => isDue(dueAt[gauge]));
@@ -175,7 +175,7 @@ export class GaugeReader {
     });
   }
 
-  /** null once the reader is stopped. */
+  /** Resolves to null once the reader has stopped. */
   #read<K extends PartName>(part: K, words: readonly string[], addresses: readonly string[]) {
     const { client, channel } = this.#options;
     const { signal } = this.#abort;
@@ -227,7 +227,7 @@ export class GaugeReader {
     if (!before) this.#readSecond(visit, 'pods');
   }
 
-  /** A rate needs two readings. */
+  /** A rate needs two samples. */
   #readSecond({ dueAt }: Visit, gauge: Gauge): void {
     dueAt[gauge] = Date.now() + firstRateMs;
     setTimeout(() => this.#lookSoon(), firstRateMs).unref();

@@ -28,14 +28,14 @@ interface LoadSamplerOptions {
 }
 
 export interface LoadSampler {
-  /** Names the nodes whose graphs are on the screen. */
+  /** Sets the nodes whose graphs are on the screen. */
   show(addresses: readonly string[]): void;
   /** Somebody is looking again. */
   wake(): void;
   stop(): void;
 }
 
-/** Talos counts its CPU samples, so the same version means that there is no new one. */
+/** Talos numbers its CPU samples, so an unchanged version means that there is no new sample. */
 const versionOf = (node: NodeRecord | undefined): number | undefined => node && lastValue(node.facts.cpu)?.version;
 
 /** The first CPU figure spans the time from Talos' last sample, which is up to 30 s old, to the kernel's counters. */
@@ -74,7 +74,7 @@ export function startLoadSampler({ store, client, channel, isWatched }: LoadSamp
     performance.now() - (counters.get(address)?.at ?? Number.NEGATIVE_INFINITY);
   const isCurrent = (address: string): boolean => ageOf(address) <= maxCounterAgeMs;
 
-  /** @returns whether it has the first counters of a node, which need second ones to give a value */
+  /** Returns true if these are the node's first counters, which need a second sample to give a value. */
   async function sample(address: string): Promise<boolean> {
     reading.add(address);
     const { values } = await channel.askAll(
@@ -126,7 +126,7 @@ export function startLoadSampler({ store, client, channel, isWatched }: LoadSamp
       const isSampled = isCurrent(address) && counters.get(address)?.sample !== null;
       if (versionOf(node) === versionOf(old) || isSampled) continue;
       const percent = node?.cpuPercent ?? null;
-      // Other subscribers get this change first.
+      // The update is deferred so that other subscribers receive the current change first.
       if (percent !== null) queueMicrotask(() => update(store, (state) => withLoad(state, address, percent)));
     }
   });

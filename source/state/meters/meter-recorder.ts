@@ -4,26 +4,25 @@ import type { ClusterState } from '../cluster.ts';
 import { type ClusterStore, update } from '../store.ts';
 import { selectMeters } from './select-meters.ts';
 
-/** The series of earlier sessions. Neither function rejects. */
+/** Stores the meter history across sessions. Neither method ever rejects. */
 export interface MeterStorage {
   load(): Promise<Meters | null>;
   save(meters: Meters): Promise<void>;
 }
 
-/** The most history that a `kill -9` can cost, in minutes. */
+/** A `kill -9` loses at most this much history. */
 const saveEveryMinutes = 5;
 
 /**
- * Records CPU and memory of every node at each step of the store's clock. It reads nothing from the cluster itself.
- *
- * @param pollMs - how often the feed reads both
+ * Records every node's CPU and memory at each tick of the store's clock, without reading from the cluster.
+ * @param pollMs - how often the feed reads both values.
  */
 export function startMeterRecorder(
   store: ClusterStore,
   storage: MeterStorage,
   pollMs: number,
 ): { stop(): Promise<void> } {
-  // A reading may wait for its turn in the schedule.
+  // The margin allows for a read that has to wait for its turn in the schedule.
   const freshMs = pollMs + 45_000;
   const change = (next: (meters: Meters, state: ClusterState) => Meters): void =>
     update(store, (state) => {
@@ -37,7 +36,7 @@ export function startMeterRecorder(
 
   record();
   let savedMinute = selectMeters(store.getState()).minute;
-  // Saving waits for loading, or a short session would replace the history.
+  // Saving waits for loading, or a short session would overwrite the history.
   let stored = storage.load().then((past) => {
     if (past) change((meters) => withPastMeters(meters, past));
   });
@@ -49,7 +48,7 @@ export function startMeterRecorder(
 
   const unsubscribe = store.subscribe(({ nodes, clock, moved }, before) => {
     if (nodes === before.nodes && clock === before.clock) return;
-    // Other subscribers get this change first.
+    // The update is deferred so that other subscribers receive the current change first.
     queueMicrotask(() => {
       if (moved !== before.moved) {
         const latest = Object.entries(moved).filter(([from]) => before.moved[from] === undefined);

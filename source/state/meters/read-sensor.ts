@@ -2,22 +2,22 @@ import { celsiusOf, isCpuChip, likelyCpuChips, temperatureMeterOf } from '../../
 import type { TemperatureMeter } from '../../domain/meters/meters.ts';
 import type { PartName, PartValue } from '../../talosctl/tabs/parts.ts';
 
-/** Reads a part of one node. `refused`: the node answered with an error; `failed`: it is worth another try. */
+/** 'refused' means that the node responded with an error, and 'failed' that a retry may help. */
 export type ReadOfNode = <K extends PartName>(
   part: K,
   ...words: readonly string[]
 ) => Promise<{ readonly value: PartValue<K> } | 'refused' | 'failed'>;
 
-/** The CPU's temperature sensor. It stays the same until the next boot. */
+/** The sensor stays the same until the next boot. */
 export interface Sensor {
   readonly file: string;
-  /** In °C; null if the chip has no limit. */
+  /** The critical temperature in °C, or null if the chip reports none. */
   readonly critical: number | null;
 }
 
 const hwmon = '/sys/class/hwmon';
 
-/** `none`: the machine has no such sensor, like most virtual ones. Usually takes three calls. */
+/** Returns 'none' if the machine has no such sensor, like most virtual ones. This usually takes three calls. */
 export async function findSensor(read: ReadOfNode): Promise<Sensor | 'none' | 'failed'> {
   const folder = await read('list', hwmon);
   if (typeof folder === 'string') return folder === 'refused' ? 'none' : folder;

@@ -3,7 +3,7 @@ import type { Channel } from '../channel.ts';
 
 export const defaultApiPort = 6443;
 
-/** The local port of each control plane's API server, by address. Nodes whose configuration cannot be read are left out. */
+/** Returns each control plane's local API server port by address. Nodes with an unreadable configuration are omitted. */
 export async function readApiPorts(
   addresses: readonly string[],
   { client, askAll }: { readonly client: Pick<Client, 'readSurvey'>; readonly askAll: Channel['askAll'] },

@@ -17,15 +17,14 @@ import { attemptHealth } from './health-attempts.ts';
 import { healthCommand } from './health-run.ts';
 import { type ClusterFact, type ClusterValue, type Result, updateSurvey, withClusterFact } from './survey-store.ts';
 
-/** A task that never runs twice at once; a request in between runs it once more afterwards. */
+/** A task that never runs concurrently with itself. A request during a run causes one more run afterwards. */
 interface Job {
-  /** Resolves when nothing more is to be done. */
+  /** Requests a run, and resolves when the job is idle again. */
   begin(): Promise<void>;
   isBusy(): boolean;
   whenIdle(): Promise<void>;
 }
 
-/** @param onIdle - called when nothing more is to be done. */
 function createJob(run: () => Promise<void>, signal: AbortSignal, onIdle: () => void): Job {
   let isBusy = false;
   let isWanted = false;
@@ -61,20 +60,20 @@ interface ClusterReaderOptions extends ClusterSourcesOptions {
   readonly onIdle: () => void;
 }
 
-/** Reads data about the whole cluster. */
+/** Reads the survey facts that concern the whole cluster. */
 interface ClusterReader {
-  /** Starts the reads that wait for a responding control plane. */
+  /** Starts the reads that were waiting for a responding control plane. */
   scan(): void;
   /** Reads everything again, after the current read. */
   again(): void;
-  /** Reads only these again, and resolves when that has ended. */
+  /** Reads only these facts again, and resolves when that has finished. */
   readAgain(facts: readonly ClusterFact[]): Promise<void>;
   isComplete(): boolean;
 }
 
 const beingRead: Failure = { kind: 'unavailable', message: 'still reading the services', hint: null };
 
-/** True while a control plane that answers has not told its services: etcd may wait for a bootstrap. */
+/** Returns true while a responding control plane has not reported its services, as etcd may await a bootstrap. */
 function isOpen(state: ClusterState): boolean {
   return selectNodes(state.nodes).some(
     (node) =>
@@ -84,7 +83,7 @@ function isOpen(state: ClusterState): boolean {
   );
 }
 
-/** Why `talosctl health` is skipped: it would only wait until its time limit. */
+/** Returns a reason to skip `talosctl health` if it would only wait until its timeout. */
 function whyPutOff(state: ClusterState): Failure | null {
   if (awaitsBootstrap(selectNodes(state.nodes))) {
     return { kind: 'unavailable', message: `not run: ${awaitsBootstrapWords}`, hint: bootstrapHint() };
@@ -98,7 +97,7 @@ function whyPutOff(state: ClusterState): Failure | null {
 export function createClusterReader(options: ClusterReaderOptions): ClusterReader {
   const { survey, cluster, channel, signal, onIdle } = options;
   const sources = createClusterSources(options);
-  /** What could not be read yet. */
+  /** These facts could not be read yet. */
   const waiting = new Set<ClusterFact>();
   let putOff: Failure | null = null;
 
@@ -112,7 +111,7 @@ export function createClusterReader(options: ClusterReaderOptions): ClusterReade
     if (putOff !== null) return set('health', { problem: putOff });
     const { health } = survey.getState().cluster;
     const isKnown = health.status !== 'loading' && !(health.status === 'ok' && !health.value.isOver);
-    // It would also wait for a node that has gone silent since.
+    // The command is aborted if a node stops responding, because it would wait for that node.
     const lostOne = new AbortController();
     const unsubscribe = cluster.subscribe((state) => silentNodes(state) !== null && lostOne.abort());
     const result = await attemptHealth({
@@ -121,7 +120,7 @@ export function createClusterReader(options: ClusterReaderOptions): ClusterReade
       command: () => healthCommand(cluster.getState()),
       signal: AbortSignal.any([signal, lostOne.signal]),
       onProgress(report) {
-        // What is known stays until something else is, also that it failed: a plan that is ready stays so.
+        // An earlier result, even a failure, stays until the new one is complete, so that a ready plan stays ready.
         if (!isKnown) set('health', { value: report });
       },
     });
@@ -130,7 +129,7 @@ export function createClusterReader(options: ClusterReaderOptions): ClusterReade
     if (result) set('health', result);
   }
 
-  /** Runs it with the responding control planes; without any, waits for one. */
+  /** The job runs with the responding control planes. If there are none, it waits for one. */
   function clusterJob(fact: ClusterFact, read: (tellers: readonly string[]) => Promise<void>): Job {
     const run = async (): Promise<void> => {
       const tellers = controlPlaneTellers(cluster.getState());
@@ -175,7 +174,7 @@ export function createClusterReader(options: ClusterReaderOptions): ClusterReade
     again() {
       void jobs.clusterId.begin();
       void jobs.health.begin();
-      // With its version, as the kubeconfig is asked for accordingly.
+      // This reads talosctl's version first, because the kubeconfig command depends on it.
       void programs.begin();
     },
     async readAgain(facts) {
@@ -184,7 +183,7 @@ export function createClusterReader(options: ClusterReaderOptions): ClusterReade
       await Promise.all(facts.map((fact) => jobs[fact].begin()));
     },
     isComplete() {
-      // Waits until it is known whether a control plane responds.
+      // The survey is incomplete until it is known whether a control plane responds.
       if (waiting.size > 0 && controlPlaneTellers(cluster.getState())?.length !== 0) return false;
       const { clusterId, health, kubernetes, apiServers } = survey.getState().cluster;
       const isBusy = [programs, ...Object.values(jobs)].some((job) => job.isBusy());

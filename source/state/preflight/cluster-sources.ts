@@ -14,7 +14,7 @@ import type { ClusterState } from '../cluster.ts';
 import { selectNodes } from '../selectors.ts';
 import { type Result, type SurveyStore, updateSurvey, withProgramVersion } from './survey-store.ts';
 
-/** So many nodes are asked for something that each of them can tell, until one does. */
+/** Any control plane can provide this data, so they are tried in turn until one does. */
 const mostTellers = 3;
 
 const nobody: ReadonlySet<string> = new Set();
@@ -25,9 +25,8 @@ function isRunning({ facts }: NodeRecord): boolean {
 }
 
 /**
- * The control planes to be asked about the cluster, those that run first; null while others may still answer.
- *
- * @param asked - control planes that were asked already and failed
+ * Returns the control planes to try, running ones first, or null while one may still respond.
+ * @param tried - the control planes that have already failed.
  */
 export function controlPlaneTellers(
   state: ClusterState,
@@ -48,27 +47,26 @@ export function controlPlaneTellers(
   return isOpen ? null : [];
 }
 
-/** Why no control plane can be read. */
 export function whyNobody({ trouble }: ClusterState): Failure {
   return trouble ?? nobodyAnswers;
 }
 
-/** The nodes that do not answer, as in "m1mac" or "m1mac and 2 others"; null where all do, or still may. */
+/** Returns text such as "m1mac" or "m1mac and 2 more", or null if every node responds or still might. */
 export function silentNodes(state: ClusterState): string | null {
   const silent = selectNodes(state.nodes).filter(({ contact }) => contact.failures >= triesUntilUnhealthy);
   return silent.length === 0 ? null : joinFirst(silent.map(nodeName), 1);
 }
 
-/** Reads from the Kubernetes API. @throws AppError if it cannot be read; never contains a secret. */
+/** Reads from the Kubernetes API. @throws AppError on failure. The error never contains a secret. */
 export type ReadKubernetes = (
   kubeconfig: string,
   options: { readonly signal: AbortSignal; readonly timeoutMs: number },
 ) => Promise<KubernetesReport>;
 
-/** Asks a talosctl, by its path as configured, for its version. */
+/** Reads the version of the talosctl at the configured path. */
 export type ReadProgramVersion = (path: string, signal: AbortSignal) => Promise<Result<string>>;
 
-/** From here on talosctl knows `-` as the kubeconfig's place (found in the recordings of 1.6.4 and 1.9.5). */
+/** From this version on, talosctl accepts `-` as the kubeconfig path. The recordings of 1.6.4 and 1.9.5 do not. */
 const firstWithDash = '1.13';
 const kubernetesTimeoutMs = 20_000;
 
@@ -87,13 +85,13 @@ export interface ClusterSourcesOptions {
   readonly signal: AbortSignal;
 }
 
-/** Where that comes from which is one for the whole cluster. `tellers` are control planes, asked one after another. */
+/** Reads the cluster-wide facts. The given control planes are tried one after another. */
 interface ClusterSources {
   readPrograms(): Promise<void>;
   clusterId(tellers: readonly string[]): Promise<Result<string>>;
-  /** The admin kubeconfig, full of secrets; as far as the version of the configured talosctl is known. */
+  /** Returns the admin kubeconfig, which contains secrets. The configured talosctl's version must be known. */
   kubeconfig(tellers: readonly string[]): Promise<Result<string>>;
-  /** As far as that version is known. */
+  /** This also requires the version of talosctl to be known. */
   kubernetes(tellers: readonly string[]): Promise<Result<KubernetesReport>>;
 }
 
@@ -111,7 +109,7 @@ export function createClusterSources(options: ClusterSourcesOptions): ClusterSou
     );
   }
 
-  /** The value from the first of these nodes that has it, else the first failure. */
+  /** Returns the value from the first node that has it, or else the first failure. */
   async function ask<T>(
     tellers: readonly string[],
     read: (node: string, via: Via) => Promise<Reading<T>>,
@@ -127,7 +125,7 @@ export function createClusterSources(options: ClusterSourcesOptions): ClusterSou
     return { problem: failure ?? nobodyAnswers };
   }
 
-  /** @returns null where the talosctl in use does not tell its version: it might write a file of its own. */
+  /** Returns null if talosctl's version is unknown, because it might then write the kubeconfig to a file. */
   function kubeconfigWay(): KubeconfigWay | null {
     const [program] = survey.getState().cluster.programs;
     const minor = minorOf((program && lastValue(program.version)) ?? '');
@@ -150,7 +148,7 @@ export function createClusterSources(options: ClusterSourcesOptions): ClusterSou
       return { value: await readKubernetes(kubeconfig.value, { signal, timeoutMs: kubernetesTimeoutMs }) };
     } catch (error) {
       if (error instanceof AppError) return { problem: error.toFailure() };
-      // The result of a canceled read.
+      // The error was caused by cancelling the read.
       if (signal.aborted) return { problem: nobodyAnswers };
       throw error;
     }

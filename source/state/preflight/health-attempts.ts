@@ -5,20 +5,16 @@ import type { Result } from './survey-store.ts';
 
 export interface HealthAttempts {
   readonly follow: Channel['follow'];
-  /** The control planes to try, in order; at least one. */
+  /** The control planes to try, in order. There must be at least one. */
   readonly tellers: readonly string[];
-  /** As it is when one of them is asked. */
+  /** The command is rebuilt for each attempt, so that it reflects the current state. */
   readonly command: () => readonly string[];
   readonly signal: AbortSignal;
   readonly onAsk?: (node: string) => void;
   readonly onProgress: (report: HealthReport) => void;
 }
 
-/**
- * Runs `talosctl health` on the first of these control planes that can check anything.
- *
- * @returns null when it was aborted.
- */
+/** Runs `talosctl health` on the first control plane that can check anything. Returns null if it is aborted. */
 export async function attemptHealth(options: HealthAttempts): Promise<Result<HealthReport> | null> {
   const { follow, tellers, command, signal, onAsk, onProgress } = options;
   let last: Result<HealthReport> | null = null;
@@ -26,7 +22,7 @@ export async function attemptHealth(options: HealthAttempts): Promise<Result<Hea
     onAsk?.(node);
     last = await runHealth({ follow, node, command: command(), signal, onProgress });
     if (signal.aborted) return null;
-    // Nothing was checked; another one may work, but after a timeout it is not tried.
+    // An error means that nothing was checked, so the next control plane is tried, except after a timeout.
     if (!('problem' in last) || last.problem.kind === 'timeout') return last;
   }
   return last;

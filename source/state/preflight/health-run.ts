@@ -19,7 +19,7 @@ interface Machine {
   readonly address: string | undefined;
 }
 
-/** As discovery lists them, which is whom talosctl compares etcd and Kubernetes with; else the nodes that are known. */
+/** Uses the discovery members, which talosctl compares etcd and Kubernetes with, or else the known nodes. */
 function machinesOf(state: ClusterState): readonly Machine[] {
   const members = lastValue(state.members) ?? [];
   if (members.length > 0) {
@@ -36,7 +36,7 @@ function machinesOf(state: ClusterState): readonly Machine[] {
   }));
 }
 
-/** Where one is not known, none are named: talosctl asks discovery itself, and refuses what is no address. */
+/** If any machine is unknown, none are passed. talosctl then uses discovery, and it rejects non-addresses anyway. */
 function machineFlags(state: ClusterState): readonly string[] {
   const machines = machinesOf(state);
   const isKnown = machines.every(({ role, address }) => role !== null && address && isAddress(address));
@@ -50,17 +50,17 @@ function machineFlags(state: ClusterState): readonly string[] {
   ];
 }
 
-/** `talosctl health` of the whole cluster, asked of one control plane. */
+/** The command checks the whole cluster through one control plane. */
 export function healthCommand(state: ClusterState): readonly string[] {
   return ['health', '--wait-timeout', '60s', ...machineFlags(state)];
 }
 
-/** talosctl itself stops after 60 s; this is for a hanging one. In ms. */
+/** talosctl itself stops after 60 s, so this only applies if it hangs. */
 const timeLimitMs = 75_000;
 
 /**
- * The last step never passes while a node is cordoned, and is waited for until the end: that a node is cordoned is
- * found out otherwise (docs/dev/talos.md, "Health").
+ * While a node is cordoned, the last step never passes and talosctl waits until its timeout. Cordons are detected in
+ * another way (docs/dev/talos.md, "Health").
  */
 function waitsForSchedulable(steps: readonly HealthStep[]): boolean {
   const last = steps.at(-1);
@@ -68,13 +68,13 @@ function waitsForSchedulable(steps: readonly HealthStep[]): boolean {
   return isLast && steps.slice(0, -1).every(({ state }) => state === 'passed');
 }
 
-/** The words with which talosctl ended, without its wrapping; null when it had none. */
+/** Returns talosctl's final message without its prefix, or null if there is none. */
 function lastWords(stderr: string): string | null {
   const line = stderr.split('\n').findLast((one) => one.trim() !== '');
   return line === undefined ? null : line.replace(/^healthcheck error: /, '');
 }
 
-/** The result of a run that was not stopped. */
+/** Builds the result of a run that ended by itself. */
 function concludeHealth(steps: readonly HealthStep[], end: StreamEnd): Result<HealthReport> {
   const words = lastWords(end.stderr);
   if (steps.length === 0 && end.exitCode !== 0) {
@@ -99,11 +99,11 @@ interface HealthRunOptions {
   readonly node: string;
   readonly command: readonly string[];
   readonly signal: AbortSignal;
-  /** Each step as it comes. */
+  /** This is called whenever a step is reported. */
   readonly onProgress: (report: HealthReport) => void;
 }
 
-/** Runs `talosctl health`. Its output after the signal is ignored. */
+/** Runs `talosctl health`. Any output after the signal aborts is ignored. */
 export async function runHealth(options: HealthRunOptions): Promise<Result<HealthReport>> {
   const { follow, node, command, signal, onProgress } = options;
   const progress = createHealthProgress();

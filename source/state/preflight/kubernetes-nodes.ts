@@ -11,11 +11,11 @@ import type { ClusterStore } from '../store.ts';
 import { whyNobody } from './cluster-sources.ts';
 import type { Result } from './survey-store.ts';
 
-/** Adds the nodes that Kubernetes knows and Talos discovery does not list. */
+/** Adds the nodes that Kubernetes knows but Talos discovery does not list. */
 export interface KubernetesNodes {
-  /** Reads the Node objects once. Errors go to the store. @param isPatient - also for a snapshot */
+  /** Reads the Node objects once and stores any error. `canWait` gives a snapshot the normal, longer timeout. */
   read(isPatient?: boolean): Promise<void>;
-  /** Reads them after the first complete refresh, then rarely, and when the members change. */
+  /** Reads the Node objects after the first complete refresh, then occasionally, and when the members change. */
   keepUp(): void;
   stop(): void;
 }
@@ -24,24 +24,24 @@ export interface KubernetesNodesOptions {
   readonly cluster: ClusterStore;
   readonly feed: Pick<Feed, 'noteKubernetes'>;
   readonly readKubeconfig: (signal: AbortSignal) => Promise<Result<string>>;
-  /** @throws AppError when the API cannot be asked, without a secret in it. */
+  /** @throws AppError if the API cannot be reached. The error never contains a secret. */
   readonly listMachines: (
     kubeconfig: string,
     limits: { readonly signal: AbortSignal; readonly timeoutMs: number },
   ) => Promise<readonly KubernetesMachine[]>;
-  /** True when the user named the nodes: then nothing is read. */
+  /** This is true if the user named the nodes, in which case nothing is read. */
   readonly fixedNodes: boolean;
-  /** Somebody waits for the list. */
+  /** If true, someone is waiting for the list, so a shorter timeout applies. */
   readonly isSnapshot?: boolean;
 }
 
-/** The first whole reading of hundreds of nodes, or with some that do not answer, takes so long at most. In ms. */
+/** This is long enough for the first full read of hundreds of nodes, even if some do not respond. */
 const firstReadingMs = 60_000;
 const intervalMs = 600_000;
-/** While a machine that only Kubernetes lists is away, for so long at most: it may come back with another address. */
+/** Polling is faster for a while if a machine from Kubernetes is offline, because it may return at another address. */
 const lostIntervalMs = 30_000;
 const longestLostMs = 900_000;
-/** For kubeconfig and list together; a snapshot waits for it. In ms. */
+/** Each timeout covers the kubeconfig and the list together. A snapshot's is shorter because the user waits. */
 const limits = { usual: 10_000, snapshot: 4000 };
 
 const notAllowed: Failure = {
@@ -111,7 +111,7 @@ export function createKubernetesNodes(options: KubernetesNodesOptions): Kubernet
   function plan(): void {
     clearTimeout(timer);
     isLost = hasLost(cluster.getState());
-    // The header shows these problems, so it must also learn soon that they are over.
+    // The header shows these problems, so it must also learn quickly that they have cleared.
     const hasProblem = lastValue(cluster.getState().kubernetesNodes)?.some(({ problems = [] }) => problems.length > 0);
     timer = setTimeout(() => void again(), isLost || hasProblem ? lostIntervalMs : intervalMs);
   }

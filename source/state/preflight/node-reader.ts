@@ -13,22 +13,22 @@ import { selectNodes } from '../selectors.ts';
 import type { ClusterStore } from '../store.ts';
 import { type Result, type SurveyStore, updateSurvey, withFact, withoutOthers } from './survey-store.ts';
 
-/** How often to look whether a node that is being read was given up, in ms. */
+/** During a read, its nodes are checked this often to see whether one has been given up on. */
 const lookMs = 500;
-/** The most calls at once; each costs a process. */
+/** The number is limited because each call needs a process. */
 const callsAtOnce = 8;
-/** A call that failed at the connection, of a node that answers otherwise, is made again after so long. In ms. */
+/** A call that failed to connect to an otherwise responding node is retried after this delay. */
 const againMs = 15_000;
-/** A hanging call is split into this many parts, until the hanging node is found. */
+/** A hanging call is repeatedly split into this many parts until the hanging node is found. */
 const partsOfHung = 4;
 
-/** The default boot entry costs a call for each node. With more nodes than this, it is not read again within a boot. */
+/** Reading the default boot entry takes one call per node, so larger clusters read it only once per boot. */
 const maxNodesToReread = 30;
 
 const facts = Object.keys(unreadNode) as readonly SurveyFact[];
 const cheapFacts = facts.filter((fact) => fact !== 'defaultVersion');
 
-/** How many nodes are asked in one call; a machine configuration is long, and reading it holds up the keys. */
+/** Machine configurations get small batches, because they are long and parsing them delays key presses. */
 const nodesPerCall: Readonly<Record<SurveyFact, number>> = {
   security: 25,
   configuration: 10,
@@ -40,13 +40,13 @@ const nodesPerCall: Readonly<Record<SurveyFact, number>> = {
   defaultVersion: 10,
 };
 
-/** Reads the facts of the nodes that answer, once a boot. */
+/** Reads the survey facts of the responding nodes, once per boot. */
 export interface NodeReader {
-  /** Reads nodes that are new, back or rebooted, and not read since. */
+  /** Reads the nodes that are new, back online or rebooted, and have not been read since. */
   scan(): void;
   /** Reads everything again, after the current read. */
   again(): void;
-  /** True when every node that answers has been read. */
+  /** Returns whether every responding node has been read. */
   isComplete(): boolean;
 }
 
@@ -57,19 +57,16 @@ export interface NodeReaderOptions {
   readonly channel: Pick<Channel, 'askAll'>;
   readonly signal: AbortSignal;
   readonly readPast?: () => RecordedPast;
-  /** Called when all reads have ended. */
+  /** This is called when all reads have finished. */
   readonly onIdle: () => void;
 }
 
-/** Whether it is known which Talos runs there, and since when: who is not known yet is read a little later. */
+/** A node is only read once its Talos version and boot time are known. */
 function isReady({ contact, facts: { version, machineStatus } }: NodeRecord): boolean {
   return contact.state === 'answering' && version.status !== 'loading' && machineStatus.status !== 'loading';
 }
 
-/**
- * If the first node of a `get` does not know a resource, no node is read, so each Talos minor gets its own
- * call.
- */
+/** Each Talos minor gets its own call, because a `get` reads nothing if its first node lacks the resource type. */
 function byMinor(nodes: readonly NodeRecord[]): readonly (readonly string[])[] {
   const groups = Map.groupBy(nodes, (node) => minorOf(lastValue(node.facts.version)?.talosVersion ?? ''));
   return [...groups.values()].map((group) => group.map(({ address }) => address));
@@ -89,7 +86,7 @@ function resultsOf<T>({ values, errors }: Reading<T>, hung: readonly string[]): 
 
 const isAway = (node: NodeRecord | undefined): boolean => !node || isGivenUp(node, Date.now());
 
-/** One machine that hangs holds up the answer of all: the call is ended as soon as one is given up, also if that responds again soon. */
+/** One hanging machine delays the whole call, so it is aborted as soon as a node is given up on, even briefly. */
 async function askUnlessGone<K extends SurveyFact>(
   { client, channel, signal }: NodeReaderOptions,
   fact: K,
@@ -108,9 +105,9 @@ async function askUnlessGone<K extends SurveyFact>(
 export function createNodeReader(options: NodeReaderOptions): NodeReader {
   const { survey, cluster, signal, onIdle } = options;
   const limit = pLimit(callsAtOnce);
-  // For an older Talos the client makes a call for each node of a batch, some at once: one batch at a time.
+  // For older Talos versions the client already makes parallel calls per node, so these batches run one at a time.
   const oneBatch = pLimit(1);
-  /** The boot of each node that was read, or is being read. */
+  /** This holds the boot marker of each node that has been read or is being read. */
   const begun = new Map<string, string>();
   const lost = new Set<string>();
   let timer: NodeJS.Timeout | null = null;
@@ -131,7 +128,7 @@ export function createNodeReader(options: NodeReaderOptions): NodeReader {
 
   const isGone = (address: string): boolean => isAway(cluster.getState().nodes.byId[address]);
 
-  /** When its turn comes; null if canceled. */
+  /** Runs the read when a slot is free. Resolves to null if it was cancelled. */
   function ask<K extends SurveyFact>(
     fact: K,
     batch: readonly string[],
@@ -146,7 +143,7 @@ export function createNodeReader(options: NodeReaderOptions): NodeReader {
 
   async function readBatch<K extends SurveyFact>(fact: K, whole: readonly string[]): Promise<void> {
     const batch = whole.filter((address) => !isGone(address));
-    // They are read once they are back.
+    // The skipped nodes are read once they are back.
     for (const address of whole) if (!batch.includes(address)) begun.delete(address);
     if (batch.length === 0) return;
     const reading = await ask(fact, batch);
@@ -176,7 +173,7 @@ export function createNodeReader(options: NodeReaderOptions): NodeReader {
     else onIdle();
   }
 
-  /** Remembers it as begun. @returns false for one that was read since it booted. */
+  /** Returns false if the node has been read since it booted. Otherwise a ready node is marked as started. */
   function isDue(node: NodeRecord): boolean {
     if (node.contact.state === 'failing') begun.delete(node.address);
     if (!isReady(node)) return false;

@@ -10,7 +10,7 @@ import { selectProblems } from '../findings.ts';
 import { selectEtcd, selectNodes } from '../selectors.ts';
 import { applyContacts } from '../updates.ts';
 
-/** A machine that hangs counts as one that does not respond, long before its requests have timed out. */
+/** A hanging machine counts as unresponsive long before its requests time out. */
 function withoutHanging(cluster: ClusterState, now: number): ClusterState {
   const hanging = selectNodes(cluster.nodes).filter((node) => isGivenUp(node, now));
   const contacts = hanging.map(({ address, contact }) => {
@@ -28,11 +28,7 @@ function withoutHanging(cluster: ClusterState, now: number): ClusterState {
   return contacts.length === 0 ? cluster : applyContacts(cluster, new Map(contacts));
 }
 
-/**
- * Everything that a plan follows from.
- *
- * @param now - in ms since the epoch.
- */
+/** Collects everything that a plan is derived from. `now` is in ms since the epoch. */
 export function planInput(
   state: ClusterState,
   survey: Survey,

@@ -9,7 +9,7 @@ const liveMs = 60_000;
 
 export const done = {};
 
-/** Reads all nodes and etcd again. @returns why that failed; null if it worked. */
+/** Reads all nodes and etcd again. Returns null on success, or else the reason for the failure. */
 export async function readLive(
   { feed, cluster }: { readonly feed: Pick<Feed, 'readNow'>; readonly cluster?: ClusterStore },
   signal: AbortSignal,
@@ -28,7 +28,7 @@ export async function readLive(
   return `reading all nodes again timed out (${liveMs / 1000} s)${waiting}`;
 }
 
-/** The live view goes on with the list of before; here whoever has joined since would have a vote that nobody counts. */
+/** The live view tolerates a stale member list, but a change cannot, as a new member's vote would go uncounted. */
 export function whyNoList({ cluster }: { readonly cluster: ClusterStore }): string | null {
   const { etcdMembers } = cluster.getState();
   return etcdMembers.status === 'stale' ? `the etcd member list cannot be read: ${etcdMembers.error.message}` : null;

@@ -16,31 +16,29 @@ import type { SurveyValues } from '../../talosctl/survey-client.ts';
 
 export type SurveyStore = StoreApi<Survey>;
 
-/** The store for everything that is read for a plan. @param programs - the configured talosctl first. */
+/** Creates the store for everything that is read for a plan. The configured talosctl comes first in `programs`. */
 export function createSurveyStore(programs: readonly Omit<TalosctlProgram, 'version'>[]): SurveyStore {
   return createStore<Survey>()(() => initialSurvey(programs));
 }
 
-/** Applies a pure update; subscribers are called only when it changed something. */
+/** Applies a pure update. Subscribers are only notified if it changes something. */
 export function updateSurvey(store: SurveyStore, change: (survey: Survey) => Survey): void {
   const before = store.getState();
   const after = change(before);
   if (after !== before) store.setState(after, true);
 }
 
-/** Every function here is pure: (survey, what came) → the next survey, the same object where nothing changed. */
+/** The functions below are pure. Each returns the next survey, or the same object if nothing changed. */
 
-/** How a reading ended. */
 export type Result<T> = { readonly value: T } | { readonly problem: Failure };
 
 function next<T>(previous: Loaded<T>, result: Result<T>, at: number): Loaded<T> {
   if ('value' in result) return withValue(previous, result.value, at, isDeepStrictEqual);
-  // A failure may come with more that is of no use here.
+  // A failure may carry extra fields that are not needed here.
   const { kind, message, hint } = result.problem;
   return withError(previous, { kind, message, hint }, at);
 }
 
-/** One fact of some nodes. */
 export function withFact<K extends SurveyFact>(
   survey: Survey,
   fact: K,
@@ -57,7 +55,7 @@ export function withFact<K extends SurveyFact>(
   return { ...survey, nodes: { ...survey.nodes, ...changed } };
 }
 
-/** Forgets the nodes that the cluster does not have any more. */
+/** Drops the nodes that are no longer in the cluster. */
 export function withoutOthers(survey: Survey, addresses: readonly string[]): Survey {
   const known = new Set(addresses);
   const left = Object.entries(survey.nodes).filter(([address]) => known.has(address));
@@ -68,7 +66,6 @@ export function withoutOthers(survey: Survey, addresses: readonly string[]): Sur
 export type ClusterFact = Exclude<keyof ClusterSurvey, 'programs'>;
 export type ClusterValue<K extends ClusterFact> = ClusterSurvey[K] extends Loaded<infer T> ? T : never;
 
-/** Something that is read of the cluster as a whole. */
 export function withClusterFact<K extends ClusterFact>(
   survey: Survey,
   fact: K,
@@ -80,7 +77,6 @@ export function withClusterFact<K extends ClusterFact>(
   return loaded === previous ? survey : { ...survey, cluster: { ...survey.cluster, [fact]: loaded } };
 }
 
-/** What a talosctl program says of itself. */
 export function withProgramVersion(survey: Survey, path: string, result: Result<string>, at: number): Survey {
   const programs = survey.cluster.programs.map((program) => {
     if (program.path !== path) return program;
@@ -91,7 +87,6 @@ export function withProgramVersion(survey: Survey, path: string, result: Result<
   return isSame ? survey : { ...survey, cluster: { ...survey.cluster, programs } };
 }
 
-/** How pulling an image on a node goes. */
 export function withPull(survey: Survey, address: string, image: string, pull: Pull): Survey {
   return { ...survey, pulls: { ...survey.pulls, [address]: { image, pull } } };
 }

@@ -15,15 +15,15 @@ import {
 import { createNodeReader } from './node-reader.ts';
 import { type ClusterFact, type Result, type SurveyStore, updateSurvey, withPull } from './survey-store.ts';
 
-/** The most nodes that pull at once, because they share the connection to the registry. */
+/** The number is limited because the nodes share the connection to the registry. */
 const pullsAtOnce = 8;
 const timeLimitMs = 15 * 60_000;
 
-/** Pulls images, by the address of the node. */
+/** `images` maps each node's address to the image that it should pull. */
 type PullImages = (
   images: Readonly<Record<string, string>>,
   how?: {
-    /** True: also what was pulled before, as Talos removes images that it does not use. */
+    /** If true, images that were pulled before are pulled again, because Talos removes unused ones. */
     readonly isAgain?: boolean;
     /** Stops these pulls, which then count as failed. */
     readonly signal?: AbortSignal;
@@ -39,8 +39,8 @@ interface PullOptions {
 }
 
 /**
- * Pulls images on nodes, to find wrong names or registry problems while nothing is down. Skips images that
- * are pulled or being pulled.
+ * Pulls images ahead of time, to reveal wrong names or registry problems before any node goes down. Images that are
+ * already pulled or being pulled are skipped.
  */
 function createPuller(options: PullOptions): PullImages {
   const { survey, client, channel, isReadOnly, signal } = options;
@@ -56,7 +56,7 @@ function createPuller(options: PullOptions): PullImages {
     return before.pull.state === 'pulling' || !isAgain;
   }
 
-  /** Another image may be wanted by now; then this result is ignored. */
+  /** If another image has been requested in the meantime, this result is ignored. */
   const isWanted = (address: string, image: string): boolean => survey.getState().pulls[address]?.image === image;
 
   async function pull(address: string, image: string, wanted: AbortSignal): Promise<void> {
@@ -85,30 +85,30 @@ function createPuller(options: PullOptions): PullImages {
   };
 }
 
-/** Nodes that come one after another are read together. In ms. */
+/** Nodes that appear within this time are read together. */
 const gatherMs = 100;
 
-/** Reads what an upgrade plan needs beyond the live view, while it is needed. */
+/** Reads the data that an upgrade plan needs in addition to the live view's, for as long as it is needed. */
 export interface SurveyReader {
-  /** Reads everything, and what comes later: nodes that are new, come back or boot. Nothing while it is at it. */
+  /** Reads everything, then any node that appears, returns or reboots. It does nothing if it is already running. */
   start(): void;
-  /** Reads everything again; what is known stays until then. */
+  /** Reads everything again. The known values stay until the new ones arrive. */
   refresh(): void;
-  /** The same, begun where it was not; resolves when all that was read was read from now on. Never, when it is stopped before. */
+  /** Starts or refreshes the survey, and resolves when all data is fresh. It never resolves if it is stopped first. */
   readAnew(): Promise<void>;
-  /** Reads only these facts again, and resolves when that has ended. */
+  /** Reads only these facts again, and resolves when that has finished. */
   readAgain(facts: readonly ClusterFact[]): Promise<void>;
-  /** Pulls these images, by address, on their nodes. Refused where the cluster is read-only. */
+  /** Pulls the images on their nodes. This is refused if the cluster is read-only. */
   readonly pull: PullImages;
-  /** The admin kubeconfig as one of these control planes gives it: never to be shown, logged or written anywhere. */
+  /** Reads the admin kubeconfig from one of these control planes. It must never be shown, logged or saved. */
   readKubeconfig(tellers: readonly string[], signal: AbortSignal): Promise<Result<string>>;
-  /** The version of the configured talosctl, which is read where it is not known; null where it does not tell it. */
+  /** Returns the configured talosctl's version, reading it if necessary, or null if talosctl does not report it. */
   programVersion(signal: AbortSignal): Promise<string | null>;
-  /** Ends every child. What was read stays; `start` begins again. */
+  /** Ends all child processes. The data is retained, and `start` resumes reading. */
   stop(): void;
-  /** True once everything was read from the nodes that respond. */
+  /** Returns whether everything has been read from the responding nodes. */
   isComplete(): boolean;
-  /** Resolves once it is complete; never, when it is stopped before. */
+  /** Resolves when the survey is complete. It never resolves if the survey is stopped first. */
   whenComplete(): Promise<void>;
 }
 
@@ -120,11 +120,11 @@ export interface SurveyOptions {
   readonly readProgramVersion: ReadProgramVersion;
   readonly readKubernetes: ReadKubernetes;
   readonly readApiServers: ReadApiServers;
-  /** From the audit log and the timeline. */
+  /** Reads past events from the audit log and the timeline. */
   readonly readPast?: () => RecordedPast;
 }
 
-/** From one `start` to its `stop`. */
+/** A session lasts from one `start` to the next `stop`. */
 interface Session {
   readonly again: () => void;
   readonly readAgain: SurveyReader['readAgain'];
@@ -221,11 +221,7 @@ export function createSurvey(options: SurveyOptions): SurveyReader {
   };
 }
 
-/**
- * Waits until everything has been read.
- *
- * @returns false if the deadline (ms from now) came first; the store then has partial data.
- */
+/** Returns false if the survey is not complete within `deadlineMs`. The store then holds partial data. */
 export async function whenSurveyed(reader: SurveyReader, deadlineMs: number): Promise<boolean> {
   const { promise, resolve } = Promise.withResolvers<boolean>();
   const timer = setTimeout(() => resolve(false), deadlineMs);
@@ -235,13 +231,13 @@ export async function whenSurveyed(reader: SurveyReader, deadlineMs: number): Pr
   return isComplete;
 }
 
-/** The admin kubeconfig, from a control plane that runs now. */
+/** Reads the admin kubeconfig from a control plane that is currently running. */
 export async function kubeconfigNow(
   survey: Pick<SurveyReader, 'readKubeconfig' | 'programVersion'>,
   cluster: ClusterStore,
   signal: AbortSignal,
 ): Promise<Result<string>> {
-  // The way to get it depends on the version of talosctl.
+  // The command for getting the kubeconfig depends on the version of talosctl.
   await survey.programVersion(signal);
   return survey.readKubeconfig(controlPlaneTellers(cluster.getState()) ?? [], signal);
 }

@@ -2,12 +2,12 @@ import { createReadStream } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { createInterface } from 'node:readline';
 
-/* The two forms of an age file (https://c2sp.org/age). This needs no library, so every restore can afford it. */
+/* An age file is binary or armored (https://c2sp.org/age). Detection needs no library, so every restore can do it. */
 
 const version = 'age-encryption.org/v1\n';
 const armor = { begin: '-----BEGIN AGE ENCRYPTED FILE-----', end: '-----END AGE ENCRYPTED FILE-----' };
 
-/** How a file is encrypted, whatever its name is; null if it is not. @throws what the file system says */
+/** Detects the format by content, not by name. Returns null if unencrypted. @throws a file system error. */
 export async function ageFormatOf(file: string): Promise<'binary' | 'armored' | null> {
   const handle = await open(file, 'r');
   try {
@@ -22,7 +22,7 @@ export async function ageFormatOf(file: string): Promise<'binary' | 'armored' | 
 
 const linesPerPiece = 4096;
 
-/** The binary form of an armored file, in pieces. Decryption notices a missing or changed part. */
+/** Yields the binary form in chunks, without validation, because decryption detects missing or changed parts. */
 export async function* withoutArmor(file: string, signal: AbortSignal): AsyncGenerator<Buffer> {
   const input = createReadStream(file, { encoding: 'latin1', signal });
   try {

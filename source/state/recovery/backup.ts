@@ -26,32 +26,32 @@ import {
 } from '../snapshot-file.ts';
 
 export interface BackupJob extends Omit<SnapshotJob, 'path'> {
-  /** Absolute: a folder, where the snapshot gets a name with date and revision; or the file itself. */
+  /** An absolute path to a folder, in which the snapshot is named by date and revision, or to the file itself. */
   readonly target: { readonly folder: string } | { readonly file: string };
   readonly cluster: SnapshotOwner;
-  /** How many snapshots of this cluster stay in the folder; null: all. */
+  /** The number of this cluster's snapshots to retain in the folder, or null to retain all. */
   readonly keep: number | null;
-  /** The change that it is saved for. `keep` counts only the snapshots of the same occasion. */
+  /** The change that the snapshot is taken before. `keep` counts only snapshots of the same occasion. */
   readonly before?: SnapshotOccasion | undefined;
-  /** Writes an encrypted copy; null: it is not encrypted. @throws what the file system says */
+  /** Writes an encrypted copy, or is null for no encryption. @throws a file system error. */
   readonly encrypt: ((from: string, to: string, signal: AbortSignal) => Promise<RunSnapshot>) | null;
-  /** Private to this user: what is not encrypted yet does not reach the target. */
+  /** A folder that only this user can read, so that unencrypted data never reaches the target. */
   readonly privateFolder: string;
-  /** How large the database is; null if unknown. */
+  /** The size of the database, or null if it is unknown. */
   readonly expectedBytes: number | null;
   readonly now: number;
 }
 
 export interface TakenBackup extends VerifiedSnapshot {
-  /** What it is after decryption; null if it is not encrypted. */
+  /** The size and hash after decryption, or null if the snapshot is not encrypted. */
   readonly decrypted: Pick<RunSnapshot, 'bytes' | 'sha256'> | null;
-  /** Older ones that `keep` has deleted. */
+  /** The older snapshots that were deleted because of `keep`. */
   readonly deleted: readonly string[];
-  /** Older ones from before etcd was restored or created again, which are never deleted. */
+  /** The snapshots from before etcd was restored or recreated, which are never deleted. */
   readonly earlier: readonly string[];
-  /** Those that `keep` leaves alone, because only the name of the cluster matches. */
+  /** The snapshots that `keep` ignores, because only their cluster name matches. */
   readonly unproven: readonly string[];
-  /** What could not be deleted, and why. */
+  /** Each entry names a file that could not be deleted, and the reason. */
   readonly notDeleted: readonly string[];
 }
 
@@ -65,7 +65,7 @@ async function removeAll(folder: string, files: readonly string[]): Promise<read
   return problems;
 }
 
-/** Deletes older snapshots: only now, because the new one is verified and has its name. */
+/** Older snapshots are only deleted once the new one has been verified and given its final name. */
 async function tidy(
   job: BackupJob,
   newest: DatedSnapshot,
@@ -106,23 +106,23 @@ async function finished(job: BackupJob, plain: VerifiedSnapshot): Promise<TakenB
   }
 }
 
-/** In the words of Node.js and of talosctl, which are those of the operating system. */
+/** Node.js and talosctl both pass on the operating system's message. */
 const isFull = (error: unknown): boolean => /no space left|quota exceeded|EDQUOT/i.test(String(error));
 
-/** What is missing on a full disk; nothing if that is unknown. */
+/** Describes how much space the snapshot needs, or returns '' if that is unknown. */
 async function missingSpace({ expectedBytes, encrypt, privateFolder }: BackupJob, folder: string) {
   if (expectedBytes === null) return '';
-  // For a moment, both files are there.
+  // The plain and the encrypted file briefly exist at the same time.
   const isTwice = encrypt !== null && (await stat(folder)).dev === (await stat(privateFolder)).dev;
   const needed = expectedBytes * (isTwice ? 2 : 1);
   const { bavail, bsize } = await statfs(folder);
   const free = bavail * bsize;
-  // A quota leaves space that cannot be used.
+  // With a quota, the disk can have free space that cannot be used, so it is only mentioned if it is too small.
   const left = free < needed ? `, and ${bytesText(free)} are free` : '';
   return `: the snapshot needs about ${bytesText(needed)}${left}`;
 }
 
-/** Nothing can be saved in this folder, from whatever control plane. */
+/** The folder is at fault, so trying another control plane would not help. */
 async function notHere(job: BackupJob, folder: string, error: unknown): Promise<NotTaken> {
   const { target } = job;
   if (isFull(error)) {
@@ -136,8 +136,8 @@ async function notHere(job: BackupJob, folder: string, error: unknown): Promise<
 }
 
 /**
- * Takes a snapshot of etcd for a scheduled job: verifies it, then encrypts it if wanted, and only then deletes older ones of
- * its own. A failed one leaves no file, and deletes none.
+ * Takes an etcd snapshot for a scheduled job, verifies it, encrypts it if requested, and only then deletes the job's
+ * older ones. A failure leaves no file and deletes none.
  */
 export async function takeBackup(job: BackupJob): Promise<TakenBackup | NotTaken> {
   const { target, cluster, encrypt, privateFolder, now } = job;
@@ -160,17 +160,17 @@ export async function takeBackup(job: BackupJob): Promise<TakenBackup | NotTaken
 /** Where and when the newest snapshot was saved. */
 export interface NewestBackup {
   readonly path: string;
-  /** In ms since the epoch. */
+  /** The time is in ms since the epoch. */
   readonly at: number;
 }
 
 type NotePlace = Pick<BackupJob, 'privateFolder' | 'cluster'>;
 
-/** Earlier versions named the note after the cluster. */
+/** `name` can be overridden because earlier versions named the note after the cluster. */
 const noteOf = ({ privateFolder, cluster }: NotePlace, name = fingerprintOf(cluster) ?? cluster.name): string =>
   path.join(privateFolder, `newest-${name}.json`);
 
-/** Notes it for the live view, which does not know where jobs save theirs. @throws what the file system says */
+/** The live view reads this note, as it does not know where jobs save snapshots. @throws a file system error. */
 export function noteNewest(job: NotePlace, newest: NewestBackup): void {
   makePrivateFolderSync(job.privateFolder);
   writeText(noteOf(job), JSON.stringify(newest));
@@ -183,8 +183,8 @@ function readNote(job: NotePlace): NewestBackup | null {
 }
 
 /**
- * The newest snapshot that is still there; null if none is known. Runs save theirs in the private folder, and a job on another
- * machine may write to the folder of the noted one.
+ * Returns the newest snapshot that still exists, or null. Runs save theirs in the private folder, and a job on another
+ * machine may write to the noted snapshot's folder, so both are searched.
  */
 export async function findNewest(job: NotePlace, now: number): Promise<NewestBackup | null> {
   const noted = readNote(job);

@@ -5,12 +5,12 @@ import { readSnapshotName, type SnapshotOwner } from '../../domain/snapshot-name
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { revisionOf } from '../etcd-database.ts';
 
-/** The time in its name, otherwise when it was written: a copy may have lost the latter. */
+/** The time in the name is preferred, because copying a file may change its modification time. */
 async function savedAt(folder: string, file: string): Promise<number> {
   return readSnapshotName(file)?.at ?? (await stat(path.join(folder, file)).catch(() => null))?.mtimeMs ?? 0;
 }
 
-/** The snapshot of this cluster to restore from a directory. @throws what the file system says */
+/** Picks one of this cluster's snapshots in the folder. @throws a file system error. */
 export async function chooseSnapshot(
   folder: string,
   owner: SnapshotOwner,

@@ -8,13 +8,13 @@ import type { RunSnapshot } from '../../domain/run/types.ts';
 import { whyFailed } from '../../text/file-words.ts';
 import { ageFormatOf, withoutArmor } from './age-format.ts';
 
-/** What is wrong with an age recipient; null if it can be used. */
+/** Returns a description of the problem, or null if the recipient is usable. */
 export function recipientProblem(recipient: string): string | null {
   try {
     new Encrypter().addRecipient(recipient);
     return null;
   } catch {
-    // A plugin's key has its name between two "1"s. That digit is in no key itself, which has 62 characters.
+    // A plugin's recipient has the plugin name between two "1"s. A native key has 62 characters and no second "1".
     const plugin = recipient.length === 62 ? undefined : /^age1(?!pq1|tag1|tagpq1)([a-z]+)1/.exec(recipient)?.[1];
     if (plugin) return `age plugins such as ${plugin} are not supported: create a key with \`age-keygen\``;
     return 'an age recipient is mistyped: `age-keygen -y KEY-FILE` prints it again';
@@ -27,7 +27,7 @@ const bytesOf = (stream: Readable): Bytes => Readable.toWeb(stream) as ReadableS
 
 const piecesOf = (file: string, signal: AbortSignal): Bytes => bytesOf(createReadStream(file, { signal }));
 
-/** Writes a new file that only its user can read, in pieces: a database can have gigabytes. */
+/** The file is written in chunks, because a database can be gigabytes in size. */
 async function write(to: string, pieces: Bytes, expected: number | null): Promise<RunSnapshot> {
   const hash = createHash('sha256');
   const file = await open(to, 'wx', 0o600);
@@ -47,8 +47,7 @@ async function write(to: string, pieces: Bytes, expected: number | null): Promis
 
 /**
  * Writes a copy that only these recipients can read.
- *
- * @throws what the file system says; part of the copy may then be there
+ * @throws a file system error, in which case a partial copy may remain.
  */
 export async function encryptFile(
   recipients: readonly string[],
@@ -64,10 +63,8 @@ export async function encryptFile(
 }
 
 /**
- * Writes the decrypted copy.
- *
- * @param keyFile - as `age-keygen` writes it
- * @returns why that is impossible, without any text of the key file; null if it is written
+ * Writes the decrypted copy, using a key file from `age-keygen`. Returns null on success, or else a reason that
+ * contains no text from the key file.
  */
 export async function decryptFile(
   keyFile: string,

@@ -6,19 +6,19 @@ import { sanitizeLine } from '../../text/sanitize.ts';
 interface PageGuideOptions {
   readonly change: (next: (session: RecoverySession) => RecoverySession) => void;
   readonly nextTicket: () => number;
-  /** The user has left. */
+  /** This is aborted when the session ends. */
   readonly signal: AbortSignal;
 }
 
 export interface PageGuide extends RecoveryGuide {
-  /** Answers the open question, if it has this ticket and this word. */
+  /** Answers the open question, provided that the ticket matches and the typed word is one it accepts. */
   answer(ticket: number, typed: string): void;
 }
 
 const sanitized = (line: SaidLine): SaidLine =>
   typeof line === 'string' ? sanitizeLine(line) : { command: sanitizeLine(line.command) };
 
-/** Talks by changing the session that a page shows. */
+/** Creates a guide that shows its messages and questions by updating the session on the page. */
 export function pageGuide({ change, nextTicket, signal }: PageGuideOptions): PageGuide {
   let open: { readonly question: RecoveryQuestion; readonly resolve: (typed: string) => void } | null = null;
 

@@ -10,20 +10,20 @@ import {
 import { type PageGuide, pageGuide } from './page-guide.ts';
 
 export interface RecoveriesState {
-  /** The settings on the page before the start; null before it was first opened. */
+  /** The draft holds the settings entered before the start. It is null until the page is first opened. */
   readonly draft: Exclude<RecoveryRequest, { readonly task: 'replace' }> | null;
   readonly session: RecoverySession | null;
 }
 
-/** One backup, restore or replacement at a time, for the screen. */
+/** Runs one backup, restore or replacement at a time for the UI. */
 export interface Recoveries {
   getState(): RecoveriesState;
   subscribe(listener: () => void): () => void;
   setDraft(draft: RecoveriesState['draft']): void;
-  /** @returns why it cannot start; null if it started. The cluster is not changed before a confirmation. */
+  /** Returns the reason it cannot start, or null if it started. Nothing changes until the user confirms. */
   begin(request: RecoveryRequest): string | null;
   answer(ticket: number, typed: string): void;
-  /** Ends the session with these words, unless a confirmed change is in progress. */
+  /** Ends the session with this message, unless a confirmed change is in progress. */
   stop(words: string): void;
   /** Forgets a session that has ended. */
   dismiss(): void;
@@ -31,7 +31,7 @@ export interface Recoveries {
 
 interface RecoveriesOptions {
   readonly whyNot: (request: RecoveryRequest) => string | null;
-  /** Does the task. The signal is aborted when the session has ended, for whatever reason. */
+  /** Performs the task. The signal is aborted when the session ends, for whatever reason. */
   readonly work: (request: RecoveryRequest, guide: RecoveryGuide, signal: AbortSignal) => Promise<RecoveryResult>;
 }
 

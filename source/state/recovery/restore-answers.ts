@@ -7,27 +7,27 @@ import { makePrivateFolderSync, readJson, writeJson } from '../../run-step/durab
 
 const schema = z.object({
   version: z.literal(1),
-  /** When the first answer was given, in ms since the epoch. */
+  /** This is the time of the first answer, in ms since the epoch. */
   at: z.number(),
-  /** The snapshot that the answers are about. */
+  /** This identifies the snapshot that the answers refer to. */
   snapshot: z.string(),
   lost: z.array(z.string()),
   accepted: z.array(z.enum(restoreRisks)),
   choice: z.object({ revision: z.number(), takesSaved: z.boolean() }).nullable(),
 });
 
-/** The answers of an unfinished restore. If they cannot be read or written, the user is asked again. */
+/** Stores the answers of an unfinished restore. If reading or writing fails, the user is asked again. */
 export interface StoredAnswers {
-  /** Answers count only if a wipe or an order followed them: whoever stopped before that may have changed their mind. */
+  /**
+   * Saved answers count only if a wipe or a restore order followed them, because a user who stopped before that may
+   * have changed their mind.
+   */
   read(orders: RestoreOrders, now: number): RestoreAnswers;
   write(answers: RestoreAnswers, now: number): void;
   forget(): void;
 }
 
-/**
- * @param cluster - safe as a file name
- * @param snapshot - differs for every snapshot
- */
+/** `cluster` must be safe as a file name, and `snapshot` must be unique to each snapshot. */
 export function openAnswers(stateFolder: string, cluster: string, snapshot: string): StoredAnswers {
   const file = path.join(stateFolder, 'restores', `${cluster}.json`);
   let firstAt: number | null = null;

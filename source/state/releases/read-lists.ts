@@ -7,27 +7,23 @@ interface Problem {
 }
 
 /**
- * One request. It never throws.
- *
- * @param redirects - how many it may follow
- * @param body - makes it a POST, which follows no redirect
+ * Makes one HTTP request, following at most `redirects` redirects, and never throws. With a `body`, the request is a
+ * POST and follows no redirect.
  */
 export type Download = (url: string, redirects: number, body?: string) => Promise<{ readonly text: string } | Problem>;
 
 const at = (base: string, path: string): string => `${base.replace(/\/+$/, '')}/${path}`;
 
-/** An Image Factory, and how it is reached. */
 export interface ImageFactory {
-  /** E.g. "https://factory.talos.dev". */
+  /** This is the base URL, such as "https://factory.talos.dev". */
   readonly url: string;
   readonly download: Download;
 }
 
-/** Only the factory that was configured is asked, so no redirect is followed. */
+/** Redirects are not followed, because only the configured factory may be contacted. */
 export const askFactoryForText = ({ url, download }: ImageFactory, path: string, body?: string): ReturnType<Download> =>
   download(at(url, path), 0, body);
 
-/** The same for a response in JSON. */
 export async function askFactory(
   factory: ImageFactory,
   path: string,
@@ -43,13 +39,13 @@ export async function askFactory(
 }
 
 interface TalosList {
-  /** The latest patch of each minor; at least one. */
+  /** This holds the latest patch of each minor version, and is never empty. */
   readonly latest: readonly string[];
-  /** null if the factory did not report them. */
+  /** This is null if the factory did not report its withdrawn versions. */
   readonly withdrawn: readonly string[] | null;
 }
 
-/** @param url - the address of an Image Factory */
+/** `url` is the address of an Image Factory. */
 export async function readTalosList(download: Download, url: string): Promise<TalosList | Problem> {
   const [good, broken] = await Promise.all([
     askFactory({ url, download }, 'versions'),
@@ -65,9 +61,8 @@ export async function readTalosList(download: Download, url: string): Promise<Ta
 const notAVersion = { problem: 'the response is not the expected Kubernetes version' };
 
 /**
- * The latest patch of each minor that still gets patches, or nothing: half a list would look complete.
- *
- * @param address - of Kubernetes' release files, e.g. "https://dl.k8s.io/release"
+ * Returns the latest patch of each supported minor version. It fails as a whole, because a partial list would look
+ * complete. `address` is the base URL of the release files, such as "https://dl.k8s.io/release".
  */
 export async function readKubernetesList(
   download: Download,

@@ -9,10 +9,10 @@ import { type Download, readKubernetesList, readTalosList } from './read-lists.t
 
 const day = z.iso.date();
 const versions = z.array(z.string()).max(1000).transform(stableVersionsIn);
-/** A damaged part does not spoil the others. */
+/** An invalid field is dropped, so that it does not invalidate the rest of the file. */
 const part = <Schema extends z.ZodType>(schema: Schema) => schema.optional().catch(undefined);
 
-/** What is stored for the next start. `date`, `latest` and `withdrawn` are about Talos. */
+/** The fields `date`, `latest` and `withdrawn` refer to Talos releases. */
 const keptSchema = z.object({
   version: z.literal(1),
   factory: z.string(),
@@ -22,34 +22,34 @@ const keptSchema = z.object({
   kubernetes: part(z.object({ address: z.string(), date: day, latest: versions })),
   /** The user has asked for the lists once, so they may be refreshed in the background. */
   agreed: part(z.boolean()),
-  /** When the last request started, whatever came of it; in ms since the epoch. */
+  /** This is when the last request started, whether or not it succeeded, in ms since the epoch. */
   askedAt: part(z.number()),
 });
 
 type Kept = z.infer<typeof keptSchema>;
 
 export interface ReleaseSourceOptions {
-  /** What the program and config.json know. */
+  /** These releases are built into the program or listed in config.json. */
   readonly known: ReleaseTable;
-  /** The address of the Image Factory. */
+  /** This is the URL of the Image Factory. */
   readonly factory: string;
-  /** The address of Kubernetes' release files; null: they are not read. */
+  /** This is the URL of the Kubernetes release files, or null if they should not be fetched. */
   readonly kubernetes: string | null;
-  /** Whether config.json allows refreshing in the background. This is not stored, so that turning it off works. */
+  /** This is true if config.json allows background refreshes. It is not cached, so turning it off works. */
   readonly isAllowed: boolean;
-  /** Where the lists are stored. */
+  /** The lists are cached in this file. */
   readonly file: string;
   readonly download: Download;
   readonly now: () => number;
 }
 
-/** The release table as a store, and its updates. These never throw, and return their result as a sentence. */
+/** Holds the release table. Its update methods never throw, and return their result as a sentence. */
 export interface ReleaseSource {
   getState(): ReleaseTable;
   subscribe(listener: () => void): () => void;
-  /** Gets the lists now, because the user asks for them. That counts as agreeing to `refresh`. */
+  /** Fetches the lists now, at the user's request. This also counts as consent to `refresh`. */
   update(): Promise<string>;
-  /** Gets the lists if the user has agreed and six hours have passed; otherwise null. */
+  /** Fetches the lists if the user has agreed and six hours have passed. Otherwise it returns null. */
   refresh(): Promise<string | null>;
 }
 
@@ -60,14 +60,14 @@ const hostOf = (address: string): string => URL.parse(address)?.host ?? 'an inva
 export function createReleaseSource(options: ReleaseSourceOptions): ReleaseSource {
   const { known, factory, kubernetes: address, file, download, now } = options;
 
-  /** Another factory has other versions, and the user has not agreed to ask it. */
+  /** A cache from another factory is ignored: its versions differ, and the user's consent does not carry over. */
   function read(): Kept {
     const { data } = keptSchema.safeParse(readJson(file));
     return data?.factory === factory ? data : { version: 1, factory };
   }
 
   function tableOf({ date, latest, withdrawn = [], kubernetes }: Kept): ReleaseTable {
-    // Otherwise a list saved with a wrong clock would look recent for a long time.
+    // A future date is rejected, or a list saved with a wrong clock would look recent for a long time.
     const listed = (from: string, date?: string, latest?: readonly string[]) =>
       date && latest?.length && date <= dayOf(now()) ? { source: hostOf(from), date, latest } : null;
     const ofKubernetes =
@@ -80,7 +80,7 @@ export function createReleaseSource(options: ReleaseSourceOptions): ReleaseSourc
   }
 
   let kept = read();
-  /** Why the file is behind `kept`; null if it is not. */
+  /** This is the reason the cache could not be saved, or null if the file is up to date. */
   let notSaved: string | null = null;
   let asking: Promise<string> | null = null;
   const store = createStore(() => tableOf(kept));
@@ -102,7 +102,7 @@ export function createReleaseSource(options: ReleaseSourceOptions): ReleaseSourc
     }
   }
 
-  /** @returns the problem, or null */
+  /** Returns an error message, or null on success. */
   async function askTalos(): Promise<string | null> {
     const list = await readTalosList(download, factory);
     if ('problem' in list) return list.problem;
@@ -118,13 +118,13 @@ export function createReleaseSource(options: ReleaseSourceOptions): ReleaseSourc
   }
 
   async function askAll(): Promise<string> {
-    // Before the requests, so that one that hangs or is interrupted counts too.
+    // The time is saved first, so that a request that hangs or is interrupted also counts.
     keep({ askedAt: now() });
     const hosts = [factory, ...(address === null ? [] : [address])].map(hostOf);
     const problems = await Promise.all([askTalos(), ...(address === null ? [] : [askKubernetes(address)])]);
     const updated = hosts.filter((_, index) => problems[index] === null).join(' and ');
     const saved = notSaved === null ? '' : `, but not saved for the next start (${notSaved})`;
-    // Problems first, because a narrow screen cuts the line.
+    // Problems come first, because a narrow screen truncates the line.
     return [
       ...problems.flatMap((problem, index) =>
         problem === null ? [] : [`cannot get the releases from ${hosts[index]}: ${problem}`],
@@ -149,10 +149,10 @@ export function createReleaseSource(options: ReleaseSourceOptions): ReleaseSourc
     },
     async refresh() {
       if (asking) return asking;
-      // Another talos-tui may have asked since, or the user may have deleted the file.
+      // Another talos-tui may have refreshed the file in the meantime, or the user may have deleted it.
       if (notSaved === null) take(read());
       const { agreed, askedAt = Number.NEGATIVE_INFINITY } = kept;
-      // A time far in the future is from a wrong clock.
+      // A time far in the future comes from a wrong clock, so it also makes a refresh due.
       const isDue = Math.abs(now() - askedAt) >= refreshEveryMs;
       return (agreed || options.isAllowed) && isDue ? ask() : null;
     },

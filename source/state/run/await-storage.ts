@@ -10,7 +10,7 @@ export const betweenReadsMs = 5000;
 /** Longhorn starts to rebuild a lost replica after 10 minutes, and Ceph after 30 at most. */
 const stallMinutes = 30;
 
-/** Every reading also ends the overrides whose obstacle has gone. */
+/** Reads the storage status. Each read also ends the overrides whose blocker has gone. */
 export async function readRunStorage(
   { tools, state, answer }: EffectContext,
   signal: AbortSignal,
@@ -22,16 +22,16 @@ export async function readRunStorage(
   return read;
 }
 
-/** Progress changes only the messages, and is not worth a line in the journal. */
+/** Progress is left out, because it changes only the messages and is not worth a line in the journal. */
 const keysOf = (obstacles: readonly Obstacle[]): string =>
   JSON.stringify(obstacles.map(({ key, extent }) => [key, extent]).toSorted());
 
-/** @returns the event that ends the wait; it means nothing once the signal is aborted */
+/** Returns the event that ends the wait. The event is meaningless once the signal is aborted. */
 async function waitUntilWhole(context: EffectContext, ticket: number, signal: AbortSignal): Promise<RunEvent> {
   const { tell } = context.teller(signal);
   let marks: StatusMarks = new Map();
   let last: readonly Obstacle[] = [];
-  // Counted in pauses, so that a computer that was suspended does not give up at once.
+  // This adds up the pauses instead of using the clock, so that a suspended computer does not time out.
   let stalledMs = 0;
   tell('checking the storage');
   while (stalledMs < stallMinutes * 60_000 && !signal.aborted) {
@@ -52,7 +52,7 @@ async function waitUntilWhole(context: EffectContext, ticket: number, signal: Ab
   };
 }
 
-/** Reads the storage systems until nothing speaks against the current node. Pauses the run if nothing changes for long. */
+/** Polls the storage until nothing blocks the current node. Pauses the run if progress stalls. */
 export function awaitStorage(context: EffectContext, { ticket }: Of<'await storage'>): void {
   const isWanted = (now: RunState): boolean => now.phase === 'between' && now.ticket === ticket;
   context.tasks.begin('question', isWanted, async (signal) => {

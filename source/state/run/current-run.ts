@@ -14,10 +14,8 @@ import { beginSession, resumeSession, type Session, type SessionOptions } from '
 import { createViewer, type Viewer } from './viewer.ts';
 
 /**
- * A talosctl of an earlier, aborted run may still be running and take its node down at any time, in addition
- * to the node of a new run. Only for the holder of the cluster's lock.
- *
- * @returns a sentence about it; null for none
+ * Returns a message if a talosctl from an earlier, aborted run is still running, or null. Such a process could take its
+ * node down at the same time as the new run's node. The caller must hold the cluster's lock.
  */
 function leftStep(stateFolder: string, clusterId: string, steps: Steps): string | null {
   for (const { file, state } of endedRuns(stateFolder, clusterId)) {
@@ -38,7 +36,6 @@ function leftStep(stateFolder: string, clusterId: string, steps: Steps): string 
 
 type OurLock = Extract<ClusterLock, { kind: 'ours' }>;
 
-/** What there is of a run. */
 export type Held =
   | { readonly kind: 'looking' | 'none' }
   | { readonly kind: 'broken'; readonly words: string }
@@ -58,17 +55,15 @@ export function runViewOf(held: Held): RunView {
   }
 }
 
-/** What is needed to resume a run. */
 export interface RunPlace {
   readonly tools: RunTools;
   readonly stateFolder: string;
   readonly publisher: Publisher;
   readonly hold: (held: Held) => void;
-  /** Then a run is only shown, never resumed. */
+  /** In read-only mode, a run is only shown and never resumed. */
   readonly isReadOnly: boolean;
 }
 
-/** Why no new run can start; null if one can. */
 export function refusalOf(held: Held): string | null {
   if (held.kind === 'ours' && !held.session.isFinished()) {
     const { phase, plan } = held.session.state();
@@ -80,7 +75,7 @@ export function refusalOf(held: Held): string | null {
   return held.viewer.progress()?.state.phase === 'ended' ? null : held.words;
 }
 
-/** Resumes the run of this cluster; if another talos-tui has it, only shows it. */
+/** Resumes the run of this cluster, or only shows it if another talos-tui holds the lock. */
 export function lookAtRun(place: RunPlace, clusterId: string): void {
   const { stateFolder, tools, hold, isReadOnly } = place;
   try {
@@ -101,7 +96,7 @@ export function lookAtRun(place: RunPlace, clusterId: string): void {
   }
 }
 
-/** Reads it again, because it may have changed before we had the lock. Throws file system errors. */
+/** The run is read again, because it may have changed before the lock was taken. Throws file system errors. */
 function takeUp(place: RunPlace, clusterId: string, lock: OurLock): void {
   const { stateFolder, hold } = place;
   let found: FoundRun;
@@ -142,7 +137,7 @@ function view(place: RunPlace, clusterId: string, file: string, words: string): 
   hold({ kind: 'theirs', words, viewer });
 }
 
-/** The journal of a new run, with the cluster's lock; or why the run cannot start. */
+/** Takes the cluster's lock and creates the journal, or returns the reason the run cannot start. */
 function newJournal(
   { stateFolder, tools }: RunPlace,
   plan: RunPlan,
@@ -150,7 +145,7 @@ function newJournal(
 ): { readonly journal: Journal; readonly lock: OurLock } | string {
   let lock: OurLock | null = null;
   try {
-    // A plan that cannot start is never recorded.
+    // This throws for a plan that cannot start, so that such a plan is never recorded.
     begin(plan);
     const taken = lockCluster(stateFolder, plan.clusterId, begunAt);
     if (taken.kind === 'taken') return taken.words;
@@ -169,7 +164,7 @@ function newJournal(
   }
 }
 
-/** @returns why it cannot start; null if it has */
+/** Returns the reason the run cannot start, or null if it started. */
 export function beginRun(place: RunPlace, plan: RunPlan): string | null {
   const begunAt = place.tools.now();
   const made = newJournal(place, plan, begunAt);

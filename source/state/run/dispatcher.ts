@@ -5,28 +5,26 @@ import { whyFailed } from '../../text/file-words.ts';
 import type { JournalEntry } from './journal.ts';
 
 /**
- * The only way to advance a run: record the event, then update the state, then start the effects. Without a
- * working journal, nothing advances.
+ * The dispatcher is the only way to advance a run: it records the event, updates the state and then starts the effects.
+ * Nothing advances without a working journal.
  */
 export interface Dispatcher {
-  /** Handles an event from the cluster: keeps it, and records it as soon as possible, in order. */
+  /** Queues an event from the cluster and records it as soon as possible, in order. */
   readonly answer: (event: RunEvent) => void;
-  /**
-   * Handles a choice of the user. Drops it if it cannot be recorded at once. @returns whether it was accepted
-   */
+  /** Records a choice by the user, or drops it if it cannot be recorded at once. Returns true if accepted. */
   readonly say: (event: RunEvent) => boolean;
-  /** Whether events wait to be recorded; new observations would be outdated by then. */
+  /** Returns true while events wait to be recorded. New observations would be outdated by their turn. */
   readonly isStuck: () => boolean;
-  /** Why nothing can be recorded; null if it can. */
+  /** Returns the reason that events cannot be recorded, or null if they can. */
   readonly trouble: () => string | null;
   readonly stop: () => void;
 }
 
 export interface DispatcherOptions {
-  /** Throws if it cannot be recorded. */
+  /** Throws if the entry cannot be recorded. */
   readonly append: (entry: JournalEntry) => void;
   readonly state: () => RunState;
-  /** After recording: applies the new state and starts the effects. */
+  /** This is called after recording, to apply the new state and start the effects. */
   readonly onAdvance: (entry: JournalEntry, next: Advance) => void;
   readonly onTrouble: () => void;
   readonly now: () => number;
@@ -35,11 +33,11 @@ export interface DispatcherOptions {
 
 interface Waiting {
   readonly entry: JournalEntry;
-  /** Called once it is recorded; null for events that are not the user's choice. */
+  /** This is called once the event is recorded. It is null for events that are not the user's choice. */
   readonly onTaken: (() => void) | null;
 }
 
-/** An event without any effect; `resumed` is always recorded. */
+/** A `resumed` event is always recorded, even if it changes nothing. */
 function isIdle(state: RunState, event: RunEvent, next: Advance): boolean {
   return event.type !== 'resumed' && next.state === state && next.effects.length === 0;
 }
@@ -64,7 +62,7 @@ export function createDispatcher(options: DispatcherOptions): Dispatcher {
     options.onTrouble();
   }
 
-  /** @returns false when it cannot be written down */
+  /** Returns false if the event cannot be written to the journal. */
   function take({ entry, onTaken }: Waiting): boolean {
     const state = options.state();
     const next = advance(state, entry.event);
@@ -83,7 +81,7 @@ export function createDispatcher(options: DispatcherOptions): Dispatcher {
     return true;
   }
 
-  /** Follow-up events come after their cause. */
+  /** The guard against re-entry ensures that follow-up events are recorded after their cause. */
   function drain(): void {
     if (isBusy) return;
     isBusy = true;
@@ -101,7 +99,7 @@ export function createDispatcher(options: DispatcherOptions): Dispatcher {
     answer(event) {
       if (isStopped) return;
       waiting = [...waiting, { entry: { at: options.now(), event }, onTaken: null }];
-      // The timer retries stuck events.
+      // If earlier events are stuck in the queue, the retry timer drains it.
       if (waiting.length === 1) drain();
     },
     say(event) {

@@ -4,19 +4,17 @@ import type { Tell } from './hands.ts';
 import type { RunTools } from './run-tools.ts';
 import type { StepHand } from './step-hand.ts';
 
-/** The background tasks of a run, each with a name and a signal; names are unique. */
+/** Manages the background tasks of a run. Each task has a unique name and an abort signal. */
 export interface RunTasks {
-  /**
-   * Starts it, and aborts an older one of this name. It must not reject, and must settle soon after an abort.
-   */
+  /** Starts a task and aborts an older one of that name. It must not reject, and must settle soon if aborted. */
   readonly begin: (
     name: string,
     isWanted: (state: RunState) => boolean,
     work: (signal: AbortSignal) => Promise<void>,
   ) => void;
-  /** Aborts what is no longer waited for. */
+  /** Aborts the tasks that the run no longer needs. */
   readonly sweep: (state: RunState) => void;
-  /** Aborts all and starts no new ones. Resolves once all have settled, including those aborted earlier. */
+  /** Aborts all tasks and refuses new ones. Resolves once all have settled, even those aborted earlier. */
   readonly stop: () => Promise<void>;
 }
 
@@ -59,23 +57,23 @@ export function createRunTasks(): RunTasks {
 
 export type Of<Type extends RunEffect['type']> = Extract<RunEffect, { readonly type: Type }>;
 
-/** The effects' access to their run. */
+/** Gives the effects access to their run. */
 export interface EffectContext {
   readonly tools: RunTools;
   readonly tasks: RunTasks;
   readonly hand: StepHand;
   readonly state: () => RunState;
   readonly answer: (event: RunEvent) => void;
-  /** Whether events cannot be recorded now. */
+  /** Returns true while events cannot be recorded. */
   readonly isStuck: () => boolean;
-  /** A status that is shown until the signal is aborted or `done` is called. */
+  /** Creates a reporter whose status is shown until the signal is aborted or `done` is called. */
   readonly teller: (signal: AbortSignal) => { readonly tell: Tell; readonly done: () => void };
-  /** Said until the run goes on. */
+  /** Shows a message until the run advances. */
   readonly say: (words: string) => void;
   readonly onChecks: (checks: readonly RunCheck[]) => void;
   readonly onLook: (observation: Observation) => void;
   readonly answeredAt: () => number | null;
-  /** When the last step was begun, in ms. */
+  /** Returns the time at which the last step started, in ms. */
   readonly stepAt: () => number | null;
   readonly report: (signal: AbortSignal) => Promise<void>;
 }
@@ -83,7 +81,7 @@ export interface EffectContext {
 export const isAtWork = ({ phase, step }: RunState, ticket: number): boolean =>
   (phase === 'working' || phase === 'failed') && step?.ticket === ticket;
 
-/** The node of an effect: always that of the current step. @throws RangeError for another one */
+/** An effect always applies to the current node. @throws RangeError if `address` is another node's */
 export function nodeOf({ plan, at }: RunState, address: string): RunNode {
   const node = plan.nodes[at];
   if (node?.address !== address) throw new RangeError(`it is not the turn of ${address}`);

@@ -12,17 +12,18 @@ import { createOwnDrain, hasOwnDrain, type OwnDrain } from './own-drain.ts';
 import { createWatching } from './watching.ts';
 
 /**
- * Looks at a trial while the user is asked whether to keep it: somebody else may change the node, or the new configuration may cut it off.
+ * Watches a trial configuration while the user decides whether to keep it, because somebody else may change the node,
+ * or the new configuration may cut it off.
  */
 function watchTrial({ tools, tasks, state, answer }: EffectContext, { address, ticket }: Of<'ask'>): void {
   const { hands, limits } = tools;
   const node = nodeOf(state(), address);
   const isOpen = ({ phase, ticket: asked }: RunState): boolean =>
     (phase === 'confirming' || phase === 'paused') && asked === ticket;
-  // Without an end, it stays until the next reboot, whatever is on the disk.
+  // A trial without a timeout stays active until the next reboot, whatever is on the disk.
   if (turnOf(state())?.own.condition !== 'on trial') return;
   tasks.begin('trial watch', isOpen, async (signal) => {
-    // One that cannot be read may be chance; twice, the new configuration has cut the node off.
+    // One failed read may be chance. Two in a row mean that the new configuration has cut the node off.
     for (let unread = 0; unread < 2; ) {
       await pause(limits.members, signal);
       const isChanged = signal.aborted || (await hands.isTrialChanged(state(), node, signal));
@@ -34,11 +35,11 @@ function watchTrial({ tools, tasks, state, answer }: EffectContext, { address, t
 }
 
 export interface Effects {
-  /** @param before - the run before the event whose effect it is */
+  /** `before` is the state of the run before the event that caused the effect. */
   readonly begin: (effect: RunEffect, before: RunState) => void;
-  /** Checks at once if this is the current node. */
+  /** Observes the node at once if it is the current node. */
   readonly nudge: (address: string) => void;
-  /** Withdraws the current question if its checks are too old. @returns whether it was */
+  /** Withdraws the current question if its checks are too old. Returns true if it did. */
   readonly endOldQuestion: () => boolean;
 }
 
@@ -62,7 +63,7 @@ export function createEffects(context: EffectContext): Effects {
         case 'final check':
           return runFinalCheck(context, effect);
         case 'ask':
-          // The question is in the state.
+          // The question itself is already part of the state, so only the timers are started here.
           if (effect.action === 'keep') watchTrial(context, effect);
           return age.begin(effect.ticket);
         case 'start':
@@ -82,7 +83,7 @@ export function createEffects(context: EffectContext): Effects {
             'report',
             () => true,
             async (signal) => {
-              // A command ends with the report, so the cordon of an aborted drain is removed first.
+              // A CLI command exits after the report, so the cordon of an aborted drain is removed first.
               await drain.settled();
               if (!signal.aborted) await context.report(signal);
             },
@@ -96,7 +97,7 @@ export function createEffects(context: EffectContext): Effects {
   };
 }
 
-/** The answer to a question; an internal error must stop the run. */
+/** Runs a preparation, check or gate. An internal error becomes a failure, because it must stop the run. */
 async function answerTo(
   { tools, state, onChecks }: EffectContext,
   effect: Of<'prepare' | 'check' | 'gate'>,
@@ -152,11 +153,11 @@ function runStep(context: EffectContext, guard: OutageGuard, drain: OwnDrain, ef
       // The user confirmed one machine, but its address may belong to another one by now.
       (await tools.hands.whyOtherMachine(node, step.command, signal).catch(whyFailed)) ??
       (await tools.hands.whyOtherConfiguration(state(), node, step.action, signal).catch(whyFailed));
-    // Only before the drain, which may disturb pods on other nodes itself.
+    // This is checked only before the drain, because the drain itself may disturb pods on other nodes.
     const whyRegressed = async (): Promise<string | null> =>
       (await tools.hands.findRegressions(state(), signal).catch((error: unknown) => [whyFailed(error)]))[0] ?? null;
     const reason = (await whyRegressed()) ?? (await whyOtherTarget()) ?? (await guard.mayStart(of, false, signal));
-    // A resumed run then finds a step that was never started.
+    // After an abort here, a resumed run finds a step that was never started.
     if (signal.aborted) return;
     if (reason === null && hasOwnDrain(state())) return drain.start(of, whyOtherTarget, signal);
     await (reason === null ? hand.start(of, signal) : hand.refuse(of, reason));
@@ -166,7 +167,7 @@ function runStep(context: EffectContext, guard: OutageGuard, drain: OwnDrain, ef
     `step ${ticket}`,
     () => true,
     async (signal) => {
-      // The earlier program may have been killed during its drain.
+      // The previous talos-tui may have been killed during its drain.
       const resumed = isInOwnDrain(state()) ? drain.withUndo(of, signal) : of;
       await (effect.type === 'start' ? start(signal) : hand.attach(resumed, signal));
       await guard.watch(of, hasOwnDrain(state()), signal);
@@ -206,17 +207,20 @@ function setCordon(
   );
 }
 
-/** True if nobody follows talosctl any more, but it may go on at the jump host. */
+/** Returns true if talosctl is no longer followed, but may still be running on the jump host. */
 function isLostElsewhere({ tools }: EffectContext, { step }: RunState): boolean {
   return step?.end?.kind === 'unknown' && tools.stepCommandOf(step.command).isElsewhere === true;
 }
 
-/** Ends with the condition it was begun for, and with talosctl: the look after that says what is missing then. */
+/**
+ * The grace period is cancelled if the node's condition changes or talosctl exits, because the next observation then
+ * reports what is still missing.
+ */
 function grace(context: EffectContext, { address, ticket }: Of<'grace'>): void {
   const { tools, tasks, state, answer, isStuck } = context;
   const begun = state();
   const conditionOf = (run: RunState) => turnOf(run)?.own.condition;
-  // The drain takes minutes, the uncordon at the end seconds.
+  // The drain takes minutes and may still be running, whereas the final uncordon takes only seconds.
   if (isLostElsewhere(context, begun) && conditionOf(begun) !== 'left cordoned') return;
   const isWanted = (now: RunState): boolean =>
     now.phase === 'working' &&

@@ -15,7 +15,7 @@ async function readRound(context: EffectContext, last: FinalRound | null, signal
   return nextFinalRound(context.state(), { failures, storage, pauseMs: betweenReadsMs }, last);
 }
 
-/** Judges the cluster after the last node, as the wait and the check before a further node would. */
+/** Assesses the cluster after the last node, using the same wait and checks as between two nodes. */
 export function runFinalCheck(context: EffectContext, { ticket }: Of<'final check'>): void {
   const isWanted = (now: RunState): boolean => now.phase === 'between' && now.ticket === ticket;
   context.tasks.begin('question', isWanted, async (signal) => {

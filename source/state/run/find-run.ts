@@ -10,20 +10,18 @@ import { isTaken } from './lock.ts';
 import { isReported } from './report-files.ts';
 import { replayTrack } from './run-progress.ts';
 
-/** How many of the newest journals are read. */
 const mostFiles = 50;
-/** The first line holds the plan: more of it than any real one needs, in bytes. */
+/** The first line of a journal holds the plan. This limit exceeds the size of any real plan. */
 const longestHeader = 4 * 1024 * 1024;
 
-/** What the journals contain about a cluster. */
 export type FoundRun =
   | { readonly kind: 'none' }
-  /** A run to resume: it has not ended, or its report is missing. */
+  /** The run should be resumed, because it has not ended or its report is missing. */
   | { readonly kind: 'run'; readonly file: string; readonly state: RunState }
-  /** The newest one cannot be read, and may not have ended. */
+  /** The newest journal cannot be read, and its run may not have ended. */
   | { readonly kind: 'broken'; readonly words: string };
 
-/** The cluster of a journal that cannot be read as a whole; null where not even that can be told. */
+/** Reads only the header, for a journal that is damaged. Returns null if the header is unreadable too. */
 function clusterOf(file: string): string | null {
   try {
     const descriptor = openSync(file, 'r');
@@ -53,7 +51,7 @@ interface Run {
   readonly state: RunState;
 }
 
-/** null if it never started. */
+/** `run` is null if the run never started. */
 type Read = { readonly run: Run | null } | { readonly problem: unknown };
 
 function read(file: string): Read {
@@ -66,15 +64,15 @@ function read(file: string): Read {
 }
 
 /**
- * The run of this cluster to resume. An unreadable journal blocks only if this cluster has no newer one, and
- * nothing shows that the run has ended.
+ * Finds this cluster's run to resume. An unreadable journal blocks only if the cluster has no newer journal and nothing
+ * shows that its run has ended.
  */
 export function findRun(stateFolder: string, clusterId: string): FoundRun {
   let isNewest = true;
   for (const file of journalFiles(stateFolder).slice(0, mostFiles)) {
     const result = read(file);
     if ('problem' in result) {
-      // If its cluster is unknown, it may be this one.
+      // A journal whose cluster is unknown may belong to this cluster.
       const isOurs = [clusterId, null].includes(clusterOf(file));
       if (isOurs && isNewest && !isReported(file)) return { kind: 'broken', words: wordsOf(file, result.problem) };
       continue;
@@ -88,7 +86,7 @@ export function findRun(stateFolder: string, clusterId: string): FoundRun {
   return { kind: 'none' };
 }
 
-/** The runs of this cluster that have ended, the newest first, as far as they can be read. */
+/** Returns the ended runs of this cluster, newest first. Unreadable journals are skipped. */
 export function endedRuns(
   stateFolder: string,
   clusterId: string,
@@ -114,9 +112,8 @@ function isTakenSurely(stateFolder: string, clusterId: string): boolean {
 const doing = (task: RunTask): string => (upgradeIn(task) ? 'upgrading Kubernetes of' : actions[task.kind].gerund);
 
 /**
- * A sentence about an unfinished run of this cluster; null where there is none that can be read.
- *
- * @param clusterId - null if unknown; then the sentence says that it may be another cluster with this name
+ * Returns a sentence about an unfinished run of this cluster, or null if no readable journal has one. If `clusterId` is
+ * null, the sentence warns that the run may belong to another cluster of the same name.
  */
 export function unfinishedRun(stateFolder: string, clusterName: string, clusterId: string | null): string | null {
   const unsure = (of: string): string => (clusterId === null ? ` (or ${of}another cluster with this name)` : '');

@@ -7,15 +7,13 @@ import { sanitizeText } from '../../text/sanitize.ts';
 import type { Steps } from './run-tools.ts';
 import type { FollowedStep } from './run-view.ts';
 
-/** The visible part of talosctl's output. */
 const mostLines = 500;
-/** In characters; longer lines are cut. */
 const longestLine = 2000;
 
-/** The last lines of an output, sanitised. */
+/** Holds the last lines of a process's output, sanitised. */
 interface OutputLines {
   readonly push: (stream: 'stdout' | 'stderr', text: string) => void;
-  /** Adds the unfinished last line. */
+  /** Flushes the unfinished last line. */
   readonly end: () => void;
   readonly lines: () => readonly string[];
 }
@@ -29,7 +27,7 @@ function createOutputLines(): OutputLines {
   };
   return {
     push(stream, text) {
-      // A carriage return also ends a line, because a progress bar uses them.
+      // A carriage return also ends a line, because progress bars use them.
       const pieces = (open[stream] + text).split(/[\r\n]/);
       open[stream] = (pieces.pop() ?? '').slice(0, longestLine);
       if (pieces.length > 0) add(pieces);
@@ -47,12 +45,12 @@ export interface FollowedStepOptions {
   readonly folder: string;
   readonly step: Step;
   readonly address: string;
-  /** When it was started, in ms. */
+  /** This is the time at which the step started, in ms. */
   readonly startedAt: number;
   readonly follow: Steps['followStep'];
   readonly now: () => number;
   readonly onChange: () => void;
-  /** talosctl is gone: `ended` or `not started`; what it told is whole then. */
+  /** This is called with `ended` or `not started` once talosctl is gone. The progress is then complete. */
   readonly onExit: (state: StepState, told: ToldProgress) => void;
 }
 
@@ -61,15 +59,15 @@ export interface Following {
   readonly stop: () => void;
 }
 
-/** The folder of a step, beside the journal of its run. */
+/** A step's folder is next to the journal of its run. */
 export function stepFolder(journal: string, ticket: number): string {
   return `${journal.replace(/\.jsonl$/, '')}.steps/${ticket}`;
 }
 
-/** What was printed longer ago than this before somebody read it, says nothing about its time. In ms. */
+/** If output is read later than this, the time of reading does not show when it was printed. */
 const freshMs = 2000;
 
-/** Without the times that were taken when what was printed long before was read, all at once. */
+/** Removes the timestamps that were taken while catching up on old output, because they are meaningless. */
 function withoutTimesUntil(told: ToldProgress, caughtUpAt: number): ToldProgress {
   const known = (at: number | null): number | null => (at !== null && at > caughtUpAt ? at : null);
   const steps = told.steps.map((step) => ({

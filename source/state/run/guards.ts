@@ -12,9 +12,9 @@ import type { StepOf } from './step-hand.ts';
 
 /** Tracks the age of the checks behind a question, because old checks must not confirm anything. */
 interface QuestionAge {
-  /** The question of this ticket was asked now. */
+  /** Starts the timer for the question with this ticket. */
   readonly begin: (ticket: number) => void;
-  /** Ends the question that is asked where it is too old. @returns whether it was */
+  /** Withdraws the open question if it is too old. Returns true if it did. */
   readonly endIfOver: () => boolean;
 }
 
@@ -43,7 +43,7 @@ export function createQuestionAge({ tools, tasks, state, answer }: EffectContext
       );
     },
     endIfOver() {
-      // Timers stop while the machine is suspended, so the clock is checked.
+      // Timers stop while the computer is suspended, so the clock is checked as well.
       if (asked === null || !isAsked(state()) || now() - asked.at < limit) return false;
       end();
       return true;
@@ -51,33 +51,32 @@ export function createQuestionAge({ tools, tasks, state, answer }: EffectContext
   };
 }
 
-/** A member may miss one question, and an operator may report a moment of a switchover. */
+/** One failure is tolerated: an etcd member may miss a request, or an operator may be in a switchover. */
 const lossesNeeded = 2;
-/** Between two looks at how far talosctl has come, once its end is wanted. In ms. */
+/** Once a stop is requested, talosctl's progress is checked this often for a safe moment to stop it. */
 const nearMs = 100;
-/** How long the storage may take to settle after a drain, in ms. Ceph reports its peering for up to a minute. */
+/** The storage gets this long to settle after a drain. Ceph reports peering for up to a minute. */
 const settleMs = 120_000;
 
-/** What speaks against taking the node down now. */
 interface Objection {
   readonly reason: string;
-  /** `certain`: stop at once. `likely`: it may pass in a moment. `blind`: the network here may be down. */
+  /** `certain` means stop at once, `likely` may pass in a moment, and `blind` may be a local network fault. */
   readonly certainty: 'certain' | 'likely' | 'blind';
 }
 
 /**
- * Keeps a node up if it has the last of something: a vote for quorum, a serving API server, or a good copy of data. It
- * judges after every wait, right before the start, and for as long as talosctl can be stopped.
+ * Keeps a node up if the cluster needs it for quorum, as the last API server or for the last good copy of data. The
+ * guard checks after every wait, right before the start, and for as long as talosctl can be stopped.
  */
 export interface OutageGuard {
   /**
-   * @param isDrained - the run has drained the node, which degrades data by itself
-   * @returns why the step must not start; null if it may
+   * Returns the reason the step must not start, or null. `isDrained` means that the run has drained the node, which in
+   * itself degrades the storage.
    */
   readonly mayStart: (of: StepOf, isDrained: boolean, signal: AbortSignal) => Promise<string | null>;
-  /** The user stops a step before its start. @returns false if no check is running */
+  /** Cancels the check because the user stopped the step before it started. Returns false if none is running. */
   readonly cancel: () => boolean;
-  /** Resolves with the reason if the drain would evict the last good copy of data; with null at the signal. */
+  /** Resolves with a reason if the drain would evict the last good copy of data, or with null on abort. */
   readonly watchDrain: (signal: AbortSignal) => Promise<string | null>;
   /** Repeats the check until the reboot, and stops talosctl before it if something would be lost. */
   readonly watch: (of: StepOf, isDrained: boolean, signal: AbortSignal) => Promise<void>;
@@ -100,7 +99,7 @@ async function dataObjection(
   return { reason: storageChanged(others), certainty: 'problem' in answer ? 'blind' : 'likely' };
 }
 
-/** Reads everything at the same time, so that no answer is older than the slowest. */
+/** Reads everything concurrently, so that no result is older than the slowest read. */
 async function objectionsTo(context: EffectContext, { node, step }: StepOf, isDrained: boolean, signal: AbortSignal) {
   const { hands } = context.tools;
   const run = context.state();
@@ -118,7 +117,7 @@ async function objectionsTo(context: EffectContext, { node, step }: StepOf, isDr
   return { cluster, data };
 }
 
-/** What may stop a running talosctl. If nothing can be read from here, that says nothing about the cluster. */
+/** `blind` blockers never stop a running talosctl, because a failed read says nothing about the cluster. */
 function strongest({ cluster, data }: Awaited<ReturnType<typeof objectionsTo>>): Objection | null {
   if (data?.certainty === 'certain') return data;
   return [cluster, data].find((one) => one?.certainty === 'likely') ?? null;

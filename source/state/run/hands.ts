@@ -27,101 +27,104 @@ import type { SurveyStore } from '../preflight/survey-store.ts';
 import type { ClusterStore } from '../store.ts';
 import type { ControlPlanesOptions } from '../upgrade-k8s/control-planes.ts';
 
-/** Shows the current activity in one line. @param until - its latest end, in ms since the epoch. */
+/** Shows the current activity on one line. `until` is its deadline, in ms since the epoch. */
 export type Tell = (words: string, until?: number) => void;
 
 export interface DrainProgress {
   readonly tell: Tell;
   /** Reports a problem that does not stop the step. */
   readonly warn: (problem: string) => void;
-  /** Judges the cluster again after a wait. @returns why the drain must not begin; null if it may */
+  /** Checks the cluster again after a wait. Returns the reason the drain must not start, or null. */
   readonly whyNot: () => Promise<string | null>;
 }
 
-/** What a check has found; see the event `checked`. */
+/** This becomes the payload of the `checked` event. */
 export interface CheckResult {
   readonly blocked: readonly string[];
   readonly found: Asked | null;
   readonly checks: readonly RunCheck[];
-  /** Overrides whose blocker has gone; missing if there are none. */
+  /** These overrides are no longer needed because their blocker has gone. It is absent if there are none. */
   readonly endedOverrides?: readonly RunOverride[];
 }
 
-/** The current state of the other etcd members. */
 export interface MembersAnswer {
-  /** Why the node must stay up, because etcd would lose quorum. null: it may go down. */
+  /** This explains why etcd would lose quorum without the node. It is null if the node may go down. */
   readonly against: string | null;
-  /** False if none of them responded; then the network here may be down. */
+  /** This is false if no other member responded, in which case the local network may be down. */
   readonly isHeard: boolean;
 }
 
 /**
- * What a run does in the cluster, but for the step itself. None of these throws for a fault of talosctl or of the
- * cluster, and none starts anything once the signal is aborted: it then ends its children and settles soon.
+ * Performs a run's work in the cluster, apart from the step itself. No handler throws for a talosctl or cluster
+ * failure. Once its signal is aborted, a handler starts nothing new, ends its child processes and settles soon.
  */
 export interface Hands {
-  /** Takes the etcd snapshot and pulls the images; skips what is already done. */
+  /** Takes the etcd snapshot and pulls the images, skipping whatever is already done. */
   prepare(
     state: RunState,
     tell: Tell,
     signal: AbortSignal,
   ): Promise<{ readonly problems: readonly string[]; readonly snapshot: RunSnapshot | null }>;
-  /** The preflight for one node and one action, from values that were read after the call began. */
+  /** Runs the preflight checks for one node and action, using only values read after the call started. */
   check(state: RunState, node: RunNode, action: Action, tell: Tell, signal: AbortSignal): Promise<CheckResult>;
-  /** Checks with the other etcd members, with a short time limit, whether this node may go down. */
+  /** Checks with the other etcd members, using a short timeout, whether this node may go down. */
   askMembers(state: RunState, node: RunNode, signal: AbortSignal): Promise<MembersAnswer>;
-  /** Checks which machine would get the command. @returns why it is not the node; null if it is. */
+  /** Checks which machine would receive the command. Returns a reason if it is not this node, or null. */
   whyOtherMachine(node: RunNode, command: PlannedCommand, signal: AbortSignal): Promise<string | null>;
   /**
-   * Checks whether a node still has the configuration that a command was confirmed for. @returns why it does not; null if it does, or if
-   * none is applied.
+   * Returns a reason if the node no longer has the configuration that the command was confirmed for. Returns null if it
+   * does, or if the step applies no configuration.
    */
   whyOtherConfiguration(state: RunState, node: RunNode, action: Action, signal: AbortSignal): Promise<string | null>;
-  /** Asks all API servers once more, because a confirmation or a drain takes minutes. @returns why that of the node must stay up */
+  /**
+   * Rechecks all API servers, because a confirmation or a drain takes minutes. Returns a reason if this node's API
+   * server must stay up.
+   */
   whyNoRestart(state: RunState, node: RunNode, action: Action, signal: AbortSignal): Promise<string | null>;
-  /** What has broken on nodes since the run verified them, one sentence each. */
+  /** Returns one sentence for each thing that has broken on nodes that the run has already verified. */
   findRegressions(state: RunState, signal: AbortSignal): Promise<readonly string[]>;
-  /** Reads the cluster again. @returns what has broken since the run began, except in the storage; one sentence each */
+  /** Rereads the cluster and returns a sentence per problem that is new since the run started, storage aside. */
   findNewProblems(state: RunState, signal: AbortSignal): Promise<readonly string[]>;
-  /** Whether somebody else has ended the trial on a node; null if that cannot be read. */
+  /** Returns true if somebody else has ended the node's trial, or null if that cannot be read. */
   isTrialChanged(state: RunState, node: RunNode, signal: AbortSignal): Promise<boolean | null>;
-  /** The new configuration for a node, right after a check has found it; null: there is none. Full of secrets. */
+  /** Returns the node's new configuration right after a check has built it, or null. It contains secrets. */
   configurationFor(node: RunNode): string | null;
-  /** Where that configuration differs from the node's, e.g. "machine.sysctls"; empty if unknown. */
+  /** Returns the paths that the new configuration changes, such as "machine.sysctls", or none if unknown. */
   changedPlaces(node: RunNode): readonly string[];
-  /** Checks the node once; never through itself if there is another endpoint. */
+  /** Observes the node once. The node itself is the endpoint only if there is no other. */
   observe(state: RunState, node: RunNode, signal: AbortSignal): Promise<Observation>;
   /**
-   * Cordons the node, evicts its pods and waits for its volumes, if its step wants that. It never removes the cordon.
-   *
-   * @returns why the step must not start; null if it may
+   * Cordons the node, evicts its pods and waits for its volumes, if the step requires it. It never removes the cordon.
+   * Returns the reason the step must not start, or null.
    */
   drain(state: RunState, node: RunNode, progress: DrainProgress, signal: AbortSignal): Promise<string | null>;
-  /** @returns why the Kubernetes API refused it; null if it did not. */
+  /** Returns the reason the Kubernetes API refused the change, or null on success. */
   setCordon(node: RunNode, cordoned: boolean, signal: AbortSignal): Promise<string | null>;
-  /** Waits, then runs the gate command until it exits 0. @returns why it did not; null if it did. */
+  /** Waits for the soak time, then runs the gate command until it exits 0. Returns the failure, or null. */
   gate(plan: RunPlan, next: RunNode, tell: Tell, signal: AbortSignal): Promise<string | null>;
-  /** Whether Kubernetes had a storage system when it was last read for a check. */
+  /** Returns true if Kubernetes had a storage system when it was last read for a check. */
   hasStorage(): boolean;
   /** Reads the storage systems now, before this node goes down. */
   readStorage(node: RunNode, signal: AbortSignal): Promise<StorageAnswer>;
-  /** Collects a support bundle of the node. @returns a sentence about where it is, or why there is none. */
+  /** Collects the node's support bundle. Returns a sentence that says where it is, or why there is none. */
   collectSupport(node: RunNode, signal: AbortSignal): Promise<string>;
-  /** The installer image in each configuration, read again, by address; null: it names none. A node that was not read is left out. */
+  /**
+   * Rereads each node's configured installer image, by address. The value is null if the configuration names no image,
+   * and nodes that could not be read are left out.
+   */
   installImages(plan: RunPlan, signal: AbortSignal): Promise<Readonly<Record<string, InstallImage | null>>>;
-  /** The nodes of the cluster that are cordoned now, whoever did that. */
+  /** Lists all nodes that are cordoned now, no matter who cordoned them. */
   listCordons(signal: AbortSignal): Promise<readonly CordonedNode[]>;
-  /** What is left to do if Talos has newer manifests than run in Kubernetes, a sentence each. */
+  /** Returns one sentence per remaining task if Talos has newer manifests than Kubernetes is running. */
   manifestsLeft(signal: AbortSignal): Promise<readonly string[]>;
   /**
-   * Calls back with the reasons when quorum or health is lost beside the node at work, or somebody else upgrades.
-   *
-   * @returns ends the watch
+   * Calls back with the reasons if quorum or health is lost apart from the current node, or if somebody else starts an
+   * upgrade. Returns a function that ends the watch.
    */
   watchCluster(current: () => RunState, onDisturbed: (reasons: readonly string[]) => void): () => void;
 }
 
-/** Cordons or uncordons a node by its name in Kubernetes. @throws AppError when that was not taken, without a secret. */
+/** Cordons or uncordons a node by its Kubernetes name. @throws AppError (free of secrets) on failure */
 type SetCordon = (
   kubeconfig: string,
   name: string,
@@ -129,45 +132,44 @@ type SetCordon = (
   limits: { readonly signal: AbortSignal; readonly timeoutMs: number },
 ) => Promise<void>;
 
-/** What a run needs to act in the cluster. */
 export interface HandsOptions {
   readonly cluster: ClusterStore;
   readonly feed: Pick<Feed, 'ask' | 'askAll' | 'readNow' | 'note' | 'seek'>;
   readonly client: Client;
-  /** Started where it was not; whoever stops it in the midst of a run has the run's checks blocked. */
+  /** The survey is started if necessary. Stopping it in the middle of a run blocks the run's checks. */
   readonly survey: SurveyReader;
   readonly surveyStore: SurveyStore;
   readonly releases: ReleaseTable;
-  /** Made where they are not there: absolute, and for their user alone. */
+  /** Both folders are absolute paths. They are created if missing, and are private to the user. */
   readonly snapshotsFolder: string;
   readonly supportFolder: string;
-  /** For a run that applies configurations. */
+  /** This is used by runs that apply configurations. */
   readonly configurations: NewConfigurations;
-  /** Path of the talosconfig, for the gate command. */
+  /** This path is passed to the gate command. */
   readonly talosconfig: string;
   readonly setCordon: SetCordon;
   readonly askReadyz: ControlPlanesOptions['askReadyz'];
   readonly evictPods: ActionOptions['evictPods'];
-  /** The volumes that are attached to a node although no pod there uses them. @throws AppError, without a secret. */
+  /** Lists the volumes attached to a node that no pod there uses. @throws AppError (free of secrets) */
   readonly listDetaching: (kubeconfig: string, name: string, limits: ApiLimits) => Promise<readonly string[]>;
-  /** @throws AppError if the Kubernetes API cannot be reached, without a secret. */
+  /** @throws AppError (free of secrets) if the Kubernetes API cannot be reached */
   readonly readStorage: (
     kubeconfig: string,
     limits: { readonly signal: AbortSignal; readonly timeoutMs: number },
   ) => Promise<readonly StorageReading[]>;
-  /** The DaemonSet pods and static pods of a node. @throws AppError, without a secret. */
+  /** Lists the DaemonSet pods and static pods of a node. @throws AppError (free of secrets) */
   readonly listWorkloads: (
     kubeconfig: string,
     name: string,
     expectedDaemonSets: readonly string[],
     limits: ApiLimits,
   ) => Promise<ListedWorkloads>;
-  /** How long the workloads of a rebooted node must stay ready, in ms. */
+  /** The workloads of a rebooted node must stay ready for this long. */
   readonly steadyMs: number;
-  /** Writes to the audit log, for changes without talosctl. @throws AppError when it cannot be written. */
+  /** Records a change made without talosctl in the audit log. @throws AppError if the write fails */
   readonly note: (entry: Omit<AuditEntry, 'cluster'>) => void;
-  /** One try of the gate command: what a test takes the place of. */
+  /** Runs the gate command once. Tests replace this. */
   readonly runGate: typeof runGate;
-  /** In ms since the epoch. */
+  /** Returns the time in ms since the epoch. */
   readonly now: () => number;
 }

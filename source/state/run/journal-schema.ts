@@ -4,15 +4,15 @@ import { checkIds } from '../../domain/preflight/plan.ts';
 import { type RunEvent, type RunPlan, workloadKinds } from '../../domain/run/types.ts';
 import { kubernetesParts } from '../../domain/upgrade-k8s/pods.ts';
 
-/** Raised when an older program would continue a run wrongly. It does not touch a journal of another version. */
+/** Increase this if an older talos-tui would resume a run wrongly. It leaves unknown versions untouched. */
 export const journalVersion = 5;
-/** Each version only adds to the one before: 3 has steps, 4 storage, and 5 workloads and the final check. */
+/** Each version only adds to the previous: 3 adds steps, 4 storage, and 5 workloads and the final check. */
 export const readableVersions = [2, 3, 4, journalVersion];
 
 const texts = z.array(z.string());
 const text = z.string();
 const maybe = { text: z.string().nullable(), yes: z.boolean().nullable() };
-/** In the file as people read it; in the program in ms since 1970. */
+/** Times are ISO text in the file, and ms since the epoch in the program. */
 const at = z.iso.datetime().transform((value) => Date.parse(value));
 
 const command = z.object({ program: text, command: texts, endpoint: text, node: text });
@@ -101,7 +101,7 @@ const task = z.discriminatedUnion('kind', [
   }),
 ]);
 
-/** A step that does something else than the run's task has one of its own. */
+/** A step has its own task if it does something other than the run's task. */
 const steps = z.array(node.extend({ task: task.optional() }));
 
 const tolerated = z.object({ key: text, extent: z.number() });
@@ -275,15 +275,14 @@ const event: z.ZodType<RunEvent> = z.discriminatedUnion('type', [
   z.object({ type: z.literal('resumed') }),
 ]);
 
-/** What every first line of any version has. */
+/** The first line of a journal has this shape in every version. */
 export const versionSchema = z.object({ version: z.int() });
 
-/** The first line. */
+/** The header is the first line of a journal, and every later line is an entry. */
 export const headerSchema = z.object({
   version: z.literal(readableVersions),
   at,
   plan,
 });
 
-/** Each other line. */
 export const entrySchema = z.object({ at, event });

@@ -18,19 +18,19 @@ import { AppError } from '../../text/errors.ts';
 import { whyFailed } from '../../text/file-words.ts';
 import { entrySchema, headerSchema, journalVersion, readableVersions, versionSchema } from './journal-schema.ts';
 
-/** Something that happened in a run, and when, in ms since 1970. */
+/** An entry records an event of a run and its time, in ms since the epoch. */
 export interface JournalEntry {
   readonly at: number;
   readonly event: RunEvent;
 }
 
-/** The recorded part of a run. */
+/** This is the content of a run's journal. */
 export interface RunRecord {
   readonly plan: RunPlan;
-  /** When it began, in ms since 1970. */
+  /** This is the run's start time, in ms since the epoch. */
   readonly begunAt: number;
   readonly entries: readonly JournalEntry[];
-  /** The length of all complete lines, in bytes; an incomplete line after them does not count. */
+  /** This is the length of all complete lines, in bytes. An incomplete last line does not count. */
   readonly length: number;
 }
 
@@ -68,11 +68,9 @@ function parse<T>(schema: z.ZodType<T>, name: string, line: number, content: str
 }
 
 /**
- * Reads a journal's bytes. What stands behind the last line end is a line that was never finished.
- *
- * @param name how the file is called in errors
- * @returns null when not even the first line is whole: the run has never begun
- * @throws AppError for a version that is not known, and for a whole line that is none of ours
+ * Ignores an unfinished last line, and returns null if even the first line is incomplete, which means that the run
+ * never started. `name` identifies the file in errors.
+ * @throws AppError for an unknown version or an invalid complete line
  */
 export function readJournalLines(name: string, content: Buffer): RunRecord | null {
   const length = content.lastIndexOf(0x0a) + 1;
@@ -83,19 +81,18 @@ export function readJournalLines(name: string, content: Buffer): RunRecord | nul
   return { plan, begunAt: at, entries, length };
 }
 
-/** The open journal of a run. Only the holder of the cluster's lock may write it. */
+/** Only the holder of the cluster's lock may write to a run's journal. */
 export interface Journal {
   readonly path: string;
   /**
-   * Writes it down for good. Only then may anything be done because of it.
-   *
-   * @throws AppError with what the file system says; then it is not in the journal, and all of before is
+   * Writes the entry durably. Nothing may act on the event before this returns.
+   * @throws AppError on a file system error; the entry is then absent and all earlier entries are intact
    */
   readonly append: (entry: JournalEntry) => void;
   readonly close: () => void;
 }
 
-/** @throws AppError for what the file system says */
+/** Rethrows a file system error as an AppError. */
 function writing<T>(file: string, write: () => T): T {
   try {
     return write();
@@ -108,15 +105,13 @@ function writing<T>(file: string, write: () => T): T {
 }
 
 const suffix = '.jsonl';
-/** Never follows a symbolic link. */
 const appending = constants.O_RDWR | constants.O_APPEND | constants.O_NOFOLLOW;
 
 const runsFolder = (stateFolder: string): string => path.join(stateFolder, 'runs');
 
-/** Of the program, where this journal is. */
 export const stateFolderOf = (journal: string): string => path.dirname(path.dirname(journal));
 
-/** Removes a partly written line; false if that is not possible now. */
+/** Removes a partly written line. Returns false if that is not possible now. */
 function cutTo(descriptor: number, length: number): boolean {
   try {
     if (fstatSync(descriptor).size > length) ftruncateSync(descriptor, length);
@@ -129,7 +124,7 @@ function cutTo(descriptor: number, length: number): boolean {
 function journalOf(file: string, descriptor: number, lengthBefore: number): Journal {
   let length = lengthBefore;
   const write = (line: Buffer): void => {
-    // What an earlier failure has left may not become the beginning of this line.
+    // The remains of an earlier failed write must not become the start of this line.
     if (!cutTo(descriptor, length)) throw new Error('a partly written line could not be removed');
     try {
       writeAll(descriptor, line);
@@ -148,10 +143,8 @@ function journalOf(file: string, descriptor: number, lengthBefore: number): Jour
 }
 
 /**
- * Creates the journal of a new run, with the plan as its first line. Its name sorts by time.
- *
- * @param stateFolder the program's own, in the XDG state folder
- * @throws AppError with what the file system says; no run has begun then
+ * Creates the journal of a new run, with the plan as its first line. The file names sort by time.
+ * @throws AppError on a file system error, in which case no run has started
  */
 export function createJournal(stateFolder: string, plan: RunPlan, at: number): Journal {
   const name = `${new Date(at).toISOString().replaceAll(':', '-')}-${randomUUID().slice(0, 8)}`;
@@ -170,41 +163,37 @@ function createAt(file: string, plan: RunPlan, at: number): Journal {
     syncFolder(folder);
     return journalOf(file, descriptor, header.length);
   } catch (error) {
-    // What was written of the first line is a run that has never begun.
+    // No clean-up is needed, because a partial first line is read as a run that never started.
     closeSync(descriptor);
     throw error;
   }
 }
 
-/** The files of all runs, the newest first; empty where there was none. */
+/** Returns the journals of all runs, newest first. */
 export function journalFiles(stateFolder: string): readonly string[] {
   const folder = runsFolder(stateFolder);
   let names: readonly string[] = [];
   try {
     names = readdirSync(folder);
   } catch {
-    // No run yet.
+    // The folder does not exist before the first run.
   }
   const files = names.filter((name) => name.endsWith(suffix)).map((name) => path.join(folder, name));
   return files.sort().reverse();
 }
 
 /**
- * Reads a journal without changing it, even while another talos-tui writes it.
- *
- * @returns null for a run that has never begun
- * @throws AppError for a version that is not known, or a damaged line; what the file system says
+ * Reads a journal without changing it, even while another talos-tui writes it. Returns null if the run never started.
+ * @throws AppError for an unknown version or a damaged line, and any file system error
  */
 export function readJournal(file: string): RunRecord | null {
   return readJournalLines(file, readFileSync(file));
 }
 
 /**
- * Reopens the journal of a run. Only for the holder of the cluster's lock, because it removes an incomplete
- * last line.
- *
- * @returns null for a run that has never begun
- * @throws AppError as `readJournal`, and with what the file system says
+ * Reopens a journal, or returns null if the run never started. The caller must hold the cluster's lock, because this
+ * removes an incomplete last line.
+ * @throws AppError for an unknown version, a damaged line or a file system error
  */
 export const reopenJournal = (file: string): Reopened | null => writing(file, () => reopen(file));
 

@@ -7,28 +7,28 @@ import { AppError } from '../../text/errors.ts';
 import { whyFailed } from '../../text/file-words.ts';
 import { sanitizeText } from '../../text/sanitize.ts';
 
-/** The lock for changing a cluster. It works on this machine, and wherever the state directory is shared. */
+/** This lock guards changes to a cluster, on this machine and wherever the state directory is shared. */
 export type ClusterLock =
   | { readonly kind: 'ours'; readonly release: () => void }
   /** `words` describes the holder in a sentence. */
   | { readonly kind: 'taken'; readonly by: ProcessIdentity | null; readonly words: string };
 
 /**
- * A lock is a row of numbered files: the highest one holds, until its process is gone or it says `released`. A new
- * owner makes the next number, which only one can, and clears away the lower ones. The highest is never removed: so
- * nobody who has looked too early can take what was given to somebody else meanwhile.
+ * A lock is a series of numbered files. The highest holds the lock until its process is gone or it says `released`. A
+ * new owner creates the next number, which only one process can do, and removes the lower ones. The highest file is
+ * never removed, so a process with an outdated view cannot take a lock that another has acquired since.
  */
 interface Row {
   readonly folder: string;
   readonly file: (number: number) => string;
-  /** 0 when there is none. */
+  /** Lists the numbers of the existing lock files. */
   readonly numbers: () => readonly number[];
 }
 
 function rowOf(stateFolder: string, clusterId: string): Row {
   const folder = path.join(stateFolder, 'locks');
   makePrivateFolderSync(folder);
-  // The cluster id is external data: any text of any length.
+  // The cluster ID is hashed because it is external data, and may be any text of any length.
   const name = createHash('sha256').update(clusterId).digest('hex').slice(0, 32);
   return {
     folder,
@@ -42,7 +42,7 @@ function rowOf(stateFolder: string, clusterId: string): Row {
 
 const highest = (row: Row): number => Math.max(0, ...row.numbers());
 
-/** Who holds the lock of the highest number; null if nobody does. */
+/** Returns null if nobody holds the lock file with this number. */
 function holds(row: Row, number: number): Extract<ClusterLock, { kind: 'taken' }> | null {
   if (number === 0) return null;
   const content = readJson(row.file(number)) as { released?: unknown; since?: unknown } | null;
@@ -54,7 +54,7 @@ function holds(row: Row, number: number): Extract<ClusterLock, { kind: 'taken' }
   if (presence === 'gone') return null;
   const time = typeof content?.since === 'string' ? content.since.slice(0, 16).replace('T', ' ') : null;
   const since = time === null ? '' : `, since ${time} UTC`;
-  // What follows the name of the machine only tells it from others with this name.
+  // The text after the slash only distinguishes machines that share a host name.
   const holder = `talos-tui with pid ${by.pid} on ${by.host.split('/', 1)[0]}`;
   const away = `; it runs on another machine: once it is gone, remove ${file}`;
   const words = sanitizeText(
@@ -63,19 +63,18 @@ function holds(row: Row, number: number): Extract<ClusterLock, { kind: 'taken' }
   return { kind: 'taken', by, words };
 }
 
-/** Whether another process holds the lock of this cluster. */
 export function isTaken(stateFolder: string, clusterId: string): boolean {
   const row = rowOf(stateFolder, clusterId);
   const by = holds(row, highest(row))?.by;
   return by != null && by.pid !== process.pid;
 }
 
-/** @returns false when somebody else has made this number first */
+/** Returns false if another process has created this number first. */
 function claim(row: Row, number: number, content: unknown): boolean {
   const temporary = path.join(row.folder, `.${randomUUID()}`);
   writeJson(temporary, content);
   try {
-    // Unlike a renaming, a link never takes the place of another file; and it is whole at once.
+    // Unlike a rename, a hard link never replaces an existing file, and its content is complete at once.
     linkSync(temporary, row.file(number));
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'EEXIST') return false;
@@ -88,10 +87,9 @@ function claim(row: Row, number: number, content: unknown): boolean {
 }
 
 /**
- * Makes this process the only one that changes the cluster. Takes over the lock of a dead process.
- *
- * @param now in ms since 1970
- * @throws AppError when locks cannot be kept there; nothing may be changed then
+ * Makes this process the only one that changes the cluster, taking over the lock of a dead process. `now` is in ms
+ * since the epoch.
+ * @throws AppError if the lock cannot be written, in which case nothing may be changed
  */
 export function lockCluster(stateFolder: string, clusterId: string, now: number): ClusterLock {
   try {
@@ -108,7 +106,7 @@ function take(row: Row, now: number): ClusterLock {
   if (held !== null) return held;
   const number = last + 1;
   const content = { ...processIdentityOf(process.pid), since: new Date(now).toISOString() };
-  // Lost the race; the next try shows the winner.
+  // Another process won the race, and the next attempt finds out which.
   if (!claim(row, number, content)) return take(row, now);
   for (const lower of row.numbers().filter((other) => other < number)) rmSync(row.file(lower), { force: true });
   return { kind: 'ours', release: () => writeJson(row.file(number), { released: true }) };

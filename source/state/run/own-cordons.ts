@@ -4,7 +4,7 @@ import { lastValue } from '../../domain/loaded.ts';
 import type { Survey } from '../../domain/preflight/survey.ts';
 import { makePrivateFolderSync, readJson, writeText } from '../../run-step/durable.ts';
 
-/** Cordons that our own runs have left, for all clusters. */
+/** The file lists the cordons that our own runs have left behind, for all clusters. */
 const schema = z.object({ cordons: z.array(z.object({ clusterId: z.string(), address: z.string() })) });
 
 type Cordon = z.infer<typeof schema>['cordons'][number];
@@ -16,22 +16,20 @@ function read(stateFolder: string): readonly Cordon[] {
   return success ? data.cordons : [];
 }
 
-/** The nodes of this cluster, by address. */
+/** Returns the addresses of this cluster's nodes that our runs have left cordoned. */
 export function ownCordons(stateFolder: string, clusterId: string): readonly string[] {
   return read(stateFolder).flatMap((one) => (one.clusterId === clusterId ? [one.address] : []));
 }
 
-/** The survey with the cordons that our runs have left, for a single read. */
+/** Adds the cordons that our runs have left to a survey that is read only once. */
 export function withOwnCordons(survey: Survey, stateFolder: string): Survey {
   const id = lastValue(survey.cluster.clusterId);
   return id === null ? survey : { ...survey, ownCordons: ownCordons(stateFolder, id) };
 }
 
 /**
- * Remembers the cordons of a cluster, in the place of what was known of these nodes.
- *
- * @param changes - true for a node that a run has left cordoned, false for one whose cordon is gone
- * @throws what the file system says
+ * Updates the saved cordons of a cluster. `changes` maps an address to true if a run left the node cordoned, and to
+ * false if its cordon is gone. File system errors are thrown.
  */
 export function noteOwnCordons(
   stateFolder: string,

@@ -6,30 +6,25 @@ import { type EffectContext, isAtWork } from './effect-context.ts';
 import type { OutageGuard } from './guards.ts';
 import type { StepOf } from './step-hand.ts';
 
-/** True if the run drains the node before it starts the talosctl of the current step. */
+/** Returns true if the run itself drains the node before it starts talosctl for the current step. */
 export const hasOwnDrain = (state: RunState): boolean =>
   turnOf(state)?.own.before?.isDrainedFirst === true || (state.step?.action === 'apply' && isDrainedNow(state));
 
-/** The drain that a run makes itself, between the confirmation and the start of talosctl. */
+/** Performs the run's own drain, between the confirmation and the start of talosctl. */
 export interface OwnDrain {
-  /**
-   * Drains the node, which takes minutes, and then starts the step or refuses it.
-   *
-   * @param whyNot - what else speaks against the step by then
-   */
+  /** Drains the node, which takes minutes, then rechecks for blockers and starts or refuses the step. */
   readonly start: (of: StepOf, whyNot: () => Promise<string | null>, signal: AbortSignal) => Promise<void>;
-  /** The step, with the means to remove our cordon if it turns out that talosctl never started. */
+  /** Adds an `undo` to the step, which removes our cordon if talosctl never starts. */
   readonly withUndo: (of: StepOf, signal: AbortSignal) => StepOf;
-  /** The user stops the step. @returns false if no drain is running */
+  /** Cancels the drain because the user stopped the step. Returns false if no drain is running. */
   readonly cancel: () => boolean;
   /** Resolves once no drain is running, and a node whose step was not started is uncordoned. */
   readonly settled: () => Promise<void>;
 }
 
-/** Why the step must not start. */
 interface Refusal {
   readonly reason: string;
-  /** The user may leave the drain to Talos instead. */
+  /** If the drain failed, the user may leave it to Talos instead. */
   readonly isDrainFailed?: boolean;
 }
 
@@ -40,12 +35,12 @@ export function createOwnDrain(
   let draining: AbortController | null = null;
   let starting = Promise.resolve();
 
-  /** The cordon of an administrator stays. */
+  /** A cordon that an administrator set before the step is left in place. */
   const uncordon = async ({ node }: StepOf, signal: AbortSignal): Promise<string | null> =>
     turnOf(state())?.own.before?.cordoned === true ? null : hands.setCordon(node, false, signal).catch(whyFailed);
   const withUndo: OwnDrain['withUndo'] = (of, signal) => ({ ...of, undo: () => uncordon(of, signal) });
 
-  /** @returns why the step must not start; null if it may */
+  /** Returns the reason the step must not start, or null. */
   async function drain(of: StepOf, warn: (problem: string) => void): Promise<Refusal | null> {
     const stop = new AbortController();
     const ended = Promise.withResolvers<string | null>();
@@ -79,7 +74,7 @@ export function createOwnDrain(
     return problem === null ? null : { reason: problem, isDrainFailed: isDrainedByTalos(of.step) };
   }
 
-  /** Talos sets its own cordon within seconds. @returns why the step must not start; null if it may */
+  /** Removes our cordon, because Talos sets its own within seconds. Returns a reason not to start, or null. */
   async function handOver(of: StepOf, warn: (problem: string) => void, signal: AbortSignal) {
     if (!leavesCordonToTalos(of.step)) return null;
     const left = await uncordon(of, signal);
@@ -97,7 +92,7 @@ export function createOwnDrain(
       (await whyNot()) ??
       (await handOver(of, warn, signal)) ??
       (await guard.mayStart(of, true, signal));
-    // A resumed run then finds a step that was never started.
+    // After an abort here, a resumed run finds a step that was never started.
     if (signal.aborted) return;
     if (reason !== null) return hand.refuse(withUndo(of, signal), reason, refused?.isDrainFailed);
     if (warnings.length > 0) say(warnings.join('; '));

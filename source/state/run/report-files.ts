@@ -10,23 +10,23 @@ import { stateFolderOf } from './journal.ts';
 import { noteOwnCordons, ownCordons } from './own-cordons.ts';
 import type { Live } from './run-progress.ts';
 
-/** The files of a run's report, beside its journal. */
+/** A run's report files are next to its journal. */
 export function reportFiles(journal: string): { readonly markdown: string; readonly json: string } {
   const stem = journal.replace(/\.jsonl$/, '');
   return { markdown: `${stem}.md`, json: `${stem}.json` };
 }
 
-/** Whether the report was written; then the run is finished. */
+/** A run counts as finished once its report has been written. */
 export const isReported = (journal: string): boolean => existsSync(reportFiles(journal).json);
 
-/** The JSON comes last: where it is, the report is whole. Throws what the file system says. */
+/** The JSON file is written last, so its presence means the report is complete. File errors are thrown. */
 function writeReport(journal: string, report: RunReport, markdown: string): void {
   const files = reportFiles(journal);
   writeText(files.markdown, markdown);
   writeText(files.json, `${JSON.stringify(report, null, 2)}\n`);
 }
 
-/** Who has set them is not seen in the cluster: the next run would take them for an administrator's. */
+/** The cluster does not show who set a cordon, so the next run would take ours for an administrator's. */
 function noteCordons({ journal, track: { state } }: Live, cordoned?: readonly CordonedNode[]): void {
   const left = [...cordonsLeft(state)].map(([address, isLeft]) => [
     address,
@@ -35,11 +35,11 @@ function noteCordons({ journal, track: { state } }: Live, cordoned?: readonly Co
   try {
     noteOwnCordons(stateFolderOf(journal), state.plan.clusterId, Object.fromEntries(left));
   } catch {
-    // The report names them as well.
+    // A failure is ignored, because the report lists the cordons as well.
   }
 }
 
-/** The report of an ended run. It is shown even if it could not be saved; then with the error. */
+/** Builds and saves the report of an ended run. If saving fails, it is still shown, along with the error. */
 export async function reportRun(live: Live, hands: Hands, signal: AbortSignal): Promise<void> {
   const { journal, begunAt, track, entries } = live;
   const { plan } = track.state;
@@ -52,7 +52,7 @@ export async function reportRun(live: Live, hands: Hands, signal: AbortSignal): 
   const isPathDone = isUpgrade && isComplete(track.state) && nextOf(track.state) === null;
   const manifests = isPathDone ? await hands.manifestsLeft(signal) : [];
   if (signal.aborted) return;
-  // Its cordon was removed after the last look at the node.
+  // The drain's cordon was removed after the node was last observed.
   if (isInOwnDrain(track.state)) noteCordons(live, cordoned);
   const ours = ownCordons(stateFolderOf(journal), plan.clusterId);
   live.alsoLeft = [...otherCordons(track.state, cordoned, ours), ...manifests];

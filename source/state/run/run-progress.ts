@@ -10,16 +10,16 @@ import type { Tell } from './hands.ts';
 import type { JournalEntry, RunRecord } from './journal.ts';
 import type { Activity, FollowedStep, RunProgress, Sightings, TurnTimes } from './run-view.ts';
 
-/** The state of a run and its times, from its journal. */
+/** Holds a run's state and its timestamps, both derived from the journal. */
 export interface ProgressTrack {
   readonly state: RunState;
   readonly turns: readonly TurnTimes[];
   readonly sightings: Sightings | null;
-  /** When the last step was begun; null where there was none. */
+  /** This is when the last step started, or null before the first step. */
   readonly stepAt: number | null;
-  /** When talosctl had last applied a configuration; null before. A trial counts from then, whatever is started after it. */
+  /** This is when talosctl last applied a configuration, or null. A trial counts from then, despite later steps. */
   readonly appliedAt: number | null;
-  /** null before the run has ended. */
+  /** This is null until the run has ended. */
   readonly endedAt: number | null;
 }
 
@@ -34,7 +34,7 @@ function trackOf(plan: RunPlan): ProgressTrack {
   };
 }
 
-/** @param state - after the entry */
+/** `state` is the state of the run after the entry. */
 export function trackAfter(track: ProgressTrack, { at, event }: JournalEntry, state: RunState): ProgressTrack {
   const before = track.state;
   const isStep = state.step !== null && state.step.ticket > (before.step?.ticket ?? 0) && event.type === 'confirmed';
@@ -56,7 +56,6 @@ function appliedAt(track: ProgressTrack, { at, event }: JournalEntry, { step }: 
   return event.type === 'step ended' ? (track.appliedAt ?? at - (event.ago ?? 0)) : track.appliedAt;
 }
 
-/** The run after the entries of its journal. */
 export function replayTrack(plan: RunPlan, entries: readonly JournalEntry[]): ProgressTrack {
   return entries.reduce(
     (track, entry) => trackAfter(track, entry, advance(track.state, entry.event).state),
@@ -64,7 +63,7 @@ export function replayTrack(plan: RunPlan, entries: readonly JournalEntry[]): Pr
   );
 }
 
-/** What is seen of the node whose step it is, be it written down or not. */
+/** Applies an observation of the current node, whether or not it is recorded in the journal. */
 export function seen(sightings: Sightings | null, state: RunState, now: Observation, at: number): Sightings | null {
   if (sightings === null) return null;
   if (!now.answers) return { ...sightings, downAt: sightings.downAt ?? at };
@@ -81,7 +80,7 @@ export function seen(sightings: Sightings | null, state: RunState, now: Observat
 
 const isOver = (own: NodeState | undefined): boolean => own?.state === 'done' || own?.state === 'skipped';
 
-/** A node that has failed can still be tried again, until the run ends. */
+/** A failed node's turn stays open until the run ends, because the node can still be retried. */
 function turnAfter(
   turn: TurnTimes,
   [before, after]: readonly [NodeState | undefined, NodeState | undefined],
@@ -107,7 +106,7 @@ function sighted(sightings: Sightings | null, before: RunState, { at, event }: J
   return isOfStep ? seen(sightings, before, event.observation, at) : sightings;
 }
 
-/** Its verdict is final when it is done or has failed, and no longer when it is looked at again. */
+/** Sets `verifiedAt` when the node is done or has failed, and clears it when the node is watched again. */
 function verified(sightings: Sightings | null, before: RunState, state: RunState, at: number): Sightings | null {
   if (sightings === null || before.phase !== 'working') {
     const isAgain = sightings !== null && state.phase === 'working';
@@ -118,7 +117,7 @@ function verified(sightings: Sightings | null, before: RunState, state: RunState
   return isFinal && sightings.verifiedAt === null ? { ...sightings, verifiedAt: at } : sightings;
 }
 
-/** The data behind the view of our own run. */
+/** Holds the data from which the view of a run is built. */
 export interface Live {
   readonly journal: string;
   readonly begunAt: number;
@@ -126,19 +125,18 @@ export interface Live {
   entries: readonly JournalEntry[];
   activity: Activity | null;
   checks: readonly RunCheck[];
-  /** As it was before it was taken up; null where it was not, and once it was said what has happened since. */
+  /** This is the state before the run was resumed. It is null for a new run, and once `meanwhile` is filled. */
   before: RunState | null;
   meanwhile: readonly string[];
-  /** The run was over when that was said. */
+  /** This is true if the run had already ended when `meanwhile` was filled. */
   hadEnded?: boolean;
   report: string | null;
   ended?: RunReport;
   alsoLeft: readonly string[];
-  /** Beyond that the journal cannot be written. */
+  /** This holds any problem other than a failure to write the journal. */
   trouble: string | null;
 }
 
-/** A run as its journal tells it. */
 export function liveOf(
   journal: string,
   { plan, begunAt, entries }: Pick<RunRecord, 'plan' | 'begunAt' | 'entries'>,
@@ -170,7 +168,7 @@ export function progressOf(live: Live, step: FollowedStep | null, trouble: strin
     trialEndsAt: trialEndOf(track.state, track.appliedAt),
     activity,
     checks,
-    // Once a resumed run has gone on to its end, its summary is newer.
+    // Once a resumed run has continued to its end, its final summary supersedes these lines.
     meanwhile: track.state.phase === 'ended' && !live.hadEnded ? [] : meanwhile,
     report,
     ended,
@@ -180,9 +178,8 @@ export function progressOf(live: Live, step: FollowedStep | null, trouble: strin
 }
 
 /**
- * Says what has happened since the run was left: once it is known how the step stands, and the node was looked at.
- *
- * @param isRunning - whether the talosctl of this ticket was found to run
+ * Summarises what happened while no talos-tui was running, once the step's state is known and the node has been
+ * observed. `isRunning` returns true if the talosctl of a ticket was found to be running.
  */
 export function tellMeanwhile(live: Live, isRunning: (ticket: number) => boolean): void {
   const [{ state }, { before }] = [live.track, live];
@@ -197,7 +194,7 @@ export function tellMeanwhile(live: Live, isRunning: (ticket: number) => boolean
   live.before = null;
 }
 
-/** Says what a question is at, until it has its answer or is no longer asked. */
+/** Reports the progress of a background task until the task is done or aborted. */
 export function tellerOf(
   live: Live,
   signal: AbortSignal,

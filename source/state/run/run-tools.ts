@@ -7,28 +7,28 @@ import { endOfStep, type StepCommand, settleStep } from '../../run-step/step-sta
 import type { Audit } from '../audit.ts';
 import type { Hands } from './hands.ts';
 
-/** The time limits of a run, in ms. */
+/** All values are in ms. */
 export interface RunLimits {
-  /** Between two checks of the current node, and of a failed one. */
+  /** These are the intervals between observations of the current node, and of a node that has failed. */
   readonly look: number;
   readonly slowLook: number;
-  /** Between two questions to the other etcd members, until the node at work reboots. */
+  /** This is the interval between checks of the other etcd members, until the current node reboots. */
   readonly members: number;
-  /** After this silence, a run stops waiting for a node. */
+  /** A run stops waiting for a node that has been silent for this long. */
   readonly silence: number;
-  /** talosctl has ended, and nothing new was seen of the node. */
+  /** A run stops waiting if talosctl has exited and the node has shown no change for this long. */
   readonly quiet: number;
-  /** Since the wait for the node started. */
+  /** This limits the total wait for a node. */
   readonly longest: number;
-  /** Everything is fine except for one thing that may never come: the end of talosctl, or of a cordon. */
+  /** A run waits this long if all that is missing may never come: talosctl's exit, or the end of a cordon. */
   readonly grace: number;
-  /** A question whose check is older is asked no more: the node is checked again. */
+  /** A question is withdrawn, and the node checked again, once its check is older than this. */
   readonly question: number;
-  /** Until what could not be written down is tried again. */
+  /** This is the delay before a failed journal write is retried. */
   readonly retry: number;
-  /** Between two paintings of talosctl's output. */
+  /** This is the interval between repaints of talosctl's output. */
   readonly publish: number;
-  /** Between two looks at another talos-tui's journal. */
+  /** This is the interval between reads of another talos-tui's journal. */
   readonly view: number;
 }
 
@@ -46,7 +46,7 @@ export const runLimits: RunLimits = {
   view: second,
 };
 
-/** The supervisor's side of a step: what a test takes the place of. */
+/** These functions control a step's supervisor. Tests replace them. */
 export interface Steps {
   readonly startStep: typeof startStep;
   readonly settleStep: typeof settleStep;
@@ -57,14 +57,13 @@ export interface Steps {
 
 export const realSteps: Steps = { startStep, settleStep, followStep, endStep, endOfStep };
 
-/** The dependencies of a run. */
 export interface RunTools {
   readonly hands: Hands;
   readonly steps: Steps;
-  /** The exact program and arguments of a command. */
+  /** Returns the exact program and arguments for a command. */
   readonly stepCommandOf: (command: PlannedCommand) => StepCommand;
   readonly audit: Audit;
-  /** In ms since 1970. */
+  /** Returns the time in ms since the epoch. */
   readonly now: () => number;
   readonly limits: RunLimits;
 }

@@ -4,76 +4,74 @@ import type { RunCheck } from '../../domain/run/recheck-power.ts';
 import type { RunReport } from '../../domain/run/report.ts';
 import type { RunState } from '../../domain/run/types.ts';
 
-/** When a node had its turn, in ms since the epoch. */
+/** These times mark when the run worked on a node, in ms since the epoch. */
 export interface TurnTimes {
-  /** Its first confirmation; null before. */
+  /** This is the time of the node's first confirmation, or null before it. */
   readonly startedAt: number | null;
-  /** When it was done, failed for good or skipped; null before. */
+  /** This is when the node finished, failed for good or was skipped, or null before that. */
   readonly endedAt: number | null;
 }
 
-/** What is done for the run now that no node shows, as in "pulling the image on intel"; one line. */
+/** Describes in one line the current work that no node's row shows, such as "pulling the image on intel". */
 export interface Activity {
   readonly words: string;
   readonly since: number;
-  /** When it is over at the latest, as with a soak; null where that is not known. */
+  /** This is the latest time at which the activity ends, as for a soak, or null if that is unknown. */
   readonly until: number | null;
 }
 
-/** The step of talosctl that was started last, as it is followed. */
+/** Holds the progress and output of the talosctl step that was started last. */
 export interface FollowedStep {
   readonly ticket: number;
   readonly address: string;
   readonly told: ToldProgress;
-  /** The last lines of talosctl's output, sanitised, the oldest first; bounded. */
+  /** These are the last lines of talosctl's output, sanitised, oldest first. */
   readonly output: readonly string[];
-  /** When it was started or, by a program before this one, found; in ms. */
+  /** This is when the step was started, or when it was found if an earlier talos-tui started it, in ms. */
   readonly startedAt: number;
   readonly endedAt: number | null;
 }
 
-/** What was seen of the node at work beyond the last observation; times in ms since the epoch, null for not yet. */
+/** Records when the current node reached each stage, in ms since the epoch, or null if it has not yet. */
 export interface Sightings extends StepSight {
-  /** When it last answered. */
   readonly answeredAt: number | null;
 }
 
-/** All that is known of a run. */
 export interface RunProgress {
   readonly state: RunState;
-  /** Path of the journal. */
+  /** This is the path of the journal file. */
   readonly journal: string;
   readonly startedAt: number;
-  /** By the index of the node in the plan. */
+  /** The index is the node's position in the plan. */
   readonly turns: readonly TurnTimes[];
   readonly step: FollowedStep | null;
   readonly sightings: Sightings | null;
-  /** When the configuration on trial reverts, in ms; null if none is on trial. */
+  /** This is when the trial configuration reverts, in ms, or null if there is no trial. */
   readonly trialEndsAt: number | null;
   readonly activity: Activity | null;
-  /** Of the last preflight; empty before. */
+  /** These come from the last preflight, and are empty before the first. */
   readonly checks: readonly RunCheck[];
-  /** What happened while no talos-tui was running, one sentence each; empty if the run was not resumed. */
+  /** These sentences say what happened while no talos-tui was running. Only a resumed run has any. */
   readonly meanwhile: readonly string[];
-  /** The report, as Markdown; null before the run has ended. */
+  /** The report is Markdown, and is null until the run has ended. */
   readonly report: string | null;
-  /** The same report as data; missing before it is made. */
+  /** This is the same report as data. It is absent until the report has been built. */
   readonly ended?: RunReport | undefined;
-  /** What is left to do beside what the run itself has left, e.g. cordons, a sentence each; empty before the report. */
+  /** These sentences list further things to do, such as other cordons. They are filled in with the report. */
   readonly alsoLeft: readonly string[];
-  /** Why the run cannot be recorded, and therefore cannot continue; null if it can. */
+  /** This is the reason the run cannot be recorded, and so cannot continue, or null. */
   readonly trouble: string | null;
 }
 
-/** The run of this cluster, as this program sees it. */
+/** Describes this cluster's run from the point of view of this process. */
 export type RunView =
   /** Nothing is known yet, because the cluster ID is still unknown. */
   | { readonly kind: 'looking' }
   | { readonly kind: 'none' }
   | { readonly kind: 'ours'; readonly run: RunProgress }
-  /** Another talos-tui holds the cluster; `run` is read from its journal, null without one. */
+  /** Another talos-tui holds the lock. `run` is read from its journal, and is null if there is none. */
   | { readonly kind: 'theirs'; readonly words: string; readonly run: RunProgress | null }
-  /** A journal is unreadable, or the lock cannot be written: why no run can start. */
+  /** No run can start, because a journal is unreadable or the lock cannot be written. */
   | { readonly kind: 'broken'; readonly words: string };
 
 /** Publishes the state of a run to the screen. */
@@ -81,7 +79,7 @@ export interface Publisher {
   readonly getState: () => RunView;
   readonly subscribe: (listener: () => void) => () => void;
   readonly now: () => void;
-  /** Frequent updates are combined. */
+  /** Publishes after a short delay, so that frequent updates are combined. */
   readonly soon: () => void;
   readonly stop: () => void;
 }

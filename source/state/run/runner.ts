@@ -40,43 +40,43 @@ function createPublisher(view: () => RunView, everyMs: number): Publisher {
 }
 
 interface RunnerOptions {
-  /** Where journals, locks and reports are. */
+  /** This folder holds the journals, locks and reports. */
   readonly stateFolder: string;
   readonly hands: Hands;
   readonly stepCommandOf: RunTools['stepCommandOf'];
   readonly audit: Audit;
-  /** Starts nothing, and only shows unfinished runs. */
+  /** In read-only mode, nothing is started and unfinished runs are only shown. */
   readonly isReadOnly: boolean;
-  /** In ms since 1970. */
+  /** Returns the time in ms since the epoch. */
   readonly now: () => number;
   readonly limits?: Partial<RunLimits>;
   readonly steps?: Steps;
 }
 
-/** The run of one cluster: started, resumed or watched. */
+/** Starts, resumes or watches the run of one cluster. */
 export interface RunDriver {
   getState(): RunView;
   subscribe(listener: () => void): () => void;
-  /** Resumes the unfinished run of this cluster; if another talos-tui has it, only shows it. */
+  /** Resumes the unfinished run of this cluster, or only shows it if another talos-tui holds the lock. */
   open(clusterId: string): void;
-  /** @returns why it cannot start; null if it has */
+  /** Returns the reason the run cannot start, or null if it started. */
   begin(plan: RunPlan): string | null;
-  /** @returns whether the typed text confirms this question */
+  /** Returns true if the typed text confirms the question with this ticket. */
   confirm(ticket: number, typed: string): boolean;
   choose(choice: Choice): void;
   pause(): void;
   resume(): void;
-  /** @returns a sentence about where the support bundle is, or why there is none */
+  /** Returns a sentence that says where the support bundle is, or why there is none. */
   collectSupport(): Promise<string>;
   /** Closes an ended run. */
   dismiss(): void;
-  /** What continues on its own if the program ends now, one sentence each. */
+  /** Returns one sentence for each thing that would continue on its own if the program exited now. */
   leftRunning(): readonly string[];
-  /** A sentence about an unfinished run of this cluster, by its name while its id is not known; null for none. */
+  /** Describes this cluster's unfinished run, or returns null. It matches by name while the ID is unknown. */
   unfinished(clusterName: string, clusterId: string | null): string | null;
-  /** This node has news; checks it now if it is the current one. */
+  /** Signals that a node has changed, so that it is observed at once if it is the current node. */
   nudge(address: string): void;
-  /** Stops watching; steps on nodes continue on their own. */
+  /** Stops watching. Steps that are running on nodes continue on their own. */
   close(): Promise<void>;
 }
 
@@ -95,7 +95,7 @@ export function createRunner(options: RunnerOptions): RunDriver {
   const place: RunPlace = { tools, stateFolder, publisher, hold, isReadOnly };
   const ours = (): Session | null => (held.kind === 'ours' ? held.session : null);
 
-  /** Only for what is asked now. */
+  /** Dispatches an event for the current node. Returns false if there is no such node. */
   function sayOf(event: (address: string) => RunEvent): boolean {
     const session = ours();
     const address = session ? turnOf(session.state())?.node.address : undefined;
@@ -114,7 +114,7 @@ export function createRunner(options: RunnerOptions): RunDriver {
       const before = held;
       const problem = beginRun(place, plan);
       if (problem !== null) {
-        // What stands in the way is shown.
+        // The run that is in the way is loaded, so that the user can see it.
         if (before.kind !== 'ours' && before.kind !== 'theirs') lookAtRun(place, plan.clusterId);
         return problem;
       }
@@ -154,7 +154,6 @@ export function createRunner(options: RunnerOptions): RunDriver {
   };
 }
 
-/** One that has ended: nothing is left to be watched. */
 function letGo(held: Held): void {
   if (held.kind === 'theirs') held.viewer.close();
   if (held.kind === 'ours') void held.session.close();

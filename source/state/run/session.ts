@@ -24,10 +24,10 @@ import type { RunTools } from './run-tools.ts';
 import type { RunProgress } from './run-view.ts';
 import { createStepHand, type StepHand } from './step-hand.ts';
 
-/** The node may have begun to count a little later than we know. In ms. */
+/** The node may have started its trial timer slightly later than we know. */
 const spareMs = 5000;
 
-/** Says when the time of a trial is over. To be called after each event of the run. */
+/** Emits 'trial over' when a trial's time is up. The returned function must be called after every event. */
 function createTrialClock(
   { tasks, answer }: Pick<EffectContext, 'tasks' | 'answer'>,
   now: () => number,
@@ -39,7 +39,7 @@ function createTrialClock(
       turnOf(state)?.node.address,
       state.step?.ticket ?? null,
     ];
-    // Another step ends the clock. If that never starts, the trial goes on, and needs a new one.
+    // A new step cancels the timer. If that step never starts, the trial continues and needs a new timer.
     if (ticket !== running) running = null;
     if (end === null || address === undefined || ticket === null || ticket === running) return;
     running = ticket;
@@ -55,43 +55,43 @@ export interface SessionOptions {
   readonly tools: RunTools;
   readonly journal: Journal;
   readonly plan: RunPlan;
-  /** In ms since 1970. */
+  /** This is in ms since the epoch. */
   readonly begunAt: number;
   /** Releases the cluster's lock. */
   readonly release: () => void;
-  /** The run has advanced. */
+  /** This is called when the run has advanced. */
   readonly onAdvance: () => void;
-  /** Something else is to be shown: talosctl's output, or when a node answered. */
+  /** This is called when only the display changes, such as talosctl's output or a node's last response. */
   readonly onChange: () => void;
 }
 
-/** Our own run: we hold its cluster's lock and write its journal. */
+/** A session is a run of this process, which holds the cluster's lock and writes the journal. */
 export interface Session {
   readonly progress: () => RunProgress;
   readonly state: () => RunState;
-  /** Handles a choice of the user. @returns whether it was accepted */
+  /** Handles a choice by the user. Returns true if it was accepted. */
   readonly say: (event: RunEvent) => boolean;
   readonly nudge: (address: string) => void;
-  /** Whether it has ended and its report is written; then the lock is released. */
+  /** Returns true once the run has ended and its report is written, at which point the lock is released. */
   readonly isFinished: () => boolean;
-  /** Stops watching and releases the lock; running steps continue. */
+  /** Stops watching and releases the lock. Running steps continue. */
   readonly close: () => Promise<void>;
 }
 
-/** A run that begins now; its plan is in the journal. */
+/** Starts a new run, whose plan must already be in the journal. */
 export function beginSession(options: SessionOptions): Session {
   const { session, takeOn } = createSession(options, []);
   takeOn(begin(options.plan));
   return session;
 }
 
-/** A run that an earlier program started: checks its current state, and starts nothing. */
+/** Resumes a run that an earlier talos-tui started. It checks the current state and starts nothing. */
 export function resumeSession(options: SessionOptions, entries: readonly JournalEntry[]): Session {
   const { session, live, hand, dispatcher } = createSession(options, entries);
   const { state, stepAt } = live.track;
   live.before = state;
   const node = turnOf(state)?.node;
-  // One that may still run is attached to by an effect.
+  // Only an ended step is shown here. An effect attaches to a step that may still be running.
   if (state.step && state.step.end !== null && node) {
     hand.show({ step: state.step, node, startedAt: stepAt });
   }
@@ -165,7 +165,7 @@ function createSession(options: SessionOptions, entries: readonly JournalEntry[]
     const before = state();
     live.entries = [...live.entries, entry];
     live.track = trackAfter(live.track, entry, next.state);
-    // What is said belongs to what was asked before.
+    // The activity text belongs to the previous ticket or phase.
     if (next.state.ticket !== before.ticket || next.state.phase !== before.phase) live.activity = null;
     tasks.sweep(next.state);
     followTrial(live.track);
@@ -218,7 +218,7 @@ async function reportIt(
   onChange();
 }
 
-/** Closes the journal and gives the cluster back, once. */
+/** Closes the journal and releases the cluster's lock, at most once. */
 function createFinish({ journal, release }: SessionOptions, live: Live, stop: () => void) {
   let isDone = false;
   return {
@@ -231,7 +231,7 @@ function createFinish({ journal, release }: SessionOptions, live: Live, stop: ()
       try {
         release();
       } catch (error) {
-        // It holds until we end, and no longer.
+        // The lock then lasts only until this process exits.
         live.trouble = `the cluster's lock could not be released: ${whyFailed(error)}`;
       }
     },

@@ -11,11 +11,10 @@ import { type Following, followOutput, stepFolder } from './followed-step.ts';
 import type { RunTools } from './run-tools.ts';
 import type { FollowedStep } from './run-view.ts';
 
-/** The audit log entries for the steps of a run. */
 interface StepNotes {
-  /** @throws AppError if it cannot be logged; then it must not run */
+  /** @throws AppError if the entry cannot be logged, in which case the step must not run */
   readonly before: (of: StepOf, outcome: string) => void;
-  /** It has happened anyway, and the journal has it, too. */
+  /** Never throws, because the outcome has happened anyway and the journal records it too. */
   readonly after: (of: StepOf, outcome: string) => void;
 }
 
@@ -34,56 +33,56 @@ function createStepNotes({ audit, hands }: RunTools, plan: RunPlan): StepNotes {
       try {
         before(of, outcome);
       } catch {
-        // See above.
+        // The journal records the outcome too.
       }
     },
   };
 }
 
-/** A step of the run, and the node it is about. */
+/** Pairs a step of the run with the node that it acts on. */
 export interface StepOf {
   readonly step: Step;
   readonly node: RunNode;
-  /** When it was started, in ms; null where it is about to be. */
+  /** This is when the step started, in ms, or null if it is about to start. */
   readonly startedAt: number | null;
-  /** Takes back what was done for a step that never starts. @returns why that failed; null if it worked */
+  /** Reverts the preparations for a step that never starts. Returns an error message, or null on success. */
   readonly undo?: () => Promise<string | null>;
 }
 
-/** Controls the one talosctl that changes a node. */
+/** Controls the single talosctl process that changes a node. */
 export interface StepHand {
-  /** Starts it under a supervisor. Called once for a ticket, after its confirmation was recorded. */
+  /** Starts talosctl under a supervisor. It is called once per ticket, after the confirmation is recorded. */
   readonly start: (of: StepOf, signal: AbortSignal) => Promise<void>;
-  /** It must not start after all; nothing was started. */
+  /** Records that the step must not start after all. */
   readonly refuse: (of: StepOf, reason: string, isDrainFailed?: boolean) => Promise<void>;
-  /** Reattaches to a step of an earlier program. Never starts anything. */
+  /** Reattaches to a step of an earlier talos-tui. It never starts anything. */
   readonly attach: (of: StepOf, signal: AbortSignal) => Promise<void>;
-  /** Only shows what it has printed: its end is known. */
+  /** Only shows the output of a step that is already known to have ended. */
   readonly show: (of: StepOf) => void;
-  /** Stops talosctl at the user's request. @returns why that failed; null if it worked */
+  /** Stops talosctl at the user's request. Returns an error message, or null on success. */
   readonly end: (of: StepOf) => Promise<string | null>;
   readonly followed: () => FollowedStep | null;
-  /** Whether the talosctl of this ticket was found to run. */
+  /** Returns true if the talosctl of this ticket was found to be running. */
   readonly isRunning: (ticket: number) => boolean;
-  /** Stops following; the step itself goes on. */
+  /** Stops following the output. The step itself continues. */
   readonly close: () => void;
 }
 
 export interface StepHandOptions {
   readonly tools: RunTools;
-  /** Path of the journal. */
+  /** This is the path of the journal file. */
   readonly journal: string;
   readonly plan: RunPlan;
   readonly answer: (event: RunEvent) => void;
   readonly onChange: () => void;
-  /** Why nothing is known of it; null when that is over. */
+  /** This is called with the reason the step's state cannot be read, and with null once it can. */
   readonly onTrouble: (words: string | null) => void;
 }
 
-/** What ended longer ago was not seen ending. */
+/** If a step ended longer ago than this, its exit was not noticed as it happened. */
 const seenLateMs = 2000;
 
-/** talosctl may wait on for a node that is not to come back: what it has told counts before its end. Once a step. */
+/** Reports 'sequence done' once per step, because talosctl may wait on for a node that will never return. */
 function createSequenceTeller(answer: StepHandOptions['answer']) {
   let told: number | null = null;
   return ({ step: { ticket }, node: { address } }: StepOf, { isSequenceDone }: ToldProgress): void => {
@@ -93,7 +92,7 @@ function createSequenceTeller(answer: StepHandOptions['answer']) {
   };
 }
 
-/** Follows what the step prints: one step at a time. */
+/** Follows the output of one step at a time. */
 function createFollower(
   { tools, journal, onChange }: StepHandOptions,
   tellSequence: ReturnType<typeof createSequenceTeller>,
@@ -125,21 +124,21 @@ function createFollower(
   };
 }
 
-/** "the disk is full" may be taken for the disk of the node, so it is named. */
+/** A file error names the folder, because "the disk is full" could be mistaken for the node's disk. */
 function whyNotBegun(error: unknown, journal: string): string {
   const { code, syscall } = error as NodeJS.ErrnoException;
   const isOfFile = typeof code === 'string' && syscall?.startsWith('spawn') !== true;
   return isOfFile ? `${path.dirname(journal)} cannot be written: ${whyFailed(error)}` : whyFailed(error);
 }
 
-/** A trial counts from the end of talosctl, which may have come while no talos-tui was running. */
+/** A trial counts from talosctl's exit, which may have happened while no talos-tui was running. */
 function agoOf({ steps, now }: RunTools, folder: string): { readonly ago?: number } {
   const endedAt = steps.endOfStep(folder);
   const ago = endedAt === null ? 0 : Math.round(now() - endedAt);
   return ago > seenLateMs ? { ago } : {};
 }
 
-/** @throws Error if the configuration that it sends is not there */
+/** @throws Error if the configuration to be sent is not available */
 async function begin({ stepCommandOf, steps, hands }: RunTools, of: StepOf, folder: string): Promise<StepState> {
   const command = stepCommandOf(of.step.command);
   if (!command.hasInput) return steps.startStep(folder, command);
@@ -193,7 +192,7 @@ export function createStepHand(options: StepHandOptions): StepHand {
     });
   }
 
-  /** @param isStarted - whether that is written down: what has been started cannot turn out not to have been */
+  /** `isStarted` means the start is in the journal, so the step can no longer count as never started. */
   function followToEnd(of: StepOf, isStarted: boolean): void {
     output.follow(of, (state, told) => {
       if (state.kind === 'ended') ended(of, state.end, told);
@@ -202,7 +201,7 @@ export function createStepHand(options: StepHandOptions): StepHand {
     });
   }
 
-  /** @param isNew - whether it was handed over by us, just now */
+  /** `isNew` is true if this process has just handed the step to its supervisor. */
   function takeUp(of: StepOf, state: StepState, isNew: boolean): void {
     if (isClosed) return;
     const { ticket, isStarted } = of.step;
@@ -216,7 +215,7 @@ export function createStepHand(options: StepHandOptions): StepHand {
     followToEnd(of, isStarted || isSure);
   }
 
-  /** Until it can be read. */
+  /** Retries until the step's state can be read. */
   async function settle(of: StepOf, signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       try {
@@ -236,7 +235,7 @@ export function createStepHand(options: StepHandOptions): StepHand {
         notes.before(of, outcomes.begun);
         state = await begin(tools, of, folderOf(of));
       } catch (error) {
-        // Its folder is there: it was handed over before, by whomever.
+        // If the step's folder exists, some process has already handed the step to a supervisor.
         const isHandedOver = (error as NodeJS.ErrnoException).code === 'EEXIST';
         if (!isHandedOver) return notStarted(of, whyNotBegun(error, journal));
         return settle(of, signal);

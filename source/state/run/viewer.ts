@@ -8,21 +8,21 @@ import { type Live, liveOf, type ProgressTrack, progressOf } from './run-progres
 import type { RunTools } from './run-tools.ts';
 import type { RunProgress } from './run-view.ts';
 
-/** The lock is tried at every so many looks: without /proc, that is a start of `ps`. */
+/** The lock is not tried on every poll, because without /proc each attempt spawns `ps`. */
 const looksForLock = 5;
 
 export interface ViewerOptions {
   readonly tools: RunTools;
-  /** Path of the journal that another talos-tui writes. */
+  /** This is the path of the journal that another talos-tui writes. */
   readonly journal: string;
   readonly onChange: () => void;
-  /** Tries to take over the cluster. @returns true if that worked; then there is nothing left to view */
+  /** Tries to take over the cluster's lock. Returns true on success, which ends the viewing. */
   readonly takeOver: () => boolean;
 }
 
-/** Shows the run of another talos-tui from its journal. Only reads. */
+/** Shows the run of another talos-tui by reading its journal. It never writes. */
 export interface Viewer {
-  /** null while its journal cannot be read. */
+  /** Returns null while the journal cannot be read. */
   readonly progress: () => RunProgress | null;
   readonly close: () => void;
 }
@@ -50,7 +50,7 @@ export function createViewer({ tools, journal, onChange, takeOver }: ViewerOptio
   let following: { readonly ticket: number; readonly output: Following } | null = null;
   let looks = 0;
 
-  /** A step that was begun: before that, its folder may not be there yet. */
+  /** Only a started step is followed, because its folder may not exist before that. */
   function follow({ state, stepAt }: ProgressTrack): void {
     const { step } = state;
     const address = turnOf(state)?.node.address;
@@ -77,7 +77,7 @@ export function createViewer({ tools, journal, onChange, takeOver }: ViewerOptio
       if (record) live = liveOf(journal, record);
       size = current;
     } catch {
-      // Moved away, or damaged: what was read stays.
+      // If the journal was moved or is damaged, the last state that was read stays on screen.
       return;
     }
     if (live) follow(live.track);

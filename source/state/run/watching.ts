@@ -5,21 +5,21 @@ import { type EffectContext, isAtWork, nodeOf, type Of } from './effect-context.
 
 /** Watches the node of the current step. */
 interface Watching {
-  /** Looks at once, and then at its pace. What is being looked at meanwhile is too old to count. */
+  /** Observes the node at once and then periodically. An observation in progress is discarded as outdated. */
   readonly begin: (effect: Of<'watch'>, before: RunState) => void;
-  /** Looks at once, where it does not look already. */
+  /** Observes the node at once, unless an observation is already in progress. */
   readonly nudge: () => void;
 }
 
 export function createWatching(context: EffectContext): Watching {
   const { tools, tasks, state, answer, isStuck } = context;
   const { hands, limits, now } = tools;
-  /** What is waited for, and since when: what nobody was there to see is no silence. */
+  /** The wait starts when this process starts watching, so that unobserved time does not count as silence. */
   let waited = { ticket: -1, since: now() };
   let newsAt = now();
   let wake = (): void => undefined;
 
-  /** What cannot be written down now is seen again by the next look. */
+  /** An observation that cannot be recorded now is dropped, because the next one will repeat it. */
   function observed(observation: Observation, { address, ticket }: Of<'watch'>): void {
     context.onLook(observation);
     const seen = turnOf(state())?.own.seen ?? null;
@@ -33,7 +33,7 @@ export function createWatching(context: EffectContext): Watching {
     const [at, { since }] = [now(), waited];
     const silentSince = Math.max(since, context.answeredAt() ?? since);
     if (at - since >= limits.longest || at - silentSince >= limits.silence) return true;
-    // Silence has a limit of its own.
+    // The `quiet` limit applies only to a responding node, because silence has its own limit.
     const hasEnded = (state().step?.end ?? null) !== null;
     return hasEnded && answers && at - newsAt >= limits.quiet;
   }
@@ -55,7 +55,7 @@ export function createWatching(context: EffectContext): Watching {
   return {
     begin(effect, before) {
       const { address, ticket } = effect;
-      // Looked at again after it has failed, it has all the time once more.
+      // A node that is watched again after it has failed gets the full time limit again.
       const isAgain = waited.ticket === ticket && before.phase === 'working';
       if (!isAgain) waited = { ticket, since: now() };
       newsAt = now();

@@ -6,18 +6,18 @@ import type { StorageReading } from '../../domain/storage/types.ts';
 import { AppError } from '../../text/errors.ts';
 import { type ClusterStore, update } from '../store.ts';
 
-/** Keeps `ClusterState.storage`. It starts no talosctl: others pass on the kubeconfig that they needed anyway. */
+/** Updates `ClusterState.storage`. It starts no talosctl, because callers pass a kubeconfig they already have. */
 export interface StorageWatch {
-  /** Reads now and, while a storage system is installed, again from time to time. Errors go to the store. */
+  /** Reads now, and then periodically while a storage system is installed. Errors go to the store. */
   read(kubeconfig: string, timeoutMs: number): Promise<void>;
-  /** Notes why Kubernetes cannot be asked. */
+  /** Records the reason that Kubernetes cannot be read. */
   fail(error: Failure): void;
-  /** Waits for the reading in progress, if there is one. */
+  /** Waits for the read in progress, if there is one. */
   whenRead(): Promise<void>;
   stop(): void;
 }
 
-/** @throws AppError if the API cannot be asked */
+/** @throws AppError if the Kubernetes API cannot be reached */
 type ReadSystems = (
   kubeconfig: string,
   limits: { readonly signal: AbortSignal; readonly timeoutMs: number },

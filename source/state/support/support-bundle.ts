@@ -12,17 +12,17 @@ import type { Channel } from '../channel.ts';
 import type { SurveyReader } from '../preflight/survey.ts';
 import { type ZipEntry, zipEntries } from './zip-names.ts';
 
-// https://age-encryption.org/v1: a header of lines, a nonce, and chunks of 64 KiB with a tag each.
+// An age file (https://age-encryption.org/v1) has header lines, a nonce, and 64 KiB chunks with a tag each.
 const firstLine = 'age-encryption.org/v1\n';
 const lastLine = /\n--- \S+\n/;
 const nonceLength = 16;
 const tagLength = 16;
 const chunkLength = 64 * 1024 + tagLength;
 
-/** In bytes: a recipient takes some hundred. */
+/** This is ample, because each recipient takes only a few hundred bytes. */
 const longestHeader = 64 * 1024;
 
-/** How many bytes are encrypted in a file; null where it is no file of age. */
+/** Returns the plaintext size of an age-encrypted file, or null if it is not an age file. */
 async function encryptedBytes(path: string): Promise<number | null> {
   const file = await open(path, 'r');
   try {
@@ -39,37 +39,36 @@ async function encryptedBytes(path: string): Promise<number | null> {
 
 const timeLimitMs = 10 * 60_000;
 
-/** Since this version, talosctl encrypts it for Sidero Labs by default. */
+/** Since this version, talosctl encrypts bundles for Sidero Labs by default. */
 const firstEncrypting = '1.14';
 
-/** Whether this talosctl would encrypt a bundle. @param version - null where it is not known */
+/** Such a talosctl also encrypts by default. `version` is null if it is unknown. */
 export function encryptsBundles(version: string | null): boolean {
   return isFrom(firstEncrypting, version) === true;
 }
 
-/** A new file name for a node, unique to the millisecond. */
+/** The name is unique to the millisecond. */
 export function bundleName(node: string, at: number, isEncrypted: boolean): string {
   return `support-${fileNamePart(node)}-${timePart(at)}.zip${isEncrypted ? '.age' : ''}`;
 }
 
 interface BundleJob {
   readonly address: string;
-  /** Absolute. An existing file is never replaced. */
+  /** The path is absolute. An existing file is never replaced. */
   readonly file: string;
-  /** True: talosctl is told not to encrypt it; it must know how to. */
+  /** If true, talosctl gets the flag that disables encryption, so its version must support that flag. */
   readonly isPlain: boolean;
   readonly signal: AbortSignal;
-  /** Progress, in words that change. */
+  /** Reports the latest progress text. */
   readonly tell: (words: string) => void;
 }
 
-/** What was collected. */
 interface Bundle {
   readonly file: string;
   readonly bytes: number;
-  /** The files in it; null if it is encrypted. */
+  /** These are the files in the bundle, or null if it is encrypted. */
   readonly entries: readonly ZipEntry[] | null;
-  /** What is missing. */
+  /** These describe what could not be collected. */
   readonly problems: readonly SupportProblem[];
 }
 
@@ -80,13 +79,13 @@ interface BundleOptions {
   readonly channel: Pick<Channel, 'askAll'>;
 }
 
-/** As in "100 % · intel: collect dmesg.log", of a bar that talosctl draws; null for what is none. */
+/** Turns a talosctl progress bar into "100 % · intel: collect dmesg.log". Returns null for other lines. */
 function progressWords(line: string): string | null {
   const found = /(\d{1,3})% +(\S+): *(.*)$/.exec(sanitizeLine(line));
   return found ? `${found[1]} % · ${found[2]}: ${found[3]}` : null;
 }
 
-/** Reports talosctl's progress bars; each update replaces the last. */
+/** Reports talosctl's progress bars, where each update replaces the last. */
 function follow(tell: (words: string) => void): (piece: string) => void {
   let open = '';
   let last = '';
@@ -100,7 +99,7 @@ function follow(tell: (words: string) => void): (piece: string) => void {
   };
 }
 
-/** Makes it private and durable. @returns its size; 0 if there is none. */
+/** Makes the file private and flushes it to disk. Returns its size, or 0 if it does not exist. */
 async function secured(file: string): Promise<number> {
   try {
     await chmod(file, 0o600);
@@ -118,19 +117,19 @@ async function secured(file: string): Promise<number> {
   }
 }
 
-/** An archive without a file has nothing but its end. In bytes. */
+/** An empty ZIP archive consists of its end record alone. */
 const emptyArchive = 22;
 
 /**
- * Of an archive that cannot be looked into: one that is encrypted has its end. Of a node that does not answer talosctl
- * writes one without a file, and encrypts that, too.
+ * Estimates whether an archive that cannot be listed holds any files. For a node that does not respond, talosctl writes
+ * an empty archive and encrypts that too.
  */
 async function mayHoldFiles(file: string, hasFailed: boolean): Promise<boolean> {
   const encrypted = await encryptedBytes(file);
   return encrypted === null ? !hasFailed : encrypted > emptyArchive;
 }
 
-/** Each once: of a node that does not answer talosctl 1.14 gives the same reason several times, in more and more words. */
+/** For a silent node, talosctl 1.14 repeats one reason with ever more text, so only the shortest is used. */
 function reasonsOf(problems: readonly SupportProblem[]): readonly string[] {
   const all = [...new Set(problems.map(({ message }) => essence(message)))];
   return all.filter((one) => !all.some((other) => other !== one && one.includes(other)));
@@ -142,7 +141,7 @@ async function collect({ client, channel }: BundleOptions, job: BundleJob): Prom
   const { values, errors } = await channel.askAll(
     [address],
     async (_, via) => {
-      // Through another endpoint before: talosctl asks before it writes over a file, and nobody answers.
+      // An earlier endpoint may have left a file, and talosctl would hang at its prompt to overwrite it.
       await rm(file, { force: true });
       return client.collectSupport(address, file, isPlain, via, onOutput);
     },
@@ -167,10 +166,7 @@ async function collect({ client, channel }: BundleOptions, job: BundleJob): Prom
   return { problem };
 }
 
-/**
- * Collects a support bundle of one node into a file of its own, for its user alone. If canceled, it leaves no
- * file.
- */
+/** Collects one node's support bundle into a new, private file. Cancelling leaves no file behind. */
 export async function collectBundle(options: BundleOptions, job: BundleJob): Promise<Collected> {
   try {
     makePrivateFolderSync(path.dirname(job.file));
@@ -187,43 +183,41 @@ export async function collectBundle(options: BundleOptions, job: BundleJob): Pro
   }
 }
 
-/** A node whose bundle is collected. */
 export interface SupportTarget {
   readonly address: string;
   readonly name: string;
-  /** Absolute. */
+  /** The path is absolute. */
   readonly file: string;
 }
 
 interface SupportRequest {
   readonly targets: readonly SupportTarget[];
-  /** Encrypted for the makers of Talos, where this talosctl can. */
+  /** If true, bundles are encrypted for Sidero Labs, provided that this talosctl supports it. */
   readonly encrypts: boolean;
 }
 
-/** The state of one bundle. */
 export interface SupportPart extends SupportTarget {
   readonly state: 'waiting' | 'collecting' | 'done' | 'failed';
-  /** The progress that talosctl reports. */
+  /** This is the progress that talosctl last reported. */
   readonly progress: string | null;
   readonly collected: Collected | null;
 }
 
 export interface SupportState {
-  /** The version of talosctl; null if unknown. */
+  /** This is the talosctl version, or null if it is unknown. */
   readonly version: string | null;
-  /** Of the last request; empty before the first. */
+  /** These belong to the last request, and are empty before the first. */
   readonly parts: readonly SupportPart[];
   readonly isRunning: boolean;
 }
 
-/** Support bundles, one node after another. */
+/** Collects support bundles, one node after another. */
 export interface SupportFiles {
   getState(): SupportState;
   subscribe(listener: () => void): () => void;
-  /** Asks talosctl for its version. */
+  /** Reads the talosctl version. */
   open(): Promise<void>;
-  /** Resolves when all are collected, or it was stopped. Does nothing if already collecting. */
+  /** Resolves when all bundles are collected or collection is stopped. Does nothing if already collecting. */
   start(request: SupportRequest): Promise<void>;
   /** Stops collecting and forgets the request. Resolves once its incomplete file is deleted. */
   close(): Promise<void>;

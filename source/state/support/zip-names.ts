@@ -1,14 +1,13 @@
 import { type FileHandle, open } from 'node:fs/promises';
 import { sanitizeLine } from '../../text/sanitize.ts';
 
-/** A file in an archive. */
 export interface ZipEntry {
   readonly name: string;
-  /** In bytes, unpacked. */
+  /** This is the uncompressed size, in bytes. */
   readonly size: number;
 }
 
-// APPNOTE.TXT of PKWARE, 4.3.12 and 4.3.16. All numbers are little-endian.
+// The layout is from PKWARE's APPNOTE.TXT, sections 4.3.12 and 4.3.16. All numbers are little-endian.
 const endSignature = 0x06054b50;
 const endLength = 22;
 const longestComment = 0xffff;
@@ -16,9 +15,8 @@ const entrySignature = 0x02014b50;
 const entryLength = 46;
 const folderEnding = '/';
 
-/** In bytes: more of a directory is not read. */
 const mostBytes = 8 * 1024 * 1024;
-/** What says that the numbers stand elsewhere: archives of over 4 GiB, or of over 65 534 files. */
+/** Archives over 4 GiB or 65 534 files have these markers, and store the real values elsewhere. */
 const isElsewhere = (count: number, offset: number): boolean => count === 0xffff || offset === 0xffffffff;
 
 async function bytesAt(file: FileHandle, position: number, length: number): Promise<Buffer> {
@@ -27,7 +25,7 @@ async function bytesAt(file: FileHandle, position: number, length: number): Prom
   return bytes.subarray(0, bytesRead);
 }
 
-/** The names in a central directory; null where it is none. */
+/** Returns null if the data is not a valid central directory. */
 function entriesOf(directory: Buffer, count: number): readonly ZipEntry[] | null {
   const entries: ZipEntry[] = [];
   let at = 0;
@@ -48,7 +46,7 @@ async function read(file: FileHandle): Promise<readonly ZipEntry[] | null> {
   const tail = await bytesAt(file, size - tailLength, tailLength);
   for (let at = tail.length - endLength; at >= 0; at -= 1) {
     if (tail.readUInt32LE(at) !== endSignature) continue;
-    // A comment may hold the signature: the real one's comment reaches to the end.
+    // A comment may contain the signature, but only the real record's comment reaches the end of the file.
     if (at + endLength + tail.readUInt16LE(at + 20) !== tail.length) continue;
     const count = tail.readUInt16LE(at + 10);
     const length = tail.readUInt32LE(at + 12);
@@ -59,7 +57,7 @@ async function read(file: FileHandle): Promise<readonly ZipEntry[] | null> {
   return null;
 }
 
-/** The files in a ZIP archive, by its directory; null where it is none, or too large to be looked into. */
+/** Lists the files in a ZIP archive. Returns null if it is not a ZIP archive, or is too large to list. */
 export async function zipEntries(path: string): Promise<readonly ZipEntry[] | null> {
   const file = await open(path, 'r');
   try {

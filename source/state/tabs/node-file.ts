@@ -3,20 +3,19 @@ import { sanitizeText } from '../../text/sanitize.ts';
 import type { Channel } from '../channel.ts';
 import { type TakenFile, takeFile } from '../take-file.ts';
 
-/** A text has no NUL in so many bytes, from its beginning: the rule of git and grep. */
+/** A file counts as text if this many leading bytes contain no NUL, as in git and grep. */
 const lookedAt = 8000;
 
-/** The content of a file on a node. */
 export interface NodeFile {
-  /** Clean of control characters, made as they are taken. */
+  /** Lines are produced lazily, with control characters removed. */
   readonly lines: AsyncIterable<string>;
 }
 
-/** null: canceled. */
+/** The result is null if the read was cancelled. */
 export type NodeFileResult = NodeFile | { readonly problem: string } | null;
 
 export interface NodeFileReader {
-  /** Reads a file of a node; one that is still being read is given up. */
+  /** Reads a file from a node, and cancels any read that is still in progress. */
   read(address: string, path: string): Promise<NodeFileResult>;
   stop(): void;
 }
@@ -45,7 +44,7 @@ function problemOf({ bytes, cut, end }: TakenFile, path: string): string | null 
   return isText ? null : `${path} is not text: save it with talosctl read`;
 }
 
-/** Reads files for the pager, without keeping them. */
+/** Reads files for the pager, without caching them. */
 export function createNodeFileReader(follow: Channel['follow']): NodeFileReader {
   let current = new AbortController();
   return {

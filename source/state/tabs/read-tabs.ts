@@ -11,12 +11,12 @@ import type { Channel } from '../channel.ts';
 import { noReadings, type PartResult, partKey, type TabsState, whyUnknown, withPart } from './tab-store.ts';
 
 /**
- * A `get` asks one node after another, but a start of talosctl costs more than a node: of many nodes, each part is read
- * with this many calls, within these limits.
+ * A `get` reads nodes one after another, but starting talosctl costs more than reading a node. With many nodes, each
+ * part is therefore split into this many calls, within the limits below.
  */
 const callsPerPart = 3;
 const nodesPerGet = { least: 25, most: 250 };
-/** The most calls at once; each costs a process. */
+/** Concurrency is limited because each call costs a process. */
 const callsAtOnce = 8;
 
 export interface ReadTabsOptions {
@@ -28,13 +28,10 @@ export interface ReadTabsOptions {
 
 const unanswered: Failure = { kind: 'timeout', message: 'timed out', hint: null };
 
-/** YAML is read as one text, so only one node per call is possible. */
+/** YAML output is read as a single text, so each call can cover only one node. */
 const isOneText = (command: readonly string[]): boolean => command.join(' ').endsWith('-o yaml');
 
-/**
- * If the first node of a `get` does not know a resource, no node is read, so each Talos minor gets its own
- * call.
- */
+/** A `get` reads no node if its first node lacks the resource, so each Talos minor gets its own call. */
 function groupsOf(nodes: readonly NodeRecord[], size: number): readonly (readonly string[])[] {
   const minors = Map.groupBy(nodes, ({ facts }) => minorOf(lastValue(facts.version)?.talosVersion ?? '')).values();
   return [...minors].flatMap((group) =>
@@ -45,7 +42,6 @@ function groupsOf(nodes: readonly NodeRecord[], size: number): readonly (readonl
   );
 }
 
-/** How many nodes one call reads. */
 function sizeOf(part: WantedPart, nodes: number): number {
   const command = commandOf(part);
   if (needsOneNode(command) || isOneText(command)) return 1;
@@ -53,16 +49,15 @@ function sizeOf(part: WantedPart, nodes: number): number {
   return Math.min(nodesPerGet.most, Math.max(nodesPerGet.least, Math.ceil(nodes / callsPerPart)));
 }
 
-/** Those of a call for which there was no time. */
 interface Late {
   readonly nodes: readonly string[];
-  /** Others of this call had time. */
+  /** This is true if other nodes in the same call did respond. */
   readonly isHeard: boolean;
 }
 
 /**
- * Far away, the time was over in the middle of the group: then the others come next. If nobody said anything, one node hangs
- * and the others wait for it: then they are asked in smaller groups.
+ * If some nodes responded, a slow link ran out of time midway, so the rest are retried together. If none did, one node
+ * hangs and blocks the others, so they are retried in smaller groups.
  */
 function askAgain({ nodes, isHeard }: Late): readonly (readonly string[])[] {
   if (isHeard) return nodes.length === 0 ? [] : [nodes];
@@ -70,10 +65,8 @@ function askAgain({ nodes, isHeard }: Late): readonly (readonly string[])[] {
 }
 
 /**
- * Reads parts of tabs once, of all these nodes, for a command without the screen.
- *
- * @param before - what was read of them before: rates are made of two readings.
- * @returns by address, what each has told.
+ * Reads tab parts once from all these nodes, for a command without the UI, and returns them by address. `before` holds
+ * earlier readings, because a rate needs two.
  */
 export async function readTabs(
   nodes: readonly NodeRecord[],
@@ -88,7 +81,6 @@ export async function readTabs(
     told.set(address, withPart(state, address, partKey(part), result, now()));
   };
 
-  /** @returns who had no time to say anything, and whether others had */
   async function readGroup(group: readonly string[], part: WantedPart): Promise<Late> {
     const reading = await askAll(group, (asked, via) => client.readPart(part, asked, via), {
       signal,
@@ -115,7 +107,7 @@ export async function readTabs(
     let groups = groupsOf(asked, sizeOf(part, asked.length));
     while (groups.length > 0) {
       const late = await Promise.all(groups.map((group) => limit(() => readGroup(group, part))));
-      // If several groups say nothing, it is not one node that keeps the others from being read.
+      // If several groups get no response at all, the cause is not a single hanging node.
       const isHopeless = groups.length > 1 && !late.some(({ isHeard }) => isHeard);
       groups = isHopeless || signal.aborted ? [] : late.flatMap(askAgain);
     }

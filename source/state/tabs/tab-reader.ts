@@ -24,29 +24,29 @@ import {
   withPart,
 } from './tab-store.ts';
 
-/** While there are more, items are reported in groups of this size, to save redraws. */
+/** Items are reported in batches to save redraws. */
 const toldAtOnce = 8;
 
 type Told = { readonly value: unknown } | { readonly problem: NodeFailure };
 
 interface EachOptions {
-  /** The items so far. */
+  /** Returns the state with the items read so far. */
   readonly state: () => TabsState;
-  /** Reads one item; null if canceled. */
+  /** Reads one item. Returns null if the read was cancelled. */
   readonly read: (word: string) => Promise<Told | null>;
   readonly take: (result: { readonly value: unknown } | { readonly problem: Failure }) => void;
 }
 
-/** True where the next item would fail the same way. */
+/** Returns true if the next item would fail in the same way. */
 const isForAll = ({ kind, answered }: NodeFailure): boolean => kind === 'permission' || !answered;
 
-/** The value that was read last under a part's name; null without one. */
+/** Returns null if the part has no value yet. */
 function lastOf(name: string, { readings }: TabsState): unknown {
   const loaded = readings[JSON.stringify([name])]?.loaded;
   return loaded ? lastValue(loaded) : null;
 }
 
-/** Reads the missing details of another part's items, a few at once. */
+/** Reads the missing details of another part's items, a few at a time. */
 async function readEach(name: string, part: EachPart<unknown>, { state, read, take }: EachOptions): Promise<void> {
   const items = lastOf(part.of, state());
   if (items === null) return;
@@ -66,7 +66,6 @@ async function readEach(name: string, part: EachPart<unknown>, { state, read, ta
   }
 }
 
-/** The pause before an ended stream restarts, in ms. */
 const againMs = 5000;
 
 interface StreamOptions {
@@ -77,11 +76,11 @@ interface StreamOptions {
   readonly take: (result: { readonly value: unknown } | { readonly problem: Failure }) => void;
 }
 
-/** Why a stream has ended; null if it was complete. */
+/** Returns null if the stream ended normally. */
 const failureOf = ({ failure, exitCode, stderr }: StreamEnd): Failure | null =>
   failure ?? (exitCode === 0 ? null : classify(stderr));
 
-/** Follows a stream until canceled; if it ends, it restarts from the beginning. */
+/** Follows a stream until it is cancelled, restarting it from the beginning whenever it ends. */
 async function followPart(
   part: StreamPart<unknown>,
   { address, words, follow, signal, take }: StreamOptions,
@@ -105,32 +104,31 @@ async function followPart(
   }
 }
 
-/** The most calls at once; each costs a process. */
+/** Concurrency is limited because each call costs a process. */
 const callsAtOnce = 4;
-/** The interval for silent nodes. In ms. */
 const failedMs = 30_000;
 
-/** Rates need two readings, at least this far apart in ms. */
+/** A rate needs two readings that are at least this far apart. */
 export const apartMs = 2000;
 
-/** A part of the open tab. */
+/** Describes what to read for the open tab. */
 export interface WantedTab {
   readonly address: string;
   readonly parts: readonly WantedPart[];
-  /** The pause before it is read again, in ms; null: only on request. */
+  /** This is the delay between reads, or null to read again only on request. */
   readonly everyMs: number | null;
-  /** True if it shows rates: then its second reading comes early. */
+  /** If the tab shows rates, its second reading is taken early. */
   readonly hasRates?: boolean;
-  /** True if it is forgotten when the tab closes, because it contains secrets. */
+  /** If true, the data is discarded when the tab closes, because it contains secrets. */
   readonly forgets: boolean;
 }
 
-/** Reads what a tab of the node screen shows, only while it is shown. */
+/** Reads the data of a node screen's tab, but only while the tab is shown. */
 interface TabReader {
   readonly store: TabStore;
-  /** Reads these parts from now on; null: nothing. Reads in progress continue. */
+  /** Reads these parts from now on, or nothing if given null. Reads in progress continue. */
   want(wanted: WantedTab | null): void;
-  /** Reads it again, now. */
+  /** Reads the current tab again at once. */
   again(): void;
   stop(): void;
 }
@@ -159,14 +157,14 @@ export function createTabReader({ cluster, client, channel, now }: TabReaderOpti
     if (after !== before) store.setState(after, true);
   }
 
-  /** False if its Talos does not support it; the tab then says so. */
+  /** If the node's Talos does not support the part, this stores an error for the tab to show. */
   function isKnown(address: string, wanted: WantedPart): boolean {
     const why = whyUnknown(cluster.getState().nodes.byId[address], partOf(wanted.part));
     if (why !== null) take(address, wanted, { problem: why });
     return why === null;
   }
 
-  /** The answer of the node; null if canceled. */
+  /** Returns the node's response, or null if the read was cancelled. */
   async function ask(address: string, part: WantedPart, signal: AbortSignal) {
     const options = { signal, ...limitsOf(part.part) };
     const read = () => channel.askAll([address], (nodes, via) => client.readPart(part, nodes, via), options);
@@ -176,7 +174,7 @@ export function createTabReader({ cluster, client, channel, now }: TabReaderOpti
     return error ? { problem: error } : { value: reading.values.get(address) };
   }
 
-  /** @returns whether the node answered */
+  /** Returns true if the node responded. */
   async function readOne(address: string, part: WantedPart, signal: AbortSignal): Promise<boolean> {
     const told = await ask(address, part, signal);
     if (told === null) return false;
@@ -195,7 +193,7 @@ export function createTabReader({ cluster, client, channel, now }: TabReaderOpti
     });
   }
 
-  /** Reads everything once. @returns whether the node responds */
+  /** Reads every part once. Returns true if the node responds. */
   async function readAll({ address, parts }: WantedTab, isAgain: boolean, signal: AbortSignal) {
     const read = parts.filter((one) => partOf(one.part).kind === 'read' && isKnown(address, one));
     const due = isAgain ? read : dueParts(read, store.getState(), now());
@@ -204,7 +202,7 @@ export function createTabReader({ cluster, client, channel, now }: TabReaderOpti
     return due.length === 0 || told.some(Boolean);
   }
 
-  /** @param isAgain - the first look is at everything, also at what still holds */
+  /** With `isRefresh`, the first round also reads the parts whose values are still fresh. */
   async function poll(wanted: WantedTab, isAgain: boolean, signal: AbortSignal): Promise<void> {
     const { parts, everyMs } = wanted;
     if (!parts.some(({ part }) => partOf(part).kind === 'read')) return;

@@ -7,19 +7,19 @@ import type { NodeRecord } from '../../domain/node.ts';
 import type { Versions } from '../../talosctl/tabs/part.ts';
 import { type PartName, type PartValue, partOf, type WantedPart } from '../../talosctl/tabs/parts.ts';
 
-/** A part of the open node, as read. */
+/** Holds what has been read for one part of the open node. */
 export interface PartReading<T> {
   readonly loaded: Loaded<T>;
-  /** When the last answer came, in ms since the epoch; null before the first. */
+  /** This is the time of the last response, in ms since the epoch, or null before the first. */
   readonly at: number | null;
-  /** The answer before the last one: rates are made of two. null while there is none. */
+  /** This is the response before the last one, or null. A rate is computed from the two. */
   readonly previous: { readonly value: T; readonly at: number } | null;
 }
 
-/** The data of the node whose screen is open, or was open last. */
+/** Holds the data of the node whose screen is open, or was open last. */
 export interface TabsState {
   readonly address: string | null;
-  /** By `partKey`. */
+  /** The keys come from `getPartKey`. */
   readonly readings: Readonly<Record<string, PartReading<unknown>>>;
 }
 
@@ -40,11 +40,11 @@ export function readingOf<K extends PartName>(
   part: K,
   words: readonly string[] = [],
 ): PartReading<PartValue<K>> {
-  // What is kept under a part's name came from that part.
+  // The cast is safe, because a value stored under a part's key came from that part.
   return (readings[partKey({ part, words })] as PartReading<PartValue<K>> | undefined) ?? unread;
 }
 
-/** The most parts kept for one node; the oldest is dropped first. */
+/** At most this many parts are cached for a node, and the oldest is dropped first. */
 const mostReadings = 40;
 
 export type PartResult = { readonly value: unknown } | { readonly problem: Failure };
@@ -56,12 +56,12 @@ function next(before: PartReading<unknown>, result: PartResult, at: number): Par
     return loaded === before.loaded ? before : { ...before, loaded };
   }
   const loaded = withValue(before.loaded, result.value, at, isDeepStrictEqual);
-  // The same object, where nothing has changed: rates are made of the two answers that differ in time.
+  // The previous value is recorded even if it is unchanged, because a rate needs two points in time.
   const previous = before.at === null ? null : { value: lastValue(before.loaded), at: before.at };
   return { loaded, at, previous };
 }
 
-/** Stores a part of this node; ignores it if another node is open. */
+/** Stores a part's result, unless a different node is open by now. */
 export function withPart(state: TabsState, address: string, key: string, result: PartResult, at: number): TabsState {
   if (state.address !== address) return state;
   const { [key]: before = unread, ...others } = state.readings;
@@ -71,16 +71,13 @@ export function withPart(state: TabsState, address: string, key: string, result:
   return { ...state, readings: { ...Object.fromEntries(kept), [key]: after } };
 }
 
-/** Removes parts that must not be kept after their tab closes. */
 export function withoutParts(state: TabsState, keys: readonly string[]): TabsState {
   const left = Object.entries(state.readings).filter(([key]) => !keys.includes(key));
   if (left.length === Object.keys(state.readings).length) return state;
   return { ...state, readings: Object.fromEntries(left) };
 }
 
-/**
- * Why the node's Talos does not support the part; null if it does, or if unknown; then Talos itself refuses.
- */
+/** Returns an error if the node's Talos lacks the part. If its version is unknown, Talos itself will refuse. */
 export function whyUnknown(node: NodeRecord | undefined, { since, before }: Versions): Failure | null {
   const version = (node && lastValue(node.facts.version)?.talosVersion) ?? null;
   const unknown = (message: string): Failure => ({ kind: 'unimplemented', message, hint: null });
@@ -92,7 +89,7 @@ export function whyUnknown(node: NodeRecord | undefined, { since, before }: Vers
     : null;
 }
 
-/** The parts whose last value is outdated. @param now - in ms since the epoch */
+/** Returns the parts whose last value is outdated. `now` is in ms since the epoch. */
 export function dueParts(wanted: readonly WantedPart[], { readings }: TabsState, now: number): readonly WantedPart[] {
   return wanted.filter((one) => {
     const part = partOf(one.part);

@@ -27,37 +27,36 @@ export interface AskOptions extends Omit<ReadTabsOptions, 'signal'> {
   readonly readBoots: (address: string, options: Parameters<typeof readBoots>[2]) => ReturnType<typeof readBoots>;
 }
 
-/** Asks machines what they remember, and notes it. */
+/** Reads the history that machines keep of themselves, and records it as timeline notes. */
 export interface Asker {
-  /** Whether the log file of one of these nodes should be read now. */
+  /** Returns true if the log file of any of these nodes should be read now. */
   isLogDue(nodes: readonly NodeRecord[]): boolean;
-  /** Reads the log files that are due. @param bootedSince - skips machines that have run for longer */
+  /** Reads the log files that are due. Machines that booted before `bootedSince` are skipped. */
   readLogs(nodes: readonly NodeRecord[], signal: AbortSignal, bootedSince?: number): Promise<void>;
-  /** Reads what happened in the current boot. @param only - addresses; null: all */
+  /** Reads what happened in the current boot, on the addresses in `only`, or on all nodes if it is null. */
   readRecent(
     nodes: readonly NodeRecord[],
     only: ReadonlySet<string> | null,
     allowed: Allowed,
     signal: AbortSignal,
   ): Promise<void>;
-  /** What could not be read, and why. */
+  /** Describes what could not be read, and why. */
   missing(nodes: readonly NodeRecord[]): readonly string[];
 }
 
-/** In a larger cluster, logs are only read of machines that have rebooted or changed. */
+/** In a larger cluster, logs are read only from machines that have rebooted or changed. */
 const smallCluster = 30;
-/** Talos buffers its log for 15 s, so the file does not have a younger boot yet. In ms. */
+/** Talos buffers its log for 15 s, so a boot more recent than this is not in the file yet. */
 const bufferedMs = 20_000;
 const retryMs = 60_000;
 const mostTries = 3;
-/** Each costs a process. */
+/** This is limited because each service costs a process. */
 const mostServices = 6;
 
-/** What one round of questions works with. */
 interface Round extends ReadTabsOptions {
   readonly book: Notebook;
   readonly since: number;
-  /** Why something could not be read, by address. */
+  /** These maps hold the reason that a read failed, by address. */
   readonly problems: Readonly<Record<'log' | 'dmesg' | 'config', Map<string, string>>>;
 }
 
@@ -75,7 +74,7 @@ async function read<K extends PartName>(
   });
 }
 
-/** The kubelet keeps a log directory for each pod, so no kubeconfig is needed to name it. */
+/** The kubelet has a log directory for each pod, so the pod's name can be found without a kubeconfig. */
 async function noteKills(one: AskedMachine, kills: readonly MemoryKill[], round: Round): Promise<void> {
   const fresh = newKills(one, kills);
   const [pods] = fresh.some(({ podUid }) => podUid !== null) ? await read([one], 'list', ['/var/log/pods'], round) : [];
@@ -83,7 +82,7 @@ async function noteKills(one: AskedMachine, kills: readonly MemoryKill[], round:
   round.book.add(fresh.map((kill) => ({ ...kill, pod: podNameIn(directories, kill.podUid) })));
 }
 
-/** Those that have no kept log. One listing tells it of all, where reading takes two calls for each. */
+/** One directory listing covers all machines, whereas reading the log takes two calls for each. */
 async function withoutKeptLog(asked: readonly AskedMachine[], round: Round): Promise<readonly AskedMachine[]> {
   const keeping = asked.filter(({ boot }) => mayKeepBoots(boot.version));
   if (keeping.length < 2) return [];
@@ -144,10 +143,10 @@ function missingLinesOf(problems: Round['problems'], nodes: readonly NodeRecord[
   return nodes.length > smallCluster ? [...lines, large] : lines;
 }
 
-/** @param since - when a live view last watched; service failures before that are already noted */
+/** `since` is when a live view last watched. Service failures before that are already recorded. */
 export function createAsker(book: Notebook, options: AskOptions, since: number): Asker {
   const { now } = options;
-  /** The failed readings of log files, by address and boot. */
+  /** This counts the failed reads of log files, by address and boot. */
   const tries = new Map<string, { readonly count: number; readonly at: number }>();
   const problems = {
     log: new Map<string, string>(),

@@ -8,19 +8,19 @@ import { sanitizeLine, sanitizeMessage } from '../../text/sanitize.ts';
 import type { ClusterState } from '../cluster.ts';
 
 /**
- * Each program writes a file of its own and reads those of the others, so no lock is needed. A file has one note a line,
- * and is replaced atomically.
+ * Each process writes its own file and only reads those of the others, so no lock is needed. A file has one note per
+ * line, and is replaced atomically.
  */
 
 const mostFileBytes = 1_000_000;
 const mostFolderBytes = 4_000_000;
-/** Even the smallest file takes this much of a disk. */
+/** Even the smallest file takes up this much disk space. */
 const blockBytes = 4096;
 
 const text = z.string().transform((words) => sanitizeLine(words).slice(0, 500));
-/** Older versions stored messages with their secrets. */
+/** Messages are sanitised on reading, because older versions stored them with their secrets. */
 const message = z.string().transform(sanitizeMessage).pipe(text);
-/** Within what a `Date` can show. */
+/** The limit keeps times within the range of a `Date`. */
 const at = z.number().min(0).max(8e15);
 const machine = z.object({ id: text.nullable(), name: text, address: text });
 const pastBoot = z.object({
@@ -61,13 +61,13 @@ const noteSchema = z.discriminatedUnion('kind', [
   }),
 ]);
 
-/** Where the notes of a cluster are. Without a CA, as with Omni, only its context tells it from others. */
+/** A cluster without a CA, as with Omni, can be identified only by its context name. */
 export const timelineFolder = (
   stateFolder: string,
   { clusterKey, context }: Pick<ClusterState, 'clusterKey' | 'context'>,
 ): string => path.join(stateFolder, 'timeline', clusterKey ?? `context-${hash(context).toString(16)}`);
 
-/** Writes the newest notes that fit. @throws what the file system says */
+/** Writes the newest notes that fit in a file. File system errors are thrown. */
 export function writeNotes(folder: string, name: string, notes: readonly TimelineNote[]): void {
   let room = mostFileBytes;
   const lines = notes
@@ -87,7 +87,7 @@ export interface NoteFile {
   readonly notes: readonly TimelineNote[];
 }
 
-/** Another program may remove a file at any time, and a damaged one must not cost the others. */
+/** Another process may remove a file at any time, and a damaged file must not affect the others. */
 function orNothing<T>(read: () => readonly T[]): readonly T[] {
   try {
     return read();
@@ -102,9 +102,8 @@ const notesIn = (file: string): readonly TimelineNote[] =>
   );
 
 /**
- * Reads the files of other programs, oldest first, and removes those that are too old or no longer fit.
- *
- * @param before - the last result; files that have not changed since are not read again
+ * Reads the files of other processes, oldest first, and deletes those that are too old or no longer fit. `before` is
+ * the previous result, which is reused for files that have not changed.
  */
 export function readNoteFiles(
   folder: string,

@@ -4,21 +4,21 @@ import { lastMomentOf, noteKey, type TimelineNote, timelineMs } from '../../doma
 import { whyFailed } from '../../text/file-words.ts';
 import { type NoteFile, readNoteFiles, writeNotes } from './note-files.ts';
 
-/** The notes of one cluster: those of this program, and those of the others. */
+/** Holds the notes of one cluster, from this process and from others. */
 export interface Notebook {
   all(): readonly TimelineNote[];
-  /** @returns whether any of them was new */
+  /** Returns true if any of the notes was new. */
   add(notes: readonly TimelineNote[]): boolean;
-  /** Reads what other programs have written since. */
+  /** Reads what other processes have written since the last load. */
   reload(): void;
-  /** @returns why the notes cannot be saved; null if they are */
+  /** Returns the reason the notes cannot be saved, or null on success. */
   save(): string | null;
 }
 
-/** A note that still holds is copied from a file this old, so that it does not expire with that file. In ms. */
+/** A note that is still valid is copied out of a file this old, so that it does not expire with the file. */
 const renewMs = 24 * 60 * 60_000;
 
-/** These describe a state, which may be older than the timeline. */
+/** These notes describe a state, so they are retained even when older than the timeline. */
 const standing: readonly TimelineNote['kind'][] = ['boot', 'log', 'kubelet', 'leader', 'members'];
 
 export function openNotebook(folder: string, now: () => number): Notebook {

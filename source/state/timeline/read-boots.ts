@@ -5,16 +5,16 @@ import type { Channel } from '../channel.ts';
 import { type KeptLogProblem, readKeptLog } from '../logs/kept-log.ts';
 
 interface BootsOptions {
-  /** E.g. "v1.13.1"; null if it is unknown. */
+  /** This is a version such as "v1.13.1", or null if it is unknown. */
   readonly talosVersion: string | null;
   readonly signal: AbortSignal;
-  /** How far back boots are wanted, in ms since the epoch; by default to the one before the current one. */
+  /** Boots are read back to this time, in ms since the epoch. The default goes back to the previous boot. */
   readonly since?: number;
 }
 
 export const mayKeepBoots = (talosVersion: string | null): boolean => isFrom('1.12', talosVersion) !== false;
 
-/** The boots that a machine remembers, oldest first. The last one is the current one. */
+/** Returns the boots in a machine's saved kernel log, oldest first. The last one is the current boot. */
 export async function readBoots(
   follow: Channel['follow'],
   address: string,

@@ -21,33 +21,32 @@ import { openNotebook } from './notebook.ts';
 
 export interface RecorderOptions extends AskOptions {
   readonly cluster: ClusterStore;
-  /** See `timelineFolder`. */
+  /** See `getTimelineFolder`. */
   readonly folder: string;
-  /** The addresses that this program is limited to; missing: it sees the whole cluster. */
+  /** This process is limited to these addresses. If absent, it sees the whole cluster. */
   readonly only?: readonly string[];
-  /** From the audit log. */
+  /** Reads the past changes from the audit log. */
   readonly readChanges: () => readonly PastChange[];
 }
 
-/** Keeps the timeline of one cluster. It does nothing, and reads no file, until it is used. */
+/** Records the timeline of one cluster. It does nothing, and reads no file, until it is used. */
 export interface Recorder {
   readonly store: Pick<StoreApi<Timeline>, 'getState' | 'subscribe'>;
-  /** Follows the live view until `stop`, and notes that somebody watched. */
+  /** Follows the live view until `stop`, and records that the cluster was being watched. */
   keepUp(): void;
-  /** Asks the machines again for what the live view does not show. */
+  /** Reads the machines again for the history that the live view does not show. */
   again(): void;
-  /** Looks once, for a command. */
+  /** Reads the timeline once, for a CLI command. */
   read(signal: AbortSignal): Promise<Timeline>;
-  /** For the doctor: see `unexpectedBoots`. Reads the log files that are due, of machines that booted since then. */
+  /** Returns `unexpectedBoots` for the doctor, after reading the due logs of machines booted after `since`. */
   readStops(since: number, signal: AbortSignal): Promise<ReadonlyMap<string, readonly KnownBoot[]>>;
   stop(): void;
 }
 
 export const noTimeline: Timeline = { entries: [], lastLookedAt: null, missing: [], isReading: true };
 
-/** Changes within this time are looked at together, in ms. */
 const gatherMs = 1000;
-/** The machines are asked after this long even if some node has neither responded nor failed, in ms. */
+/** The history is read after this long, even if some node has neither responded nor failed. */
 const patienceMs = 15_000;
 
 const sightOf = (state: ClusterState, at: number): ClusterMoment => ({
@@ -60,8 +59,8 @@ const sightOf = (state: ClusterState, at: number): ClusterMoment => ({
 });
 
 /**
- * The addresses of nodes that may have had a memory kill or a new configuration. Polling for those would cost processes,
- * so a change of health, a boot and a drop in used memory count as hints.
+ * Returns the addresses of nodes that may have had a memory kill or a new configuration. Polling for those would cost
+ * processes, so a change of health, a boot and a drop in used memory serve as hints.
  */
 function withNews(state: ClusterState, before: ClusterState): readonly string[] {
   if (state.nodes === before.nodes) return [];
@@ -74,7 +73,7 @@ function withNews(state: ClusterState, before: ClusterState): readonly string[] 
   });
 }
 
-/** The notes, and the timeline that follows from them. */
+/** Opens the notes, and derives the timeline from them. */
 function openRecord(options: RecorderOptions, store: StoreApi<Timeline>) {
   const { cluster, now, only } = options;
   const book = openNotebook(options.folder, now);
@@ -82,7 +81,7 @@ function openRecord(options: RecorderOptions, store: StoreApi<Timeline>) {
   const ends = notesOf(known(), 'watch').map(({ until }) => Math.min(until, now()));
   const lastLookedAt = ends.length === 0 ? null : Math.max(...ends);
   const asker = createAsker(book, options, lastLookedAt ?? 0);
-  /** So that the doctor and the live view never read the same file. */
+  /** The reads take turns, so that the doctor and the live view never read the same file twice. */
   const inTurn = pLimit(1);
   let watching: Watching | null = null;
   const nodes = () => selectNodes(cluster.getState().nodes);
@@ -93,14 +92,14 @@ function openRecord(options: RecorderOptions, store: StoreApi<Timeline>) {
     now: watching?.watch.until ?? now(),
   });
 
-  /** @returns whether anything but the time has changed */
+  /** Returns true if anything other than the time has changed. */
   function look(isLive: boolean): boolean {
     const sight = sightOf(cluster.getState(), now());
     const { ended, watching: next } = watchSpells(watching, sight);
     const hasChanged =
       ended.length > 0 || next.open.size !== watching?.open.size || next.watch.at !== watching.watch.at;
     watching = next;
-    // A command sees one moment, which says nothing about the time around it.
+    // A CLI command records no period, because one moment says nothing about the time around it.
     if (isLive) book.add([{ ...next.watch, ...(only && { only }) }, ...next.open.values(), ...ended]);
     return book.add(standingFacts(sight, book.all())) || hasChanged;
   }
@@ -135,12 +134,12 @@ function openRecord(options: RecorderOptions, store: StoreApi<Timeline>) {
 
 type OpenRecord = ReturnType<typeof openRecord>;
 
-/** Follows the live view. Nothing is read or written before the first look, which comes after the first picture. */
+/** No file is read or written until the first tick, which comes after the first frame is drawn. */
 function followLive({ cluster, now }: RecorderOptions, record: () => OpenRecord) {
   const running = new AbortController();
   const startedAt = now();
   let timer: NodeJS.Timeout | undefined;
-  /** The addresses that should be asked what happened in their current boot; null: all. */
+  /** The current boot's history should be read from these addresses, or from all nodes if this is null. */
   let wanted: Set<string> | null = null;
   let askedAt = 0;
   let publishedAt: number | null = null;

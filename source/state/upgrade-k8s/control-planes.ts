@@ -11,7 +11,7 @@ import { selectMembers } from '../selectors.ts';
 import type { ClusterStore } from '../store.ts';
 
 const readMs = 20_000;
-/** A server that has lost etcd takes some seconds to say so. */
+/** An API server that has lost etcd takes some seconds to report it. */
 const readyzMs = 8000;
 /** A firewall that drops packets must not delay every check. This applies until the server has responded once. */
 const firstConnectMs = 3000;
@@ -26,27 +26,27 @@ export interface ControlPlanesOptions {
     server: { readonly host: string; readonly port: number },
     limits: { readonly signal: AbortSignal; readonly timeoutMs: number; readonly connectMs?: number },
   ) => Promise<Readyz>;
-  /** In ms since the epoch. */
+  /** Returns the time in ms since the epoch. */
   readonly now: () => number;
 }
 
 type Pods = readonly StaticPod[] | undefined;
 
-/** Reads static pods, and asks API servers whether they serve. It remembers which of them this computer reaches. */
+/** Reads static pods and checks whether API servers serve. It remembers which ones this computer can reach. */
 export interface ControlPlanes {
-  /** undefined if they cannot be read. */
+  /** Returns undefined if the pods cannot be read. */
   readonly podsOf: (address: string, signal: AbortSignal) => Promise<Pods>;
-  /** @param pods - of the same node; they decide if the server cannot be asked */
+  /** `pods` are the same node's static pods, which decide the state if the server cannot be reached. */
   readonly serverOf: (address: string, pods: Pods, signal: AbortSignal) => Promise<ApiServerState>;
-  /** With a fixed list of nodes, etcd still tells of the others. */
+  /** Reads every control plane. Even with a fixed node list, etcd's member list reveals the others. */
   readonly readAll: (signal: AbortSignal) => Promise<readonly ControlPlaneNow[]>;
-  /** The same, reduced to whether each API server serves. */
+  /** Works like `readAll`, but returns only whether each API server is serving. */
   readonly readServers: (signal: AbortSignal) => Promise<readonly ApiServer[]>;
 }
 
 export function createControlPlanes(options: ControlPlanesOptions): ControlPlanes {
   const { cluster, client, feed, survey, askReadyz, now } = options;
-  /** As "address port". */
+  /** Each entry has the form "address port". */
   const responded = new Set<string>();
   const ports = new Map<string, number>();
   let kubeconfig: string | null = null;
@@ -79,7 +79,7 @@ export function createControlPlanes(options: ControlPlanesOptions): ControlPlane
         ...(!responded.has(`${address} ${port}`) && { connectMs: firstConnectMs }),
       },
     );
-    // Its certificate may have expired, or the cluster may have another CA now.
+    // The kubeconfig is dropped on failure, because its certificate may have expired or the CA changed.
     kubeconfig = readyz.kind === 'unasked' ? null : read.value;
     if (readyz.kind === 'serving' || readyz.kind === 'failing') responded.add(`${address} ${port}`);
     return readyz;
@@ -90,7 +90,7 @@ export function createControlPlanes(options: ControlPlanesOptions): ControlPlane
     let port = known ?? (await readPort(address, signal));
     let readyz = await ask(address, port, signal);
     if (readyz.kind === 'silent' && known !== undefined) {
-      // A new configuration may have moved it.
+      // A new configuration may have changed the port.
       port = await readPort(address, signal);
       if (port !== known) readyz = await ask(address, port, signal);
     }

@@ -7,15 +7,15 @@ import { type ReadTabsOptions, readTabs } from '../tabs/read-tabs.ts';
 import { readingOf } from '../tabs/tab-store.ts';
 
 interface Deployed {
-  /** The image of kube-proxy that runs on each node, by address. */
+  /** This holds the kube-proxy image that runs on each node, by address. */
   readonly proxies: ReadonlyMap<string, string>;
-  /** What runs in an older version than Talos brings, e.g. "CoreDNS v1.12.4 → v1.14.6". */
+  /** These components run an older version than Talos ships, as in "CoreDNS v1.12.4 → v1.14.6". */
   readonly older: readonly string[];
 }
 
 const manifests = { part: 'derived', words: ['bootstrapmanifestsconfigs'] } as const;
 
-/** What runs of the manifests that Talos applies: it creates what is missing, and updates nothing. */
+/** Reads which images of Talos's manifests are running. Talos creates missing objects but never updates them. */
 export async function readDeployed(cluster: ClusterStore, options: ReadTabsOptions): Promise<Deployed> {
   const nodes = selectNodes(cluster.getState().nodes);
   const planes = nodes.filter((node) => roleOfNode(node) === 'controlplane');

@@ -2,16 +2,16 @@ import { createStore } from 'zustand/vanilla';
 import type { ManifestsEnd, ManifestsGuide, ManifestsProgress } from '../../domain/upgrade-k8s/manifests-guide.ts';
 import { AppError } from '../../text/errors.ts';
 
-/** The update of the manifests that Talos deploys. */
+/** Drives the update of the manifests that Talos deploys. */
 export interface ManifestsSource {
   getState(): ManifestsProgress;
   subscribe(listener: () => void): () => void;
-  /** Checks whether an update is due and asks, unless one is in progress. */
+  /** Checks whether an update is due and asks the user, unless an update is already in progress. */
   start(): void;
   answer(isAgreed: boolean): void;
 }
 
-/** Keeps what an update of the manifests says and asks, for a page. It continues while that page is closed. */
+/** Stores the messages and questions of a manifests update for a page. It continues while the page is closed. */
 export function createManifestsSource(
   offer: (guide: ManifestsGuide) => Promise<ManifestsEnd>,
   now: () => number,
@@ -55,7 +55,7 @@ export function createManifestsSource(
       const resolve = respond;
       if (resolve === null) return;
       respond = null;
-      // The preview says what would happen, which misleads once the update has begun.
+      // The preview is cleared because it says what would happen, which misleads once the update has started.
       if (isAgreed && store.getState().question?.key === 'update manifests') store.setState({ lines: [] });
       store.setState({ question: null, work: work('checking the control planes') });
       resolve(isAgreed);

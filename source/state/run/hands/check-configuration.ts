@@ -25,10 +25,10 @@ import { observe } from './observe.ts';
 import type { PodWatch } from './pod-watch.ts';
 import { inputNow } from './read.ts';
 
-/** For what Talos derived from a configuration, and for the node's own check. */
+/** This applies to reading the derived resources, and to the node's own validation. */
 const readMs = 30_000;
 
-/** A node before its trial, so that what changes by itself is known. */
+/** A node is read twice before its trial, to find out which values change by themselves. */
 interface Baseline {
   readonly types: readonly string[];
   readonly derived: readonly [Derived, Derived] | null;
@@ -36,11 +36,11 @@ interface Baseline {
 }
 
 export interface ConfigurationChecks {
-  /** Before a new configuration is applied: the node itself checks it, too. */
+  /** Runs before a new configuration is applied. The node itself validates the configuration too. */
   readonly beforeApply: ConfigurationCheck;
-  /** During its trial: what has changed, and whether the node is well. */
+  /** Runs during the trial, to find out what has changed and whether the node is healthy. */
   readonly beforeKeep: ConfigurationCheck;
-  /** As `beforeApply` found them. */
+  /** Returns the paths that `beforeApply` found to be changed. */
   readonly changedPlaces: (node: RunNode) => readonly string[];
 }
 
@@ -59,11 +59,11 @@ export function createConfigurationChecks(
   watch: PodWatch,
 ): ConfigurationChecks {
   const { client, configurations } = options;
-  /** By address. After a restart of this program there is none. */
+  /** Baselines are stored by address, and are lost when talos-tui restarts. */
   const baselines = new Map<string, Baseline>();
   const places = new Map<string, readonly string[]>();
 
-  /** Before an image or a static pod changes. */
+  /** Runs the extra checks that are needed before an image or a static pod changes. */
   async function checkPods(
     upgrade: KubernetesUpgrade | undefined,
     pods: ChangedPods,
@@ -76,13 +76,13 @@ export function createConfigurationChecks(
     const all = upgrade || pods.includes('control plane') ? await planes.readAll(signal) : [];
     await watch.noteBefore(node, all.find(({ address }) => address === node.address)?.server, signal);
     if (upgrade) return { blocked: await whyNoStep(options, upgrade, { node, all }, tell, signal), warnings: [] };
-    // The change may be what the others need, too, so the user decides.
+    // This is only a warning, because the other nodes may need the same change.
     const down = othersDown(all, node);
     const restart = `this may restart the API server of ${node.name} while the one on ${listed(down)} is not serving`;
     return { blocked: [], warnings: down.length > 0 ? [restart] : [] };
   }
 
-  /** The node checks it in this mode only: any other would end somebody else's trial. */
+  /** The node validates in one mode only, because any other mode would end somebody else's trial. */
   function whyRefused({ address }: RunNode, via: Via): Promise<string | null> {
     return client.checkConfiguration(address, configurations.textFor(address) ?? '', via);
   }
@@ -131,7 +131,7 @@ export function createConfigurationChecks(
       const changes = await changesSince(options, baseline, node, via);
       const ailments = ailmentsIn(state, node, seen).filter((one) => !baseline?.ailments.includes(one));
       const worse = [...new Set([...ailments, ...(seen.lacks ?? [])])];
-      // Nobody is asked about a new Kubernetes: it is looked at again until it runs well, or reverts.
+      // The user is not asked during a Kubernetes upgrade: the node is rechecked until it is healthy or reverts.
       const isAsked = upgradeIn(taskAt(state.plan, state.at)) === null;
       if (!isAsked && worse.length > 0) return blockedBy(worse.join('; '));
       return {
@@ -153,7 +153,7 @@ function ailmentsIn({ nodes, at }: RunState, { role }: RunNode, seen: Observatio
   return ailmentsOf(nodes[at]?.before ?? { cordoned: seen.cordoned }, { isMember: role === 'controlplane' }, seen);
 }
 
-/** Why there is no configuration to apply, with what to do. */
+/** Explains why there is no configuration to apply, and adds the remedy if there is one. */
 function whyNone(made: NotReady): string {
   if (!('reason' in made)) return 'still reading';
   const remedy = 'remedy' in made ? made.remedy : null;
@@ -163,7 +163,7 @@ function whyNone(made: NotReady): string {
 const withPods = (replacement: Replacement, pods: ChangedPods): Replacement =>
   pods.length > 0 ? { ...replacement, pods } : replacement;
 
-/** What is confirmed, with what the step is about. */
+/** Adds the new configuration to the details that the user confirms. */
 function withConfiguration(found: Asked, configuration: Replacement, upgrade?: KubernetesUpgrade): Asked {
   const evicted = isDrainedFor(upgrade) ? ['Its pods are evicted first. It is uncordoned afterwards.'] : [];
   return { ...found, does: [...evicted, ...found.does], before: { ...found.before, configuration } };
@@ -179,13 +179,13 @@ function typesFor(
   return derivedTypes(differences, version?.talosVersion ?? null);
 }
 
-/** @param changes - null if they could not be compared */
+/** `changes` is null if the states could not be compared. */
 function doesOf(changes: readonly string[] | null): readonly string[] {
   if (changes === null) return ['Its effects could not be compared with the previous state.'];
   return changes.length === 0 ? ['Talos reports no resulting change.'] : [changesWords, ...changes];
 }
 
-/** null if it cannot be read. */
+/** Returns null if the resources cannot be read. */
 async function readDerived(
   { client }: HandsOptions,
   types: readonly string[],
@@ -196,7 +196,7 @@ async function readDerived(
   return 'problem' in found ? null : found;
 }
 
-/** null if they cannot be compared. */
+/** Returns null if the current state cannot be compared with the baseline. */
 async function changesSince(
   options: HandsOptions,
   baseline: Baseline | undefined,

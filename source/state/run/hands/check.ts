@@ -19,7 +19,7 @@ const bootIdMs = 30_000;
 
 export const blockedBy = (reason: string): CheckResult => ({ blocked: [reason], found: null, checks: [] });
 
-/** True where it is not there as far as is known: it was not pulled, or Talos has removed it as one that it does not use. */
+/** The image is missing if its pull did not succeed, or if Talos has since removed it as unused. */
 function isImageWanted({ surveyStore }: HandsOptions, { address, image }: RunNode): boolean {
   const survey = surveyStore.getState();
   const entry = survey.pulls[address];
@@ -28,7 +28,6 @@ function isImageWanted({ surveyStore }: HandsOptions, { address, image }: RunNod
   return images !== null && image !== null && !images.includes(image);
 }
 
-/** The boot id of the kernel; or why it is unknown. */
 async function bootIdOf(
   { feed, client }: HandsOptions,
   { address }: RunNode,
@@ -54,10 +53,10 @@ async function readDefaultVersion(
   updateSurvey(surveyStore, (survey) => withFact(survey, 'defaultVersion', results, now()));
 }
 
-/** Reading changes nothing, so a timeout pauses the run only if it repeats. */
+/** Reads have no side effects, so a timeout pauses the run only if it repeats. */
 const maxReadAttempts = 3;
 
-/** Reads the data for checking a step. @returns why that failed; null if it worked. */
+/** Reads the data needed to check a step. Returns an error message, or null on success. */
 async function readFor(
   options: HandsOptions,
   node: RunNode,
@@ -73,29 +72,28 @@ async function readFor(
   }
   if (unread !== null) return unread;
   if (action !== 'upgrade') {
-    // Listing every pod takes long in a large cluster, and a node that stays up keeps its pods.
+    // Pods are listed only if the node goes down, because listing them is slow in a large cluster.
     const ofPods = actions[action].takesDown ? (['kubernetes'] as const) : [];
     await refreshSurvey(options, [...ofPods, ...(node.role === 'worker' ? [] : (['apiServers'] as const))], signal);
   }
   if (action === 'rollback') {
-    // The previous Talos must know all that is in its configuration.
+    // The configuration is needed to check that the previous Talos version supports all of it.
     const isRead = (survey: Survey): boolean => surveyOf(survey, node.address).configuration.status !== 'loading';
     return awaitKubernetes(options, signal, (survey) => isAsked(survey) && isRead(survey));
   }
-  // An unhealthy node does not wait for an upgrade preflight, which may take a minute.
+  // Repairing an unhealthy node should not wait for the upgrade preflight, which may take a minute.
   if (action !== 'upgrade') return awaitKubernetes(options, signal);
   tell('refreshing the data for the plan');
   const unsurveyed = await readSurvey(options, signal);
   if (unsurveyed !== null) return unsurveyed;
   if (isImageWanted(options, node) && !options.cluster.getState().readOnly) {
     tell(`pulling the image on ${node.name}`);
-    // What goes wrong with it is what the check of the images finds.
+    // Pull errors are ignored here, because the image check reports them.
     await pullImages(options, [node], { isAgain: true, tell: () => {}, signal });
   }
   return null;
 }
 
-/** The preflight for one node, from values that were read after it was begun. */
 export async function check(
   options: HandsOptions,
   given: RunState,
@@ -106,7 +104,7 @@ export async function check(
 ): Promise<CheckResult> {
   const unread = await readFor(options, planned, action, tell, signal);
   if (unread !== null) return blockedBy(unread);
-  // What was read may have shown that its address was a virtual IP, or that it has a new one.
+  // The fresh data may show that the node's address was a virtual IP, or that it has a new address.
   const known = selectNodes(options.cluster.getState().nodes);
   const [state, node] = [runNow(given, known), nodeNow(planned, known)];
   const [boot] = await Promise.all([
@@ -127,7 +125,7 @@ export async function check(
   return { ...rechecked, blocked, found: told };
 }
 
-/** The result with a command that can only reach this machine. */
+/** Returns the result with a command that can reach only this machine. */
 export async function aimed(
   options: HandsOptions,
   node: RunNode,
@@ -138,12 +136,11 @@ export async function aimed(
   if (found === null || blocked.length > 0) return result;
   const aim = await aimCommand(options, found.command, node, signal);
   if ('problem' in aim) return { ...result, blocked: [aim.problem] };
-  // The plan may name it by an address that it does not keep.
+  // The plan may name the node by an address that the node does not keep.
   const isAimed = found.command.node === node.address;
   return { ...result, found: { ...found, command: aim.command, ...(isAimed && { isAimed }) } };
 }
 
-/** See Hands. */
 export async function whyOtherMachine(
   options: HandsOptions,
   node: RunNode,

@@ -15,7 +15,6 @@ import { notWanted } from './read.ts';
 const apiMs = 20_000;
 const programMs = 30_000;
 
-/** The node's name in Kubernetes, from Talos or Kubernetes; null if unknown. */
 export function nameInKubernetes({ cluster, surveyStore }: HandsOptions, { address }: RunNode): string | null {
   const record = cluster.getState().nodes.byId[address];
   if (!record) return null;
@@ -24,13 +23,13 @@ export function nameInKubernetes({ cluster, surveyStore }: HandsOptions, { addre
   return own ?? report?.nodes.find(({ name }) => name === nodeName(record))?.name ?? null;
 }
 
-/** The control planes to ask for the kubeconfig: the node itself last. */
+/** Lists the control planes that can provide the kubeconfig, with the node itself last. */
 function tellersFor({ cluster }: HandsOptions, { address }: RunNode): readonly string[] {
   const tellers = controlPlaneTellers(cluster.getState()) ?? [];
   return [...tellers.filter((one) => one !== address), ...tellers.filter((one) => one === address)];
 }
 
-/** How the kubeconfig is asked for goes by the version of talosctl. */
+/** The command that fetches the kubeconfig depends on the talosctl version. */
 async function whenProgramIsKnown(
   { survey, surveyStore }: Pick<HandsOptions, 'survey' | 'surveyStore'>,
   signal: AbortSignal,
@@ -61,7 +60,7 @@ async function change(
   try {
     options.note({ ...entry, outcome: failure?.message ?? 'done' });
   } catch {
-    // The start is recorded; the cluster shows the result.
+    // The start is already in the audit log, and the cluster itself shows the result.
   }
   if (failure !== null) throw failure;
 }
@@ -71,7 +70,7 @@ function appErrorOf(error: unknown): AppError {
   throw error;
 }
 
-/** Cordons or uncordons. @returns why that failed, with the command to do it by hand; null if it worked. */
+/** Returns null on success, or an error message that includes the equivalent kubectl command. */
 export async function setCordon(
   options: HandsOptions,
   node: RunNode,
@@ -95,10 +94,10 @@ export async function setCordon(
 }
 
 const nodesPerCall = 50;
-/** The report waits for it. */
+/** This is short because the run's report waits for the list. */
 const callMs = 10_000;
 
-/** The nodes that are cordoned, asked now; one that does not answer counts as it was last seen. */
+/** Reads which nodes are cordoned now. For a node that does not respond, the last known state is used. */
 export async function listCordons(
   { client, feed, cluster }: HandsOptions,
   signal: AbortSignal,

@@ -28,10 +28,10 @@ import { prepare } from './prepare.ts';
 import { watchCluster } from './watch-cluster.ts';
 import { createWorkloadWatch } from './workloads.ts';
 
-/** A machine configuration is long. */
+/** Batches are small because a machine configuration is long. */
 const nodesPerCall = 10;
 
-/** The installer image in each configuration, by the address in the plan; null: it names none. A node that was not read is left out. */
+/** The result is keyed by each node's address in the plan, which may differ from its current address. */
 async function installImages(
   { client, feed, cluster }: HandsOptions,
   { nodes }: RunPlan,
@@ -54,7 +54,6 @@ async function installImages(
   return images;
 }
 
-/** Collects a support bundle of a node. @returns a sentence about where it is, or why there is none. */
 async function collectSupport(
   { client, feed, surveyStore, supportFolder, now }: HandsOptions,
   { address, name }: RunNode,
@@ -71,13 +70,13 @@ async function collectSupport(
   return `the support bundle of ${name} is in ${file}${lacks}`;
 }
 
-/** What a run does in the cluster, with talosctl, the Kubernetes API and the gate command. */
+/** Creates the handlers that act through talosctl, the Kubernetes API and the gate command. */
 export function createHands(given: Omit<HandsOptions, 'runGate'> & Partial<Pick<HandsOptions, 'runGate'>>): Hands {
   const options: HandsOptions = { runGate, ...given };
   const planes = createControlPlanes(options);
   const watch = createPodWatch(options, planes);
   const { beforeApply, beforeKeep, changedPlaces } = createConfigurationChecks(options, planes, watch);
-  /** Actions whose check is not about a node that goes down. */
+  /** These actions have their own checks, because they do not take a node down. */
   const ownChecks: { readonly [Name in Action]?: ConfigurationCheck } = {
     apply: beforeApply,
     keep: beforeKeep,
@@ -85,11 +84,11 @@ export function createHands(given: Omit<HandsOptions, 'runGate'> & Partial<Pick<
   const readKubernetes = createKubernetesReader(options);
   const workloads = createWorkloadWatch(options, planes, readKubernetes);
   const { completeCheck, ...judge } = createClusterJudge(options, planes, workloads);
-  // A machine that returns with a new address is found there.
+  // These helpers follow a machine that has come back with a new address.
   const nodes = () => selectNodes(options.cluster.getState().nodes);
   const now = (run: RunState): RunState => runNow(run, nodes());
   const at = (node: RunNode): RunNode => nodeNow(node, nodes());
-  /** Of the machine that the command goes to: the address in the plan may lead to another one by now. */
+  /** Reads from the command's target, because the address in the plan may lead to another machine by now. */
   async function digestsNow({ nodes: own, at: index, step }: RunState, node: RunNode, signal: AbortSignal) {
     const replacement = own[index]?.before?.configuration;
     if (!replacement) return null;

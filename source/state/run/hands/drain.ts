@@ -17,25 +17,23 @@ import { notWanted } from './read.ts';
 const waitMs = volumeWaitMinutes * 60_000;
 const mostNamed = 3;
 
-/** One drain of one node. */
 interface Job extends DrainProgress {
   readonly options: HandsOptions;
   readonly node: RunNode;
-  /** Its name in Kubernetes. */
+  /** This is the node's name in Kubernetes. */
   readonly name: string;
   readonly signal: AbortSignal;
 }
 
-/** The step continues although something is not as it should be: the screen and the audit log say so. */
+/** Reports a problem on the screen and in the audit log, without stopping the step. */
 function proceedDespite({ options, node, name, warn }: Job, problem: string): void {
   warn(problem);
   options.note({ node: node.address, what: ['drain', name], outcome: `continued: ${problem}` });
 }
 
 /**
- * Waits until nothing is left, or the time is up. What cannot be read counts as left.
- *
- * @param goal - e.g. "volumes to detach"
+ * Polls until `read` returns nothing or the time is up. A failed read counts as a remaining item. `goal` completes
+ * "waiting for", as in "volumes to detach".
  */
 async function waitFor(
   job: Job,
@@ -69,7 +67,7 @@ async function waitFor(
 const awaitBackups = (job: Job): Promise<void> =>
   waitFor(job, 'backups to finish', async (kubeconfig, limits) =>
     (await job.options.readStorage(kubeconfig, limits))
-      // The wait before the step has dealt with a system that cannot be read.
+      // An unreadable storage system is skipped, because the wait before the step has already handled it.
       .flatMap((reading) => ('state' in reading ? reading.state.busy : []))
       .filter(({ node }) => node === null || node === job.name)
       .map(({ subject }) => subject),
@@ -78,7 +76,7 @@ const awaitBackups = (job: Job): Promise<void> =>
 const awaitVolumes = (job: Job): Promise<void> =>
   waitFor(job, 'volumes to detach', (kubeconfig, limits) => job.options.listDetaching(kubeconfig, job.name, limits));
 
-/** @returns why pods are left; null if none is */
+/** Returns the reason that pods remain, or null if all were evicted. */
 async function evictAll(job: Job, seconds: number, keepsUnmanaged: boolean): Promise<string | null> {
   const { options, node, name, tell, signal } = job;
   const report = lastValue(options.surveyStore.getState().cluster.kubernetes);
@@ -93,7 +91,6 @@ async function evictAll(job: Job, seconds: number, keepsUnmanaged: boolean): Pro
   return end.kind === 'taken' ? null : `${node.name}: ${end.words}`;
 }
 
-/** See Hands. */
 export async function drain(
   options: HandsOptions,
   state: RunState,

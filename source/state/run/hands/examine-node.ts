@@ -8,7 +8,7 @@ import { selectEtcd } from '../../selectors.ts';
 import { readTabs } from '../../tabs/read-tabs.ts';
 import type { HandsOptions } from '../hands.ts';
 
-/** Reads the kernel log, the volumes and the links of one node for the doctor's rules; null if the node is unknown. */
+/** Reads a node's kernel log, volumes and links for the doctor's rules. Returns null for an unknown node. */
 export async function examineNode(
   { cluster, client, feed, now }: Pick<HandsOptions, 'cluster' | 'client' | 'feed' | 'now'>,
   address: string,

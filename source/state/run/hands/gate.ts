@@ -6,13 +6,11 @@ import { pause } from '../../pause.ts';
 import type { HandsOptions, Tell } from '../hands.ts';
 import { notWanted } from './read.ts';
 
-/** Of one try. */
 const timeLimitMs = 10 * 60_000;
 const betweenTriesMs = 15_000;
-/** Of its last words, in characters. */
+/** The command's last line of output is truncated to this many characters. */
 const longestWords = 200;
 
-/** Its last line, sanitised. */
 function lastWords(output: string): string {
   const last =
     output
@@ -23,7 +21,7 @@ function lastWords(output: string): string {
   return words === '' ? '' : `: ${words}`;
 }
 
-/** Why it blocks the run; null if it does not. */
+/** Returns null if the gate command passed. */
 function reasonOf(end: GateEnd): string | null {
   switch (end.kind) {
     case 'aborted':
@@ -74,7 +72,6 @@ async function tryUntilPassed(
   return `the gate command failed ${tries === 1 ? 'once' : `${tries} times`}: ${last}`;
 }
 
-/** Waits, then runs the gate command until it exits 0. @returns why it did not; null if it did. */
 export async function gate(
   options: HandsOptions,
   plan: RunPlan,

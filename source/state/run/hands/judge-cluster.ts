@@ -18,14 +18,14 @@ import { nameInKubernetes } from './cordon.ts';
 import { inputNow, refreshSurvey } from './read.ts';
 import type { WorkloadWatch } from './workloads.ts';
 
-/** A controller manager restarts when it loses its lease, e.g. in an etcd election. It is back within this time. */
+/** These retries outlast the restart of a controller manager that lost its lease, e.g. in an etcd election. */
 const regressionTries = { count: 6, pauseMs: 5000 };
 
 const regressionRemedy = 'repair that and continue, or abort the run and roll that node back';
 
-/** Judges the rest of the cluster: before a node goes down, and after the last one. */
+/** Checks the rest of the cluster before a node goes down, and after the last node. */
 interface ClusterJudge extends Pick<Hands, 'whyNoRestart' | 'findRegressions' | 'findNewProblems'> {
-  /** Adds to the check of a node how it is drained, what runs on it, and which overrides have ended. */
+  /** Extends a node's check with how it is drained, what runs on it, and which overrides have ended. */
   readonly completeCheck: (
     run: RunState,
     planned: RunNode,
@@ -43,7 +43,7 @@ export function createClusterJudge(
   const now = (run: RunState): RunState => runNow(run, selectNodes(cluster.getState().nodes));
   const at = (node: RunNode): RunNode => nodeNow(node, selectNodes(cluster.getState().nodes));
 
-  /** They do not keep a failed upgrade from being finished or rolled back. */
+  /** Regressions never prevent a failed upgrade from being finished or rolled back. */
   async function findRegressions(run: RunState, signal: AbortSignal): Promise<readonly string[]> {
     const isRepair = run.plan.task.kind === 'upgrade' && run.action !== 'upgrade';
     return isRepair || !actions[run.action].takesDown ? [] : workloads.regressions(now(run), signal);
@@ -69,7 +69,7 @@ export function createClusterJudge(
   }
 
   function withEndedOverrides(run: RunState, result: CheckResult): CheckResult {
-    // Without checks, nothing was read that could show it.
+    // If no checks ran, nothing was read that could show that an override has ended.
     if (result.checks.length === 0) return result;
     const isOver = areOverridesOver(now(run), inputNow(options, run.plan.choices));
     const endedOverrides = overridesIn(run.plan).filter((_, index) => isOver[index]);

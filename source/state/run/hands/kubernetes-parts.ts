@@ -11,7 +11,7 @@ import type { HandsOptions, Tell } from '../hands.ts';
 
 const pullMs = 15 * 60_000;
 
-/** Why the kubelet of a node cannot run anything new; empty if it can, or if that is unknown. */
+/** Reports an unhealthy kubelet, which could not start anything new. An unknown state does not block. */
 function againstKubelet(
   { cluster }: HandsOptions,
   { address, name }: RunNode,
@@ -19,7 +19,7 @@ function againstKubelet(
 ): readonly string[] {
   const record = cluster.getState().nodes.byId[address];
   const running = record && kubernetesVersionOf(record);
-  // An older patch of the kubelet cures a bad one.
+  // Going back to an older kubelet patch is allowed, because that is how a bad one is repaired.
   if (part === 'kubelet' && running && compareVersions(withoutVariant(running), to) > 0) return [];
   const services = lastValue(record?.facts.services ?? loading);
   const isIll = services?.some((service) => service.id === 'kubelet' && isDown(service)) === true;
@@ -27,10 +27,7 @@ function againstKubelet(
   return isIll ? [`the kubelet of ${name} is not healthy: ${remedy}`] : [];
 }
 
-/**
- * Why the next image must not be applied: other API servers are not well, the kubelet is ill, or the node cannot pull the
- * image.
- */
+/** The next image is blocked by other unhealthy API servers, an unhealthy kubelet or a failed pull. */
 export async function whyNoStep(
   options: HandsOptions,
   upgrade: KubernetesUpgrade | undefined,

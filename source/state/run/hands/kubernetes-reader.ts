@@ -5,13 +5,13 @@ import type { HandsOptions } from '../hands.ts';
 
 const apiMs = 20_000;
 
-/** Reads something from the Kubernetes API, or says why that failed. */
+/** Calls `read` with a kubeconfig, and returns either its result or the reason it failed. */
 export type KubernetesReader = <T extends object>(
   read: (kubeconfig: string, limits: ApiLimits) => Promise<T>,
   signal: AbortSignal,
 ) => Promise<T | { readonly problem: string }>;
 
-/** A run reads every few seconds, so the kubeconfig is kept in memory until a read fails. */
+/** A run reads every few seconds, so the kubeconfig is cached in memory until a read fails. */
 export function createKubernetesReader({ survey, cluster }: HandsOptions): KubernetesReader {
   let kept: string | null = null;
   return async (read, signal) => {

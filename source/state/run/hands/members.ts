@@ -15,9 +15,8 @@ import { inputNow } from './read.ts';
 const noAnswer: Failure = { kind: 'unavailable', message: 'returned no etcd status', hint: null };
 
 /**
- * The cluster with only these etcd statuses: a node without one has none, whatever was read before.
- *
- * @param heard - nodes that answer, with or without a status
+ * Returns the cluster state with these etcd statuses only, discarding any read earlier. `responding` lists nodes that
+ * count as responding even without a status.
  */
 function withStatuses(
   state: ClusterState,
@@ -30,12 +29,12 @@ function withStatuses(
   return applyContacts(applyReading(state, 'etcdStatus', statuses, errors, 0), contacts);
 }
 
-/** For each call; short, because the user waits. */
+/** This is short because the user is waiting. */
 const callMs = 8000;
-/** How many endpoints are tried at once where the first brought no answer. */
+/** If the first endpoint gives no response, this many others are tried at once. */
 const otherEndpoints = 2;
 
-/** The member's own address first: an endpoint that has just died takes nobody else with it. */
+/** The member's own address comes first, so that one dead endpoint does not make other members look dead. */
 function endpointsTo(address: string, all: readonly string[], inUse: string | null): readonly string[] {
   const worth = (endpoint: string): number => {
     if (hostOf(endpoint) === hostOf(address)) return 0;
@@ -44,7 +43,7 @@ function endpointsTo(address: string, all: readonly string[], inUse: string | nu
   return [...all].sort((a, b) => worth(a) - worth(b));
 }
 
-/** The current status of one member; null if it returns none. */
+/** Returns null if the member reports no status. */
 async function statusOf(
   { client, cluster }: HandsOptions,
   address: string,
@@ -62,8 +61,8 @@ async function statusOf(
 }
 
 /**
- * Checks now with every other etcd member, one by one, whether etcd keeps quorum without this node. Skipped
- * if the user has overridden that check.
+ * Checks with each other etcd member whether etcd keeps quorum without this node. It is skipped if the user has
+ * overridden this check.
  */
 export async function askMembers(
   options: HandsOptions,
@@ -74,7 +73,7 @@ export async function askMembers(
   const { cluster, feed } = options;
   const before = inputNow(options, state.plan.choices);
   const { members } = before.etcd;
-  // The only member has nobody to ask; that etcd is away with it was a warning of the plan.
+  // A sole member has no others to check with. The plan has already warned that etcd goes down with it.
   const isAlone = members?.length === 1 && members[0]?.address === node.address;
   if (isAlone || !isListNeeded(state, node, before.etcd)) return { against: null, isHeard: true };
   const others = (members ?? []).flatMap(({ address }) =>
@@ -94,15 +93,14 @@ export async function askMembers(
 
 type Member = Observation['member'];
 
-/** The etcd data of one check. */
 interface Seen {
   readonly statuses: readonly Reading<EtcdStatus>[];
   readonly memberId: Reading<string | null>;
-  /** null if the list could not be read. */
+  /** This is null if the member list could not be read. */
   readonly list: readonly EtcdMember[] | null;
 }
 
-/** The nodes as of this check: without a status now, they have none; with one, they respond. */
+/** Returns the nodes with only the statuses just read. A node that reported one counts as responding. */
 function nodesSeen(state: ClusterState, address: string, { statuses, memberId }: Seen): readonly NodeRecord[] {
   const values = new Map(statuses.flatMap((reading) => [...reading.values]));
   const asked = withStatuses(state, values, [address]);
@@ -127,9 +125,8 @@ function otherControlPlanes({ cluster }: HandsOptions, address: string): readonl
 }
 
 /**
- * Whether the member of a machine that can tell nothing any more is still listed, by the word of another control plane.
- *
- * @param before - as it was before: a program that has taken the run up may never have heard of the node itself.
+ * Checks with another control plane whether the member of a machine that is gone is still listed. `before` provides the
+ * member ID, because a talos-tui that resumed the run may never have reached the node.
  */
 export async function lookForMember(
   options: HandsOptions,
@@ -147,14 +144,14 @@ export async function lookForMember(
   return list.some((member) => member.id === id) ? 'behind' : 'gone';
 }
 
-/** The state of a control plane's etcd member, according to itself and the others. */
+/** Returns the condition of a control plane's etcd member, as reported by itself and by the others. */
 export async function lookAtMember(options: HandsOptions, record: NodeRecord | null, via: Via): Promise<Member> {
   if (record === null) return 'not known';
   const { cluster, client, feed } = options;
   const { address } = record;
   const others = otherControlPlanes(options, address);
   const [teller = address] = others;
-  // Apart from the others: one that hangs keeps the answer of all that are asked in the same call.
+  // The node is read separately, because one hanging node delays the response of all nodes in a call.
   const groups = [[address], others].filter((group) => group.length > 0);
   const [memberId, listed, ...statuses] = await Promise.all([
     client.readFact('etcdMemberId', [address], via),

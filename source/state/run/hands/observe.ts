@@ -12,9 +12,9 @@ import type { HandsOptions } from '../hands.ts';
 import { lookAtMember, lookForMember } from './members.ts';
 import { inputNow } from './read.ts';
 
-/** For each call; short, because the next check comes soon. */
+/** This is short because the next observation follows soon. */
 const callMs = 5000;
-/** An endpoint may have gone down with the node, or before it. */
+/** Several endpoints are tried, because one may have gone down with the node or before it. */
 const mostEndpoints = 3;
 
 interface Answered {
@@ -23,8 +23,8 @@ interface Answered {
 }
 
 /**
- * The first reading of all, through an endpoint that is up: another control plane where there is one, and the node
- * itself only where there is nothing else. null: no endpoint is up.
+ * Reads the machine status through a working endpoint, preferring another control plane to the node itself. Returns
+ * null if no endpoint is up.
  */
 async function askFirst(
   { client }: HandsOptions,
@@ -40,7 +40,7 @@ async function askFirst(
     const via = { endpoint, timeoutMs: callMs, signal };
     const reading = await client.readFact('machineStatus', [address], via);
     if (reading.endpointFailure === null) return { reading, via };
-    // What may be the node's own trouble is believed where no endpoint says otherwise.
+    // A failure that may be the node's own is accepted unless another endpoint contradicts it.
     if (!reading.endpointFailure.certain) unsure ??= { reading, via };
     endpoints = endpoints.filter((one) => one !== endpoint);
   }
@@ -50,7 +50,7 @@ async function askFirst(
 const wayTo = ({ address }: RunNode, { endpoint }: Via): Pick<Observation, 'through'> =>
   hostOf(endpoint) === hostOf(address) ? {} : { through: endpoint };
 
-/** Only where one is applied. */
+/** The digests are read only if the step applies a configuration. */
 const configurationOf = async (
   { configurations }: HandsOptions,
   before: Before | null,
@@ -58,11 +58,11 @@ const configurationOf = async (
   signal: AbortSignal,
 ) => before?.configuration && configurations.digests(address, before.configuration, signal);
 
-/** Whether the node has rebooted into its former version, in a step that is about its installations. */
+/** Returns true if the node has rebooted into its previous version during an upgrade or rollback. */
 const isBackUnchanged = ({ kind }: RunTask, before: Before | null, seen: Observation): boolean =>
   (kind === 'upgrade' || kind === 'rollback') && before?.version === seen.version && hasRebooted(before, seen) === true;
 
-/** The default shows whether Talos has gone back, or somebody has chosen the old entry for this boot only. */
+/** The default boot entry shows whether Talos rolled back, or somebody chose the old entry for one boot. */
 async function withDefault(
   seen: Observation,
   task: RunTask,
@@ -74,9 +74,8 @@ async function withDefault(
 }
 
 /**
- * Looks at a node once. What it tells is in the store afterwards, as if the live view had read it.
- *
- * @returns what was seen; that it does not answer, too, where no endpoint leads to it.
+ * Observes a node once, and stores the results as if the live view had read them. A node that no endpoint reaches is
+ * reported as not responding.
  */
 export async function observe(
   options: HandsOptions,
@@ -95,7 +94,7 @@ export async function observe(
   if (first === null) return silent;
   const { via } = first;
   if (error && (isSilence(error) || error.kind === 'certificate')) {
-    // Of a machine that was wiped, the others tell whether its member has left.
+    // For a wiped machine, the other control planes report whether its etcd member has left.
     const isAwayForGood = staysAway(taskAt(plan, at));
     if (!isAwayForGood) feed.seek(address);
     if (!isMember || !isAwayForGood) return { ...silent, ...wayTo(node, via) };

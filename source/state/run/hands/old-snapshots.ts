@@ -5,7 +5,7 @@ import { readSnapshotName } from '../../../domain/snapshot-names.ts';
 import { type DatedSnapshot, outdated } from '../../../domain/snapshot-order.ts';
 import { revisionOf } from '../../etcd-database.ts';
 
-/** How many snapshots of runs stay for each cluster. They hold its Secrets, and are not encrypted. */
+/** Few run snapshots are retained per cluster, because they hold its Secrets unencrypted. */
 const kept = 3;
 
 export async function isStillThere({ path: file, bytes }: RunSnapshot): Promise<boolean> {
@@ -17,7 +17,7 @@ export async function isStillThere({ path: file, bytes }: RunSnapshot): Promise<
   }
 }
 
-/** Null if it is gone or was changed, or its place among the others is unknown. */
+/** Returns null if the file is gone or has changed, or if its time or revision is unknown. */
 async function dated(snapshot: RunSnapshot): Promise<DatedSnapshot | null> {
   const name = readSnapshotName(path.basename(snapshot.path));
   const revision = name && (await isStillThere(snapshot)) ? await revisionOf(snapshot.path) : null;
@@ -25,16 +25,14 @@ async function dated(snapshot: RunSnapshot): Promise<DatedSnapshot | null> {
 }
 
 /**
- * Deletes the older snapshots of runs, once the one of a new run is verified. One that cannot be deleted is tried again
- * at the next run.
- *
- * @param ofEndedRuns - as the journals of this cluster name them, which proves whose they are
- * @returns how many were deleted
+ * Deletes older run snapshots once the newest is verified, and returns how many were deleted. A failed deletion is
+ * retried at the next run. `endedRunSnapshots` must come from this cluster's journals, which proves that they are its
+ * own.
  */
 export async function removeOldSnapshots(newest: RunSnapshot, ofEndedRuns: readonly RunSnapshot[]): Promise<number> {
   const own = await dated(newest);
   if (own === null) return 0;
-  // Journals that were copied from another state directory name files that are not ours.
+  // Journals copied from another state directory name files that are not ours.
   const beside = ofEndedRuns.filter(
     (one) => one.path !== newest.path && path.dirname(one.path) === path.dirname(newest.path),
   );

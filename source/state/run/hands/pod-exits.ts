@@ -7,7 +7,7 @@ const readMs = 10_000;
 
 type Options = Pick<HandsOptions, 'client' | 'feed'>;
 
-/** Empty if it cannot be read: it only explains a failure. */
+/** Returns an empty list on error, because the data only serves to explain a failure. */
 async function readList<T>(
   { client, feed }: Options,
   request: WantedPart,
@@ -24,7 +24,7 @@ async function readList<T>(
 const readContainers = (options: Options, address: string, signal: AbortSignal) =>
   readList<Container>(options, { part: 'pods', words: [] }, address, signal);
 
-/** The containers that a node has or had before a step; their exits are not its fault. */
+/** Lists the containers that exist before a step, so that their exits are not blamed on the step. */
 export async function containersBefore(
   options: Options,
   address: string,
@@ -39,8 +39,9 @@ export async function containersBefore(
 }
 
 /**
- * Why static pods have exited since the step began, by their names. The list of containers also tells when the kubelet
- * reports nothing, because no API server is left to authorise Talos. Logs of the user's own pods may hold secrets, and are not read.
+ * Explains why static pods have exited since the step started, by pod. The container list works even when the kubelet
+ * reports nothing because no API server is left to authorise Talos. Logs of the user's own pods are not read, because
+ * they may hold secrets.
  */
 export async function readExits(
   options: Options,
@@ -62,7 +63,7 @@ export async function readExits(
   return exits;
 }
 
-/** The same for a kubelet that is not healthy. */
+/** Explains an unhealthy kubelet with the last line of its log. */
 export async function kubeletTrouble(options: Options, address: string, signal: AbortSignal): Promise<string | null> {
   const line = (await readList<string>(options, { part: 'kubeletLog', words: [] }, address, signal)).at(-1);
   return line === undefined ? null : exitWords('kubelet', null, line);

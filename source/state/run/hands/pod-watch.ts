@@ -15,36 +15,34 @@ import type { ControlPlanes } from '../../upgrade-k8s/control-planes.ts';
 import type { HandsOptions } from '../hands.ts';
 import { containersBefore, kubeletTrouble, readExits } from './pod-exits.ts';
 
-/** Between two searches for the cause of a problem, in ms. */
 const causesMs = 15_000;
 
-/** One look at what a step has changed. */
 interface PodLook {
-  /** Those that must not restart. */
+  /** These pods must not restart. */
   readonly pods: readonly StaticPod[];
-  /** null if the step does not wait for an API server. */
+  /** This is null if the step does not wait for an API server. */
   readonly server: ApiServerState | null;
   readonly lacks: readonly string[];
 }
 
-/** What is remembered from look to look. After a restart of this program, the wait starts again. */
+/** This carries over between observations. If talos-tui restarts, the wait starts again. */
 interface StepMemory {
   readonly ticket: number | undefined;
   steady: SteadyTime | null;
-  /** By pod. They stay, because a pod that crashes looks well most of the time. */
+  /** Causes are retained per pod, because a crashing pod looks healthy most of the time. */
   readonly causes: Map<string, string>;
   causesAt: number;
 }
 
 /** Waits until a new image or static pod serves, and keeps serving. */
 export interface PodWatch {
-  /** Notes how the node is before its step. */
+  /** Records the node's state before its step. */
   readonly noteBefore: (node: RunNode, server: ApiServerState | undefined, signal: AbortSignal) => Promise<void>;
-  /** Adds to what is seen of a node what its step still lacks. */
+  /** Adds the step's unmet conditions to an observation of the node. */
   readonly complete: (state: RunState, node: RunNode, seen: Observation, signal: AbortSignal) => Promise<Observation>;
 }
 
-/** A node before its step. After a restart of this program it is unknown. */
+/** The baseline is taken before a node's step, and is lost when talos-tui restarts. */
 interface NodeBefore {
   readonly containers: ReadonlySet<string>;
   readonly wasServing: boolean;
@@ -66,7 +64,7 @@ async function lookAtImage(upgrade: KubernetesUpgrade, watched: Watched): Promis
     role === 'worker' ? [] : planes.podsOf(address, signal),
     options.feed.ask(address, (one, via) => options.client.readFact('kubernetesVersion', [one], via)),
   ]);
-  // On the way back to an older patch, a broken API server is repaired last.
+  // When going back to an older patch, a broken API server is repaired last.
   const isRepairedLater =
     upgrade.part !== 'kube-apiserver' &&
     !before?.wasServing &&
@@ -83,7 +81,7 @@ async function lookAtImage(upgrade: KubernetesUpgrade, watched: Watched): Promis
   };
 }
 
-/** null if the step changes neither an image nor a static pod. Once a configuration is kept, the user has decided. */
+/** Returns null if the step changes no image or static pod, or the user has already kept the configuration. */
 async function lookAt({ plan, nodes, at, step }: RunState, watched: Watched): Promise<PodLook | null> {
   const { planes, node, signal } = watched;
   const upgrade = upgradeIn(taskAt(plan, at));
@@ -113,7 +111,7 @@ async function findCauses(memory: StepMemory, { pods }: PodLook, watched: Watche
   else memory.causes.set('kubelet', ofKubelet);
 }
 
-/** During a trial, it is not enough that all is well now. */
+/** During a trial, the pods must be healthy for a while, and not just at this moment. */
 async function lacksOfTrial(
   { plan, at, step }: RunState,
   memory: StepMemory,
@@ -122,7 +120,7 @@ async function lacksOfTrial(
 ): Promise<Pick<Observation, 'lacks' | 'causes'>> {
   const [problems, now] = [problemsOf(look), watched.options.now()];
   const isWell = problems.length === 0;
-  // The time counts from the end of talosctl: before it, the old pods run.
+  // The time counts from talosctl's exit, because the old pods are still running before that.
   memory.steady = isWell && step?.end ? steadyAfter(memory.steady, look.pods, now) : null;
   const changed = upgradeIn(taskAt(plan, at))?.part ?? 'configuration';
   const lacks = isWell ? steadyWait(changed, look.server, now - (memory.steady?.since ?? now)) : problems;
@@ -147,14 +145,14 @@ export function createPodWatch(options: HandsOptions, planes: ControlPlanes): Po
       const pods = (await planes.podsOf(address, signal)) ?? [];
       const containers = await containersBefore(options, address, pods, signal);
       befores.set(address, { containers, wasServing: server !== undefined && server.kind !== 'down' });
-      // Tickets start again with each run.
+      // The state is cleared because tickets start again with each run.
       last = null;
     },
     async complete(state, node, seen, signal) {
       const memory = memoryOf(state);
       const watched = { options, planes, node, before: befores.get(node.address), seen, signal };
       const look = seen.answers ? await lookAt(state, watched) : null;
-      // A look that was cut short is dropped, and must not end the steady time.
+      // An aborted observation is dropped, so that it does not reset the time for which the pods were healthy.
       if (signal.aborted) return seen;
       if (!look) {
         memory.steady = null;

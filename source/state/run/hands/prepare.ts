@@ -13,7 +13,7 @@ import type { HandsOptions, Tell } from '../hands.ts';
 import { isStillThere, removeOldSnapshots } from './old-snapshots.ts';
 import { awaitSurvey, inputNow, notWanted } from './read.ts';
 
-/** How the pull of a node's image stands; null where another image was asked for meanwhile. */
+/** Returns the state of the node's image pull, or null if another image has been requested since. */
 function pullOf({ pulls }: Survey, { address, image }: RunNode): Pull | null {
   const entry = pulls[address];
   return entry?.image === image ? entry.pull : null;
@@ -27,10 +27,8 @@ function problemOf(survey: Survey, node: RunNode): string | null {
 }
 
 /**
- * Pulls its image on each of these nodes, and waits for all; what is pulled already is not pulled again, unless it
- * is gone since.
- *
- * @returns what went wrong, a sentence each.
+ * Pulls each node's image and waits for all pulls. An image is pulled again only if it has since disappeared. Returns
+ * one sentence per failure.
  */
 export async function pullImages(
   { survey, surveyStore }: Pick<HandsOptions, 'survey' | 'surveyStore'>,
@@ -55,10 +53,9 @@ export async function pullImages(
   return nodes.flatMap((node) => problemOf(surveyStore.getState(), node) ?? []);
 }
 
-/** A snapshot, or why there is none. */
 type Taken = { readonly snapshot: RunSnapshot } | { readonly problem: string };
 
-/** Saves and verifies an etcd snapshot; an existing one of this run is enough. */
+/** Saves and verifies an etcd snapshot, unless this run already has one. */
 async function takeSnapshot(options: HandsOptions, state: RunState, signal: AbortSignal): Promise<Taken> {
   const { snapshot, plan } = state;
   if (snapshot && (await isStillThere(snapshot))) return { snapshot };
@@ -88,7 +85,7 @@ interface Prepared {
   readonly snapshot: RunSnapshot | null;
 }
 
-/** Those that are still to be upgraded, each with its next image. */
+/** Each remaining node is listed once, with its next image. */
 function nodesAhead({ plan, nodes }: RunState): readonly RunNode[] {
   const ahead = plan.nodes.filter(({ image }, index) => {
     const state = nodes[index]?.state;
@@ -97,7 +94,7 @@ function nodesAhead({ plan, nodes }: RunState): readonly RunNode[] {
   return ahead.filter((one, index) => ahead.findIndex(({ address }) => address === one.address) === index);
 }
 
-/** The preparation before the first node; it takes nothing down. */
+/** Prepares the run before its first node. This takes nothing down. */
 export async function prepare(
   options: HandsOptions,
   state: RunState,

@@ -6,16 +6,15 @@ import { done } from '../../preflight/read-live.ts';
 import type { ClusterFact } from '../../preflight/survey-store.ts';
 import type { HandsOptions } from '../hands.ts';
 
-/** The result of an aborted request; it must not be used. */
+/** This is the result of an aborted request, and callers must discard it. */
 export const notWanted = 'ended before it was done';
 
-/** The cluster as it is known now, for these choices. */
 export function inputNow({ cluster, surveyStore, releases, now }: HandsOptions, choices: Choices): PlanInput {
   return planInput(cluster.getState(), surveyStore.getState(), choices, releases, now());
 }
 const surveyMs = 180_000;
 
-/** Reads everything else that a plan needs again. @returns why that failed; null if it worked. */
+/** Reads all survey data for a plan again. Returns an error message, or null on success. */
 export async function readSurvey({ survey }: HandsOptions, signal: AbortSignal): Promise<string | null> {
   const isRead = await within(surveyMs, signal, async () => {
     await survey.readAnew();
@@ -24,7 +23,7 @@ export async function readSurvey({ survey }: HandsOptions, signal: AbortSignal):
   return isRead === null ? `reading what the plan needs timed out (${surveyMs / 1000} s)` : null;
 }
 
-/** Waits until all that was read once, however long ago. @returns why not; null when it is. */
+/** Waits until everything has been read once, however long ago. Returns an error message, or null. */
 export async function awaitSurvey({ survey }: HandsOptions, signal: AbortSignal): Promise<string | null> {
   survey.start();
   const isRead = await within(surveyMs, signal, async () => {
@@ -34,16 +33,16 @@ export async function awaitSurvey({ survey }: HandsOptions, signal: AbortSignal)
   return isRead === null ? `reading what the plan needs timed out (${surveyMs / 1000} s)` : null;
 }
 
-/** Whether the cluster was asked for what does not come from single nodes. */
+/** Returns true once the cluster-wide facts have been read, successfully or not. */
 export const isAsked = ({ cluster }: Survey): boolean =>
   cluster.kubernetes.status !== 'loading' &&
   cluster.clusterId.status !== 'loading' &&
   cluster.programs.every(({ version }) => version.status !== 'loading');
 
-/** A drain, and what stays up meanwhile, go by it; without it, it is said that it cannot be told. */
+/** Drain and availability checks need Kubernetes data. After this timeout, they report it as unknown. */
 const kubernetesMs = 20_000;
 
-/** Reads these facts again. What does not arrive in time keeps its value: the last check before the start reads it once more. */
+/** A fact that does not arrive in time keeps its old value. The last check before the start reads it again. */
 export async function refreshSurvey(
   { survey }: HandsOptions,
   facts: readonly ClusterFact[],
@@ -53,9 +52,8 @@ export async function refreshSurvey(
 }
 
 /**
- * Waits until Kubernetes was asked once, or does not answer. Nobody waits for more: what is missing is told.
- *
- * @param isEnough - what else must have been read
+ * Waits until Kubernetes has been read once, or times out. Missing data is reported rather than waited for. `isEnough`
+ * can require further data.
  */
 export async function awaitKubernetes(
   { survey, surveyStore }: HandsOptions,

@@ -11,7 +11,6 @@ type NodeLook = ClusterLook['nodes'][string];
 
 const nothing: ClusterLook = { nodes: {}, voters: null };
 
-/** What a look has not told is as it was told last. */
 function filled(before: NodeLook | undefined, now: NodeLook): NodeLook {
   return {
     ...now,
@@ -22,10 +21,8 @@ function filled(before: NodeLook | undefined, now: NodeLook): NodeLook {
 }
 
 /**
- * The baseline for the next look: what disturbs the run stays measured against what it was before, so that its reason
- * stands until it goes away; all else is measured against how it is now.
- *
- * @param atAddress - the node at work; null for none.
+ * A value that disturbs the run keeps its old baseline, so that it is reported until it recovers. Every other value
+ * becomes the new baseline. `activeAddress` is the node that the run is working on, or null.
  */
 function nextBaseline(baseline: ClusterLook, now: ClusterLook, atAddress: string | null): ClusterLook {
   const disturbs = (before: ClusterLook, after: ClusterLook): boolean =>
@@ -44,48 +41,47 @@ function nextBaseline(baseline: ClusterLook, now: ClusterLook, atAddress: string
   };
 }
 
-/** The baseline with the current state of this node, because the run has finished with it. */
+/** Resets the baseline of a node that the run has finished with to its current state. */
 function withNode(baseline: ClusterLook, now: ClusterLook, address: string): ClusterLook {
   const node = now.nodes[address];
   return node ? { ...baseline, nodes: { ...baseline.nodes, [address]: node } } : baseline;
 }
 
-/** Changes that come one after another are looked at together. In ms. */
 const gatherMs = 250;
 
-/** After nobody could be asked, so long is waited until each has been asked again. In ms. */
+/** After no node could be reached, evaluation waits this long so that every node has been read again. */
 const blindMs = 30_000;
 
-/** True while nobody can be asked, as where the one endpoint is the node at work: that says nothing of the others. */
+/** This happens if the only endpoint is the active node, and then says nothing about the other nodes. */
 function isBlind({ nodes, trouble }: ClusterState): boolean {
   return trouble !== null || selectNodes(nodes).every(({ contact }) => contact.state !== 'answering');
 }
 
-/** The node that may do anything, because the run works on it; null for none. */
+/** Returns the node that the run is working on, or null. Changes on that node are never disturbances. */
 function addressAtWork({ phase, at, plan, action }: RunState): string | null {
   // A configuration on trial may cut the node off at any time.
   const isAtWork = phase === 'working' || phase === 'failed' || action === 'keep';
   return isAtWork ? (plan.nodes[at]?.address ?? null) : null;
 }
 
-/** Nodes that the run has shut down or wiped; their state does not matter. */
+/** Lists the nodes that the run has shut down or wiped. Their state does not matter. */
 function awayByRun({ plan, nodes }: RunState): readonly string[] {
   const touched = plan.nodes.flatMap(({ address }, index) =>
     (nodes[index]?.starts ?? 0) > 0 ? [[address, staysAway(taskAt(plan, index))] as const] : [],
   );
-  // Of several steps of a node, the last one counts.
+  // If a node has several steps, the last one counts.
   return [...new Map(touched)].flatMap(([address, isAway]) => (isAway ? [address] : []));
 }
 
-/** The boots before and after the steps of a node. */
+/** Lists a node's boot markers from before and after each of its steps. */
 function bootsByRun({ plan, nodes }: RunState, address: string): readonly (string | null)[] {
   const own = nodes.filter((_, index) => plan.nodes[index]?.address === address);
   return own.flatMap(({ before, seen }) => [before?.bootMarker ?? null, seen?.bootMarker ?? null]);
 }
 
 /**
- * Without what the run does on purpose: then as now, those that it took away are silent, and its own reboots are none, also where they
- * are heard of late.
+ * Masks what the run does on purpose. Nodes that it took offline always count as silent, and its own reboots do not
+ * count as reboots, even if they are noticed late.
  */
 function asMeant(look: ClusterLook, run: RunState): ClusterLook {
   const away = awayByRun(run);
@@ -99,10 +95,9 @@ function asMeant(look: ClusterLook, run: RunState): ClusterLook {
 }
 
 /**
- * Calls back with what disturbs the run, each reason once until it has gone away. What happens to the node at work is
- * none of it, nor that nobody can be asked meanwhile; after a pause that was continued, the user has taken the cluster as it is.
- *
- * @returns ends the watch.
+ * Reports each disturbance once, until it has gone away. Changes on the active node do not count, nor does an
+ * unreachable cluster during its step. Continuing after a pause accepts the cluster as it is. Returns a function that
+ * ends the watch.
  */
 export function watchCluster(
   { cluster }: Pick<HandsOptions, 'cluster'>,
@@ -120,7 +115,7 @@ export function watchCluster(
   let timer: NodeJS.Timeout | null = null;
   let blindAt = Number.NEGATIVE_INFINITY;
 
-  /** Time to wait, in ms, until what is seen of the others is to be believed. */
+  /** Returns how long to wait before observations of the other nodes can be trusted. */
   function blindFor(): number {
     if (addressAtWork(current()) === null) return 0;
     if (isBlind(cluster.getState())) blindAt = Date.now();

@@ -17,13 +17,13 @@ import { nameInKubernetes } from './cordon.ts';
 import { examineNode } from './examine-node.ts';
 import type { KubernetesReader } from './kubernetes-reader.ts';
 
-/** Makes sure that what worked on a node before its reboot works afterwards. */
+/** Verifies that the workloads that ran on a node before its reboot also run afterwards. */
 export interface WorkloadWatch {
-  /** Adds what is ready on the node now to the result of its check. */
+  /** Adds the workloads that are ready on the node now to the result of its check. */
   readonly note: (run: RunState, node: RunNode, found: Asked, signal: AbortSignal) => Promise<Asked>;
-  /** Adds the state of those workloads to an observation of the rebooted node. */
+  /** Adds the state of the recorded workloads to an observation of the rebooted node. */
   readonly complete: (run: RunState, node: RunNode, seen: Observation, signal: AbortSignal) => Promise<Observation>;
-  /** What has broken on nodes since they were verified, one sentence each. */
+  /** Returns one sentence for each thing that has broken on nodes since they were verified. */
   readonly regressions: (run: RunState, signal: AbortSignal) => Promise<readonly string[]>;
 }
 
@@ -33,7 +33,7 @@ export function createWorkloadWatch(
   readKubernetes: KubernetesReader,
 ): WorkloadWatch {
   const { cluster, feed, client } = options;
-  /** After a restart of this program, the wait starts again. */
+  /** If talos-tui restarts, the wait starts again. */
   let last = { step: '', timer: newWorkloadTimer };
 
   async function readPods(name: string | null, noted: NotedWorkloads | undefined, signal: AbortSignal) {
@@ -69,7 +69,7 @@ export function createWorkloadWatch(
       .map(({ text }) => `${name}: ${text}`);
   }
 
-  /** The machine is only examined once its workloads are steady, because a device or a volume may need as long. */
+  /** The machine is checked only once its workloads are steady, because devices and volumes may take as long. */
   async function withFaults(
     { address }: RunNode,
     { faults }: NotedWorkloads,
@@ -88,7 +88,7 @@ export function createWorkloadWatch(
       const earlier = starts > 0 ? before?.workloads : undefined;
       const [reading, patient] = await Promise.all([
         read(node, undefined, signal),
-        // What a failed try has broken must be gone after its repair.
+        // A retry keeps the first baseline, so that faults caused by the failed attempt still count as new.
         earlier ? null : examineNode(options, node.address, signal),
       ]);
       const faults = patient ? noteFaults(patient) : earlier?.faults;
@@ -115,7 +115,7 @@ export function createWorkloadWatch(
         return seen;
       }
       const reading = await read(node, noted, signal);
-      // An observation that was cut short is dropped, and must not end the steady time.
+      // An aborted observation is dropped, so that it does not reset the time for which the pods were healthy.
       if (signal.aborted) return seen;
       const [at, steadyMs, isReconfigured] = [options.now(), options.steadyMs, task?.kind === 'apply'];
       const judged = judgeWorkloads({ noted, reading, isReconfigured, node: seen, at, steadyMs }, timer);
