@@ -1,31 +1,30 @@
 import { sanitizeLine } from '../text/sanitize.ts';
 
-/** The sequence that puts a text into the terminal's clipboard. */
 interface ClipboardSequence {
-  /** null: not possible; `note` says why. */
+  /** This is null if copying is not possible, in which case `note` gives the reason. */
   readonly sequence: string | null;
-  /** Where it went, after "copied 3 lines"; or why it cannot. A terminal never confirms it. */
+  /** This follows "copied 3 lines" with the destination, or explains the failure. Terminals never confirm a copy. */
   readonly note: string;
 }
 
-/** In bytes of base64. Terminals limit the length of a sequence (hterm: 100,000), and drop a longer one silently. */
+/** This limits the base64 text. Terminals silently drop a sequence that is too long (hterm: 100,000 bytes). */
 const longestPayload = 74_994;
 
 /**
- * Bytes of a string between DCS and its end in GNU screen: 768 since 4.2.1 (2014), 512 and 256 before. What is over
- * it lands on the screen as text. The oldest limit costs four bytes in 252, and holds for all.
+ * GNU screen limits a DCS string to 768 bytes since 4.2.1 (2014), and to 512 or 256 before, and prints the excess as
+ * text. The oldest limit works everywhere and costs only four bytes per chunk.
  */
 const screenPiece = 252;
 
-/** Consoles: the Linux one, serial ones (systemd's are a vt220). */
+/** This matches the Linux console and serial consoles (systemd sets vt220 for those). */
 const consoles = /^(?:dumb|linux|vt\d+)(?:-|$)/;
 
-/** Whether this value of TERM is a console: it has no clipboard and no notifications, and some print what they do not know. */
+/** Consoles have no clipboard or notifications, and some print unknown sequences as text. */
 export const isConsole = (terminal: string): boolean => terminal === '' || consoles.test(terminal);
 
 /**
- * OSC 52, "Manipulate Selection Data" of xterm's control sequences (ctlseqs), for the selection `c`: the clipboard.
- * Works over SSH, for it is the terminal that takes it; many take it only when their settings allow it.
+ * Builds an OSC 52 sequence ("Manipulate Selection Data" in xterm's ctlseqs) for selection `c`, the clipboard. It works
+ * over SSH because the terminal handles it, but many terminals must be configured to allow it.
  */
 export function clipboardSequence(
   text: string,
@@ -52,7 +51,7 @@ export function clipboardSequence(
   return { sequence, note: 'to the clipboard' };
 }
 
-/** GNU screen hands on, byte by byte, what stands between DCS and ST. */
+/** GNU screen passes everything between DCS and ST through unchanged. */
 export function throughScreen(sequence: string): string {
   const pieces = sequence.match(new RegExp(`[\\s\\S]{1,${screenPiece}}`, 'g')) ?? [];
   return pieces.map((piece) => `\x1bP${piece}\x1b\\`).join('');

@@ -1,35 +1,33 @@
-/** What is needed of a store; a zustand store is one. */
+/** A zustand store satisfies this interface. */
 export interface GatedStore<S> {
   getState(): S;
   subscribe(listener: () => void): () => void;
 }
 
 export interface CommitGate<S> extends GatedStore<S> {
-  /** Ends the current interval. */
+  /** Ends the current interval early and publishes any pending state. */
   hurry(): void;
-  /** Stops publishing, and releases the source. */
+  /** Stops publishing and unsubscribes from the source. */
   close(): void;
 }
 
 export interface CommitGateOptions {
-  /** Whether a new state may be shown now. */
+  /** Returns whether a new state may be shown now. */
   isOpen(): boolean;
-  /** Calls back once, later, when it may be open again. */
+  /** Calls back once, asynchronously, when `isOpen` may be true again. */
   onceOpen(callback: () => void): void;
-  /** Least time from the state that is published now to the next, in ms. */
+  /** Returns the minimum time between the state that is being published and the next. */
   minimumIntervalMs(): number;
 }
 
 /**
- * A view of a store for `useSyncExternalStore` that sets the pace of what is painted: it shows a new state
- * at once, then none for the interval, and none while the gate is closed (the terminal does not read). What
- * happened meanwhile comes as one: the newest state. The painter leaves out frames too; here it is the work of
- * drawing them that is spared.
+ * Wraps a store for `useSyncExternalStore` to throttle rendering. A new state is published at once, and further ones
+ * are held back for the interval and while the terminal is not reading. Then only the newest is published. The painter
+ * also skips frames, but this saves the work of rendering them.
  */
 export function createCommitGate<S>(source: GatedStore<S>, options: CommitGateOptions): CommitGate<S> {
   const listeners = new Set<() => void>();
   let published = source.getState();
-  /** Set while the interval since the last published state runs. */
   let pause: NodeJS.Timeout | null = null;
   let waitsForOpen = false;
   let closed = false;

@@ -6,19 +6,19 @@ import { createPainter, type Painter } from './painter/painter.ts';
 import { createQuestions } from './questions.ts';
 import { backgroundHint, backgroundOf, type Environment, type ThemeName, themeNames, themeOf } from './theme.ts';
 
-/** The terminal as Ink sees it: it draws frames and reads keys; what is written and asked is no matter of its own. */
+/** The terminal that Ink draws frames to and reads keys from. It hides the actual writes and queries from Ink. */
 export interface InkTerminal
   extends Pick<Input, 'stdin' | 'listenToMouse' | 'listenToFocus' | 'lend' | 'close'>,
     Pick<Painter, 'stdout' | 'forget' | 'repaint' | 'leave'> {
-  /** How long new data waits for the next paint; there is no use in drawing it more often. */
+  /** New data waits this long for the next paint, so rendering more often is pointless. */
   readonly paintIntervalMs: PaintPace['intervalMs'];
-  /** `auto` until then. */
+  /** The theme is `auto` until this is called. */
   setTheme(name: ThemeName): void;
-  /** Uses the one after the current theme. @returns its name */
+  /** Switches to the next theme and returns its name. */
   nextTheme(): ThemeName;
-  /** When a key was pressed last, in ms since the epoch; 0 before the first. */
+  /** Returns the time of the last key press in ms since the epoch, or 0 before the first. */
   readonly keyPressedAt: () => number;
-  /** Calls back once, after the next key press had its effect. */
+  /** Calls back once, after the next key press has been handled. */
   readonly onceKeyPressed: (callback: () => void) => void;
 }
 
@@ -26,14 +26,14 @@ export interface InkTerminalOptions {
   readonly stdin: ReadStream;
   readonly stdout: WriteStream;
   readonly output: TerminalOutput;
-  /** The most paints a second, where no key was pressed. */
+  /** The maximum paint rate while no key is pressed. */
   readonly framesPerSecond: number;
   readonly environment: Environment;
-  /** How long the program is busy after Ink has begun to listen, in ms. */
+  /** The program is assumed to be busy for this long after Ink starts listening. */
   readonly busyMs?: number;
 }
 
-/** While the program is busy, an answer would be read late, and the terminal taken for a slow one: it is not asked. */
+/** The terminal is not queried while the program is busy, because a response read late would make it seem slow. */
 const usuallyBusyMs = 1000;
 
 export function openInkTerminal(options: InkTerminalOptions): InkTerminal {

@@ -4,22 +4,25 @@ import { type MouseEvent, mouseEventOf, startMouse, stopMouse } from './mouse.ts
 import { standIn, type TerminalOutput } from './output.ts';
 import type { Questions } from './questions.ts';
 
-/** What the terminal reports, between the keys. */
+/** Handlers for the reports that the terminal sends between key presses. */
 interface Reports {
-  /** The answer to OSC 11, e.g. "rgb:1e1e/1e1e/1e1e". */
+  /** Receives the response to OSC 11, e.g. "rgb:1e1e/1e1e/1e1e". */
   readonly background: (colour: string) => void;
   readonly mouse: (event: MouseEvent) => void;
   readonly focus: (hasFocus: boolean) => void;
-  /** The answer to CSI 5 n. */
+  /** Receives the response to CSI 5 n. */
   readonly status: () => void;
-  /** The answer to DECRQM 2026, a digit. */
+  /** Receives the response to DECRQM 2026, which is one digit. */
   readonly synchronized: (mode: string) => void;
 }
 
 const pasteStart = '\x1b[200~';
 const pasteMarks = /(\x1b\[20[01]~)/;
 
-/** The mouse of terminals that do not know SGR is ignored. The escape character may have come alone before, as a key. */
+/**
+ * Mouse reports that are not in SGR format are dropped. The leading ESC is optional because it may already have arrived
+ * alone and been taken for a key.
+ */
 const report = new RegExp(
   [
     /\x1b?\]11;(?<colour>[^\x07\x1b]*)(?:\x07|\x1b\\)/,
@@ -34,10 +37,10 @@ const report = new RegExp(
   'g',
 );
 
-/** The beginning of a report whose end is still on its way: Ink would take it for typed text after 20 ms. */
+/** An incomplete report is held back, because Ink would take it for typed text after 20 ms. */
 const begun = /\x1b(?:\](?:1(?:1(?:;[^\x07\x1b]*\x1b?)?)?)?|\[(?:<[\d;]*|M[\s\S]{0,2}|\?[\d;]*\$?|[03])?)$/;
 
-/** Removes reports from the input, also those that arrive in pieces or late. Pasted text stays as it is. */
+/** Removes reports from the input, even if they arrive split or late. Pasted text is left unchanged. */
 export function createReportReader(reports: Reports): (piece: string) => string {
   let held = '';
   let isPasting = false;
@@ -78,24 +81,24 @@ export function createReportReader(reports: Reports): (piece: string) => string 
   };
 }
 
-/** What the user types, without what the terminal reports. */
+/** The user's input, with the terminal's reports filtered out. */
 export interface Input {
-  /** Standard input, for Ink. Raw mode is ours: the terminal would echo an answer that arrives between two screens. */
+  /** The stdin for Ink. Raw mode stays on between screens, or the terminal would echo a response arriving then. */
   readonly stdin: ReadStream;
-  /** Since when somebody reads the keys, in ms of `performance.now()`; infinite before. */
+  /** Returns the `performance.now()` time at which key reading started, or Infinity before that. */
   readonly listensSince: () => number;
-  /** Who gets the events of the mouse; null: nobody, and the terminal keeps them. */
+  /** Sets the listener for mouse events. With null, the terminal handles the mouse itself. */
   listenToMouse(listener: MouseListener | null): void;
   /** Who is told when the terminal gains or loses the focus; null: nobody. */
   listenToFocus(listener: FocusListener | null): void;
   /**
-   * Lends the terminal to another program, or to the shell: nothing is asked meanwhile, and it begins when no answer of
-   * the terminal is on its way, because the other program would take it for keys.
+   * Lends the terminal to another program or the shell, and sends no queries meanwhile. It first waits for pending
+   * responses, which the other program would take for key presses.
    */
   readonly lend: <T>(run: () => Promise<T>) => Promise<T>;
   /**
-   * Ends raw mode as soon as no answer of the terminal is on its way: the shell would take it for keys. To be called
-   * before the screen is closed, and awaited before the program ends.
+   * Ends raw mode once no response is pending, because the shell would take one for key presses. Call this before
+   * closing the screen, and await it before the program exits.
    */
   readonly close: () => Promise<void>;
 }
@@ -109,7 +112,7 @@ interface InputOptions {
   readonly output: Pick<TerminalOutput, 'isDrained'>;
   readonly questions: Questions;
   readonly reports: Pick<Reports, 'background' | 'synchronized'>;
-  /** A key was pressed, or the mouse was used. */
+  /** This is called on every key press and mouse event. */
   readonly onUsed: () => void;
 }
 
@@ -121,11 +124,9 @@ export function openInput({ stdin, stdout, output, questions, reports, onUsed }:
   let isLeaving = false;
   let hasAnswered = false;
   let listensSince = Number.POSITIVE_INFINITY;
-  /** True while another program has the terminal, and once it is closed. */
+  /** This is true while another program has the terminal, and after closing. */
   let isGivenAway = false;
-  /** True while Ink reads the keys. */
   let isRead = false;
-  /** True while the last answers are on their way. */
   let isAwaiting = false;
   let closed: Promise<void> | null = null;
 
@@ -150,7 +151,7 @@ export function openInput({ stdin, stdout, output, questions, reports, onUsed }:
     },
   });
 
-  /** Behind the first frame: the answer is read by then. */
+  /** The queries follow the first frame, because by then the input is being read. */
   const askAtStart = (): void => {
     if (listensSince !== Number.POSITIVE_INFINITY) return;
     listensSince = performance.now();
@@ -168,30 +169,31 @@ export function openInput({ stdin, stdout, output, questions, reports, onUsed }:
 
   const read = (): unknown => {
     const piece: unknown = stdin.read();
-    // Ink has it decoded.
+    // Ink sets an encoding on stdin, so data arrives as strings.
     if (typeof piece !== 'string') return piece;
     const keys = readReports(piece);
     if (keys !== '') onUsed();
     return keys;
   };
 
-  /** Between two screens, and after the last one, nobody else reads the answers. */
+  /** Between screens and after the last one, nothing else reads the terminal's responses. */
   function readInstead(): void {
     while (!isRead && read() !== null);
   }
 
-  /** Resolves when nothing that the terminal reports is on its way any more. */
+  /** Resolves when no report from the terminal is in flight any more. */
   const fallSilent = async (): Promise<void> => {
     const stop = (onMouse ? stopMouse : '') + (reportsFocus ? stopFocusReports : '');
     [isLeaving, reportsFocus] = [true, false];
-    // A terminal that takes nothing answers nothing.
+    // A terminal that is not reading its output would not respond to a query.
     if (stop !== '') stdout.write(stop + (output.isDrained() ? questions.last() : ''));
     if (!questions.areOpen()) return;
     isAwaiting = true;
     if (!isRead) stdin.on('readable', readInstead);
     await questions.fallSilent();
     isAwaiting = false;
-    // Not beside Ink, nor if it is not there: Node loses all keys if `off` is called for two such listeners at once.
+    // Node loses all keys if `off` is called for two 'readable' listeners at once, so ours is never added beside Ink's
+    // and is only removed if present.
     if (stdin.listeners('readable').includes(readInstead)) stdin.off('readable', readInstead);
   };
 

@@ -1,11 +1,11 @@
-/** What the left button or the wheel did, and where: in cells, from 0. */
+/** An event of the left button or the wheel. The position is in cells, counted from 0. */
 export interface MouseEvent {
   readonly kind: 'press' | 'drag' | 'release' | 'wheel up' | 'wheel down';
   readonly column: number;
   readonly row: number;
 }
 
-/** Buttons and the wheel; movements while a button is pressed; both as readable text (SGR). */
+/** These enable button and wheel reports, drag reports, and the SGR report format. */
 const modes = ['1000', '1002', '1006'];
 
 export const startMouse = modes.map((mode) => `\x1b[?${mode}h`).join('');
@@ -14,13 +14,10 @@ export const stopMouse = modes.map((mode) => `\x1b[?${mode}l`).join('');
 const wheelUp = 64;
 const wheelDown = 65;
 const isMoving = 32;
-/** Shift, Alt and Ctrl change nothing. */
+/** Shift, Alt and Ctrl are ignored. */
 const modifiers = 4 + 8 + 16;
 
-/**
- * @param report - `BUTTON;COLUMN;ROW` and `M`, or `m` for a release
- * @returns null for other buttons
- */
+/** Parses `BUTTON;COLUMN;ROW` followed by `M`, or by `m` for a release. Returns null for the other buttons. */
 export function mouseEventOf(report: string): MouseEvent | null {
   const [code = 0, column = 0, row = 0] = report.slice(0, -1).split(';').map(Number);
   const button = code & ~modifiers;

@@ -3,12 +3,12 @@ import { isConsole, throughScreen } from './clipboard.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
-/** The escape sequences by which a terminal shows a desktop notification. No terminal knows all. */
+/** No terminal supports all of these escape sequences for desktop notifications. */
 type Protocol = 'osc9' | 'osc777' | 'osc99';
 
 /**
- * Most terminals know OSC 777. kitty shows OSC 99 only while its window has no focus; iTerm2 and Zed know OSC 9 alone. tmux and
- * ssh hide the terminal in TERM, but not in all other variables.
+ * Most terminals support OSC 777, but iTerm2 and Zed only OSC 9. kitty's OSC 99 can be limited to an unfocused window.
+ * Other variables are checked too, because tmux and ssh hide the terminal in TERM.
  */
 function protocolOf(environment: Environment): Protocol {
   const { TERM, KITTY_WINDOW_ID, TERM_PROGRAM = '', LC_TERMINAL, ITERM_SESSION_ID, ZED_TERM } = environment;
@@ -17,24 +17,24 @@ function protocolOf(environment: Environment): Protocol {
   return isOsc9 || ITERM_SESSION_ID || ZED_TERM ? 'osc9' : 'osc777';
 }
 
-/** What the terminal gets. `text` must not start with a number: OSC 9 with one has another meaning in some terminals. */
+/** `text` must not start with a number, because some terminals give OSC 9 another meaning then. */
 function sequenceOf(protocol: Protocol, text: string): string {
   switch (protocol) {
     case 'osc9':
       return `\x1b]9;${text}\x07`;
     case 'osc777':
-      // Its fields are separated by semicolons.
+      // Semicolons separate the fields of this sequence.
       return `\x1b]777;notify;talos-tui;${text.replaceAll(';', ',')}\x07`;
     case 'osc99':
-      // It replaces the one before, and is only shown while the window has no focus.
+      // The notification replaces the previous one and is only shown while the window is unfocused.
       return `\x1b]99;i=talos-tui:o=unfocused;${text}\x07`;
   }
 }
 
-/** tmux hands on what is in this envelope, with each ESC doubled, if its `allow-passthrough` is on. */
+/** If `allow-passthrough` is on, tmux forwards the wrapped sequence. Each ESC in it must be doubled. */
 const throughTmux = (sequence: string): string => `\x1bPtmux;${sequence.replaceAll('\x1b', '\x1b\x1b')}\x1b\\`;
 
-/** The bytes that have the terminal show a desktop notification; null if it certainly cannot. */
+/** Returns null if the terminal certainly cannot show desktop notifications. */
 export function notificationSequence(text: string, wanted: Protocol | 'auto', environment: Environment): string | null {
   const { TERM = '', TMUX, STY } = environment;
   if (isConsole(TERM)) return null;

@@ -2,35 +2,33 @@ import process from 'node:process';
 import type { ReadStream, WriteStream } from 'node:tty';
 
 /**
- * Standard output that never blocks the event loop. Node writes to a terminal synchronously: one that stops
- * reading (Ctrl+S, a stalled SSH connection, a selection in some terminals) would freeze everything, polls
- * and signals included. Here what the terminal does not take waits in memory. It stays small when the callers
- * put no new frames on it until it is drained.
+ * Standard output that never blocks the event loop. Node writes to terminals synchronously, so one that stops reading
+ * (Ctrl+S, a stalled SSH connection, a text selection) would freeze even polls and signals. Unread output is buffered
+ * instead, and the buffer stays small if callers add no frames until it has drained.
  */
 export interface TerminalOutput {
-  /** Whether the terminal has taken everything written so far. */
+  /** Returns whether the terminal has accepted everything written so far. */
   isDrained(): boolean;
-  /** Calls back once, as soon as the terminal has taken everything written before this call; never at once. */
+  /** Calls back once, asynchronously, when the terminal has accepted everything written before this call. */
   onceDrained(callback: () => void): void;
   /**
    * Waits up to a second for pending output.
-   *
-   * @throws when the terminal does not read, or is gone: a write that blocks would then hang
+   * @throws if the terminal is not reading or is gone, in which case a blocking write would hang
    */
   close(): Promise<void>;
 }
 
-/** How long the last bytes may take: a program that is asked to end must end. */
+/** The wait for the last bytes is limited, because the program must exit when told to. */
 const closeLimitMs = 1000;
 
-/** What Node has no public name for: the handle of libuv under a stream of a terminal. */
+/** The libuv handle behind a TTY stream. Node has no public API for it. */
 interface BlockingHandle {
   setBlocking(blocking: boolean): number;
 }
 
 /**
- * @param stdout a terminal, as `process.stdout` when it is a TTY. Standard error must not block either where
- *   it is a terminal: when the program exits, Ink's helpers show the cursor on it.
+ * `stdout` must be a TTY. Stderr is made non-blocking too, because Ink's helpers write to it on exit to show the
+ * cursor.
  */
 export function openOutput(stdout: WriteStream): TerminalOutput {
   const streams = [stdout, process.stderr];
@@ -38,7 +36,7 @@ export function openOutput(stdout: WriteStream): TerminalOutput {
 
   const isDrained = () => stdout.writableLength === 0;
 
-  // An empty write ends after all that were written before it.
+  // An empty write completes after all earlier writes.
   const written = (callback: (error?: Error | null) => void) => stdout.write('', callback);
 
   const onceDrained = (callback: () => void) => {
@@ -50,7 +48,7 @@ export function openOutput(stdout: WriteStream): TerminalOutput {
 
   const close = async () => {
     await within(closeLimitMs, written);
-    // Others write to the same terminal after us.
+    // Other programs write to the same terminal after this one exits.
     for (const stream of streams) setBlocking(stream, true);
   };
 
@@ -58,8 +56,8 @@ export function openOutput(stdout: WriteStream): TerminalOutput {
 }
 
 /**
- * Has the kernel never hold up who reads or writes here; nothing for what is no terminal. A child that inherits the
- * stream undoes it: libuv makes it blocking, for the child, and it is one file for both.
+ * Has no effect unless the stream is a TTY. A child that inherits the stream undoes this, because libuv makes it
+ * blocking for the child and both share one open file.
  */
 export function keepFromBlocking(stream: ReadStream | WriteStream): void {
   setBlocking(stream, false);
@@ -81,7 +79,7 @@ function within(limitMs: number, start: (callback: (error?: Error | null) => voi
   });
 }
 
-/** The object itself, but for some of its methods. Events, sizes and states are those of the original. */
+/** Returns a proxy that overrides some methods. Events, sizes and state still come from the original. */
 export function standIn<T extends object>(original: T, replaced: Partial<T>): T {
   return new Proxy(original, {
     get(target, name) {
@@ -92,15 +90,13 @@ export function standIn<T extends object>(original: T, replaced: Partial<T>): T 
   });
 }
 
-/** How long the size must have stood still, in ms: while a window's edge is dragged, it changes at every frame. */
+/** The size changes on every frame while a window edge is dragged, so it must be stable for this long. */
 const stillMs = 100;
 
 /**
- * Calls back at every change of the terminal's size, and when it stands still again: by then all of it must be painted
- * again. A frame that was made for one size and arrives in another leaves rows behind that no later difference takes away.
- *
- * Watches the signal, for Node's `resize` does not come when the size is again what it was before.
- *
+ * Calls back on every size change, and again once the size has settled. A full repaint is needed then, because a frame
+ * drawn for another size leaves rows that no later diff removes. This watches SIGWINCH because Node emits no `resize`
+ * if the size is back to its previous value.
  * @returns a function that stops watching
  */
 export function onResized(changed: () => void, still: () => void): () => void {
@@ -110,7 +106,7 @@ export function onResized(changed: () => void, still: () => void): () => void {
     clearTimeout(timer);
     timer = setTimeout(still, stillMs);
   };
-  // Before Node's own listener, which has Ink draw for the new size.
+  // This must run before Node's own listener, which makes Ink draw for the new size.
   process.prependListener('SIGWINCH', later);
   return () => {
     process.off('SIGWINCH', later);

@@ -1,54 +1,54 @@
-/** When the next paint is due. All times in ms. */
+/** Decides when the next paint is due. */
 export interface PaintPace {
-  /** From now; 0: at once. */
+  /** Returns the time until the next paint is allowed, or 0 if it is allowed now. */
   waitMs(): number;
-  /** The least time between two paints, as things are now. */
+  /** Returns the current minimum time between two paints. */
   intervalMs(): number;
-  /** A paint was written. */
+  /** Records that a paint was written. */
   painted(): void;
-  /** The terminal has taken the last paint, later than at once. */
+  /** Records that the terminal accepted the last paint after a delay. */
   drained(): void;
   keyPressed(): void;
-  /** The next paint does not wait. */
+  /** Lets the next paint happen without waiting. */
   hurry(): void;
 }
 
 export interface PaintPaceOptions {
-  /** The most paints a second, where no key was pressed. */
+  /** The maximum paint rate while no key is pressed. */
   readonly framesPerSecond: number;
-  /** How long the terminal took to answer; 0 where it is not known. */
+  /** Returns how long the terminal took to respond, or 0 if that is unknown. */
   readonly roundTripMs: () => number;
 }
 
-/** A redraw this soon after a key is its echo. */
+/** A redraw this soon after a key press counts as its echo. */
 const echoMs = 200;
 
-/** So long after a key, or the start, somebody waits for what comes of it: a page that is read, a row that changes. */
+/** For this long after a key press or the start, the user is probably waiting for a result, such as a page. */
 const attentiveMs = 3000;
 const startMs = 10_000;
 const attentiveIntervalMs = 100;
 
-/** So long after the last key, the screen is only glanced at, and painted no more often than this. */
+/** After this long without a key press, the user is assumed to only glance at the screen. */
 const glanceMs = 60_000;
 const glanceIntervalMs = 1000;
 
-/** A slow terminal has this share of the time for what else there is: keys, and their echo. */
+/** Paints are spaced by this multiple of the terminal's lag, which leaves time for keys and their echo. */
 const share = 3;
 
-/** However slow it is: a screen that is older is misleading. */
+/** However slow the terminal is, a screen older than this would be misleading. */
 const longestMs = 5000;
 
 export interface Moment {
   readonly sinceKeyMs: number;
   readonly isAttentive: boolean;
-  /** Since the last key, or the start. */
+  /** The time since the last key press, or since the start. */
   readonly restMs: number;
   readonly framesPerSecond: number;
-  /** How long the terminal is behind: its round trip, or the time it took for the last paint. */
+  /** The terminal's lag: its round trip or the time it needed for the last paint, whichever is longer. */
   readonly lateMs: number;
 }
 
-/** The least time between two paints. */
+/** Returns the minimum time between two paints. */
 export function intervalMs(moment: Moment): number {
   const { sinceKeyMs, isAttentive, restMs, framesPerSecond, lateMs } = moment;
   if (sinceKeyMs < echoMs) return 0;

@@ -4,16 +4,16 @@ const pasteStart = '\x1b[200~';
 const pasteEnd = '\x1b[201~';
 const interrupt = '\x03';
 
-/** A paste that has brought nothing for so long was cut off on its way. In ms. */
+/** A paste that delivers no data for this long is assumed to have been cut off. */
 const cutOffMs = 2000;
 
 /**
- * Ends a bracketed paste whose end never comes (a link that broke off in the middle of it): all keys after it would
- * else be taken for pasted text, Ctrl+C too. That one ends it at once.
+ * Closes a bracketed paste whose end marker never arrives, as when the connection drops. Otherwise all later keys, even
+ * Ctrl+C, would count as pasted text. Ctrl+C closes the paste immediately.
  */
 export function guardPaste(stdin: ReadStream): { stop(): void } {
   let isOpen = false;
-  /** The end of what came last: a mark may come in two pieces. */
+  /** A marker may be split across two chunks. */
   let before = '';
   let timer: NodeJS.Timeout | null = null;
 
@@ -35,7 +35,7 @@ export function guardPaste(stdin: ReadStream): { stop(): void } {
     const [started, ended] = [text.lastIndexOf(pasteStart), text.lastIndexOf(pasteEnd)];
     const wasOpen = isOpen;
     if (started >= 0 || ended >= 0) isOpen = started > ended;
-    // Single keys are no part of a paste on its way: they do not keep it open.
+    // A single key press is not part of the paste, so it does not extend the timeout.
     if (wasOpen && isOpen && piece.length === 1) return;
     if (timer) clearTimeout(timer);
     timer = isOpen ? setTimeout(() => end(''), cutOffMs) : null;

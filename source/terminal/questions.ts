@@ -1,45 +1,42 @@
-/** Queries to the terminal. Each ends with one for its status: once that is answered, no other answer is on its way. */
+/** Each query ends with a status request. Once the terminal has responded to that, no other response is pending. */
 export interface Questions {
-  /** To be written once the program reads its input; may be empty. */
+  /** Returns the query to write once the program reads its input. It may be empty. */
   atStart(): string;
-  /** To be written behind a paint; mostly empty. */
+  /** Returns the query to write after a paint. It is usually empty. */
   next(): string;
-  /** To be written behind what ends other reports, to know when none of them is on its way. */
+  /** Returns the query to write after turning other reports off. Its response shows that none is in flight. */
   last(): string;
-  /** The terminal has reported its status. */
+  /** Records that the terminal has reported its status. */
   answered(): void;
-  /** Whether an answer may still come. */
   areOpen(): boolean;
-  /** How long the terminal took to answer, in ms; 0 while it is not known. */
+  /** Returns how long the terminal took to respond, or 0 while that is unknown. */
   roundTripMs(): number;
-  /** Asks nothing until `resume`. Resolves when the last question is answered, or no answer is to be expected. */
+  /** Stops querying until `resume`. Resolves when the last response has arrived or timed out. */
   fallSilent(): Promise<void>;
   resume(): void;
 }
 
-/** Device status report: every terminal since the VT100 answers it. */
+/** Every terminal since the VT100 responds to this device status request. */
 const status = '\x1b[5n';
 
-/** DECRQM, request mode: 0 in the answer means that it is not known, 4 that it never is set. */
+/** This is DECRQM. In the response, 0 means that the mode is unknown and 4 that it is permanently off. */
 const synchronizedMode = '\x1b[?2026$p';
 
-/** OSC 11: the background colour. The status behind it shows when no answer comes any more. */
+/** This is OSC 11. The status query sent after it reveals whether the terminal ignored it. */
 export const backgroundQuestion = '\x1b]11;?\x1b\\';
 
-/** Consoles print what they do not know of DECRQM. tmux and GNU screen gain nothing: they draw again by themselves. */
+/** Consoles print an unknown DECRQM as text. tmux and GNU screen gain nothing, as they redraw by themselves. */
 const withoutModes = /^(?:$|linux|vt\d|ansi|screen|tmux)/;
 
-/** Old consoles print what they do not know of OSC. */
+/** Old consoles print an unknown OSC sequence as text. */
 const withoutColourReports = /^(?:$|linux|vt\d|ansi)/;
 
-/** In ms. */
 const betweenQuestions = 5000;
 const unanswered = 60_000;
 
-/** An answer that takes longer does not come any more. In ms. */
 const patience = 1000;
 
-/** The same for a terminal that has answered before: it does so again, however far away it is. */
+/** A terminal that has responded before will do so again, however far away it is, so it gets more time. */
 const trustingPatience = 3000;
 
 export function createQuestions(environment: Readonly<Record<string, string | undefined>>): Questions {
@@ -48,15 +45,14 @@ export function createQuestions(environment: Readonly<Record<string, string | un
   const printsModes = environment.TERM_PROGRAM === 'Apple_Terminal' || withoutModes.test(environment.TERM ?? '');
   const asksModes = !environment.TMUX && !printsModes;
   let askedAt = Number.NEGATIVE_INFINITY;
-  /** How many are not answered yet. */
   let open = 0;
   let hasAskedModes = false;
-  /** The program may be busy when the first answer arrives: its time says nothing about the terminal. */
+  /** The first response is not timed, because the program may be busy when it arrives. */
   let isMeasured = true;
   let isSilent = false;
   let hasAnswered = false;
   let onAnswer = () => {};
-  /** The last two: one that took long may have met a busy moment of ours. */
+  /** The last two are retained, because a single slow one may only mean that this program was busy. */
   let roundTrips: readonly number[] = [];
 
   const ask = (measured: boolean): void => {

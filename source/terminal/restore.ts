@@ -3,27 +3,25 @@ import process from 'node:process';
 import { stopFocusReports } from './focus.ts';
 import { stopMouse } from './mouse.ts';
 
-/** Restores the terminal's normal state without Ink, if Ink could not do it or has no time. */
+/** This restores the terminal's normal state if Ink has failed to or there is no time to wait for it. */
 const restoreSequence = [
-  '\x1b[?2026l', // an update that was cut off is shown
-  '\x1b[?2004l', // no bracketed paste
+  '\x1b[?2026l', // Ends an interrupted synchronized update.
+  '\x1b[?2004l', // Disables bracketed paste.
   stopMouse,
   stopFocusReports,
-  '\x1b[r', // nor a scroll of some rows
+  '\x1b[r', // Resets the scroll region.
   '\x1b[0m',
-  '\x1b[?1049l', // the primary screen
-  '\x1b[?25h', // with its cursor
+  '\x1b[?1049l', // Returns to the primary screen.
+  '\x1b[?25h', // Shows the cursor.
 ].join('');
 
 const tries = 10;
 const betweenTriesMs = 20;
 
 /**
- * Restores the terminal at once, and lets nothing more onto it: Ink unmounts itself when the program exits,
- * and would paint its last frame on the screen that was just restored. Writes past the stream, whose pending
- * bytes are lost when the program exits now. Does not throw.
- *
- * @returns false if the terminal took nothing for 0.2 s, or has still to take what was written before
+ * Restores the terminal immediately and discards all later output, because Ink unmounts on exit and would paint its
+ * last frame on the restored screen. It bypasses the stream, whose pending bytes are lost on exit. It never throws.
+ * @returns false if the terminal accepted nothing for 0.2 s, or earlier output is still pending
  */
 export function restoreTerminal(): boolean {
   process.stdout.write = () => true;
@@ -34,7 +32,7 @@ export function restoreTerminal(): boolean {
       isTaken = process.stdout.writableLength === 0;
       break;
     } catch (error) {
-      // Any other error: it is gone, and waits for nothing.
+      // Any other error means that the terminal is gone, so there is nothing to wait for.
       isTaken = (error as NodeJS.ErrnoException).code !== 'EAGAIN';
       if (isTaken) break;
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, betweenTriesMs);
@@ -48,14 +46,14 @@ export function restoreTerminal(): boolean {
   return isTaken;
 }
 
-/** Prints a lasting message on standard error. Prints nothing on a terminal that may hang or be closed. */
+/** Prints a message on stderr, unless stderr is a terminal that may be hung or closed. */
 export function printMessage(message: string, screenIsBack: boolean): void {
   if (screenIsBack || !process.stderr.isTTY) process.stderr.write(`${message}\n`);
 }
 
 /**
- * Reports once that the terminal was closed: its streams break (EIO, EPIPE) or end. Also keeps those errors
- * from being uncaught ones, each write after the first included.
+ * Calls back once when the terminal is closed, that is, when its streams break (EIO, EPIPE) or end. The listeners also
+ * stop those errors, including the ones from later writes, from becoming uncaught.
  */
 export function onceHungUp(onHangup: () => void): void {
   let told = false;
@@ -67,19 +65,19 @@ export function onceHungUp(onHangup: () => void): void {
   process.stdout.on('error', tell);
   process.stdin.on('error', tell);
   process.stdin.on('end', tell);
-  // May be a file instead of the terminal; nothing depends on it.
+  // Stderr may be a file rather than the terminal, so its errors are ignored.
   process.stderr.on('error', () => {});
 }
 
-/** What `render` of Ink returns, as far as it is needed. */
+/** The methods used here of the object that Ink's `render` returns. */
 export interface InkInstance {
   unmount(): void;
   waitUntilExit(): Promise<unknown>;
 }
 
-/** Takes Ink off the terminal and waits until its last bytes are written. */
+/** Unmounts Ink and waits until its last bytes are written. */
 export async function unmountInk(instance: InkInstance): Promise<void> {
-  // Rejects with rendering errors, which are reported elsewhere.
+  // This rejects with rendering errors, which are reported elsewhere.
   const exited = instance.waitUntilExit().catch(() => {});
   instance.unmount();
   await exited;

@@ -1,21 +1,20 @@
 import { constants } from 'node:os';
 import { sanitizeText } from '../text/sanitize.ts';
 
-/** Why the program ends. */
 export type Reason =
-  /** The user quits, or the work is done. `message` stays on the terminal. */
+  /** The user has quit, or the work is done. `message` stays on the terminal after the exit. */
   | { readonly kind: 'quit'; readonly exitCode: number; readonly message: string | null }
   | { readonly kind: 'signal'; readonly signal: EndingSignal }
-  /** The terminal went away without a signal: its stream broke or ended. */
+  /** The terminal went away without a signal, because its stream broke or ended. */
   | { readonly kind: 'hangup' }
-  /** A bug: an unexpected error, also while rendering. */
+  /** An unexpected error was thrown, possibly while rendering. */
   | { readonly kind: 'bug'; readonly error: unknown };
 
 export type EndingSignal = 'SIGINT' | 'SIGTERM' | 'SIGHUP';
 
 /**
- * What there is to clean up, in the order it is done: the screen first, so that the user has the terminal
- * back; files after the processes that use them; pending output last.
+ * The phases run in this order. The screen comes first so that the user gets the terminal back, files come after the
+ * processes that use them, and pending output comes last.
  */
 export const cleanUpPhases = ['screen', 'processes', 'files', 'output'] as const;
 export type CleanUpPhase = (typeof cleanUpPhases)[number];
@@ -25,7 +24,7 @@ interface CleanUp {
   readonly run: () => unknown;
 }
 
-/** Limits of one clean-up, in ms. Processes get TERM and, a second later, KILL. Only what hangs takes this long. */
+/** Only a clean-up that hangs takes this long. Processes get SIGTERM, and SIGKILL a second later. */
 const limits: Readonly<Record<CleanUpPhase, number>> = {
   screen: 1000,
   processes: 3000,
@@ -34,21 +33,21 @@ const limits: Readonly<Record<CleanUpPhase, number>> = {
 };
 
 /**
- * A second signal means impatience only when it comes this much later, in ms. npm passes on what its whole
- * process group got, so that one signal often arrives twice.
+ * A second signal forces the exit only if it comes at least this much later. One signal often arrives twice, because
+ * npm forwards what its whole process group has already received.
  */
 const doubledSignalMs = 300;
 
 /**
- * How long a user who quits has to wait for a terminal that reads nothing, as on a connection that has stalled: without
- * this, the shell would be left on our screen. A second Ctrl+C ends it at once.
+ * On quit, the program waits this long for a terminal that is not reading, as on a stalled connection. Otherwise the
+ * shell would be left on the alternate screen. A second Ctrl+C ends the wait.
  */
 const unreadLimitMs = 60_000;
 const betweenRestoresMs = 100;
 
 const endingSignals: readonly EndingSignal[] = ['SIGINT', 'SIGTERM', 'SIGHUP'];
 
-/** EX_SOFTWARE of sysexits.h. */
+/** This is EX_SOFTWARE in sysexits.h. */
 const bugExitCode = 70;
 
 /** The parts of Node's `process` that are used. */
@@ -59,45 +58,45 @@ export interface ShutdownProcess {
 
 export interface ShutdownEffects {
   readonly process: ShutdownProcess;
-  /** Brings the terminal back without Ink, at once (source/terminal/restore.ts). @returns whether it took that */
+  /** Restores the terminal immediately without Ink, and returns whether the terminal accepted the output. */
   restoreTerminal(): boolean;
-  /** Prints a lasting message. `screenIsBack` false: the terminal may be closed, or hang at a write. */
+  /** Prints an exit message. If `isScreenRestored` is false, the terminal may be closed or hang on a write. */
   print(message: string, screenIsBack: boolean): void;
-  /** Stack traces are printed. */
+  /** If this is true, stack traces are printed. */
   readonly debug: boolean;
 }
 
 export interface Shutdown {
   /**
-   * Registers a clean-up. Those of one phase run in the order of their registration, one at a time; what one
-   * throws, or that it hangs, does not keep the next from running.
+   * Registers a clean-up. Those of one phase run one at a time, in order of registration. One that throws or hangs does
+   * not stop the next from running.
    */
   onCleanUp(phase: CleanUpPhase, run: () => unknown): void;
   /**
-   * Begins a part of the program that can end before it. @returns a function that runs, and forgets, the clean-ups
-   * registered since
+   * Starts a scope that can end before the program does.
+   * @returns a function that runs and removes the clean-ups registered since this call
    */
   beginPart(): () => Promise<void>;
-  /** From now on, signals and uncaught errors end the program cleanly. */
+  /** Installs handlers so that signals and uncaught errors end the program cleanly. */
   listen(): void;
   /**
-   * Ends the program. The first reason counts; an impatient second Ctrl+C or TERM forces the end, with the
-   * terminal restored.
+   * Starts the shutdown, and only the first reason counts. A second Ctrl+C or SIGTERM restores the terminal and forces
+   * the exit.
    */
   begin(reason: Reason): void;
   /**
-   * Runs this with Ctrl+C left to another program that has the terminal: its INT goes to the whole process group,
-   * and must not end us. TERM and HUP do, and INT too when the end has begun.
+   * Ignores SIGINT while another program has the terminal, because Ctrl+C there reaches the whole process group.
+   * SIGTERM and SIGHUP still apply, and so does SIGINT once the shutdown has started.
    */
   withInterruptsIgnored<T>(run: () => Promise<T>): Promise<T>;
 }
 
-/** The one way out of the program, so that every exit cleans up alike. */
+/** Every exit goes through this, so that all exits clean up in the same way. */
 export function createShutdown(effects: ShutdownEffects): Shutdown {
   const cleanUps: CleanUp[] = [];
   const troubles: unknown[] = [];
   let begun: number | null = null;
-  /** The end of a part that may still run. */
+  /** A scope's clean-up may still be running when the shutdown starts. */
   let partEnd: Promise<unknown> = Promise.resolve();
   let interruptsCountFrom = 0;
 
@@ -120,7 +119,7 @@ export function createShutdown(effects: ShutdownEffects): Shutdown {
       return async () => {
         const ended = cleanUpAll(effects, cleanUps.splice(from), troubles);
         partEnd = ended;
-        // Nothing can be shown any more.
+        // If the screen's clean-up failed, nothing can be shown any more.
         if ((await ended).has('screen')) begin({ kind: 'bug', error: troubles.at(-1) });
       };
     },
@@ -136,14 +135,14 @@ export function createShutdown(effects: ShutdownEffects): Shutdown {
       try {
         return await run();
       } finally {
-        // The Ctrl+C that ended the other program may come a second time: see there.
+        // The Ctrl+C that ended the other program may arrive twice (see `duplicateSignalWindowMs`).
         interruptsCountFrom = performance.now() + doubledSignalMs;
       }
     },
   };
 }
 
-/** A closing window sends HUP from several sides, and nobody is there to be impatient. */
+/** SIGHUP never forces the exit, because a closing window sends it several times without any user action. */
 function isImpatient(reason: Reason, elapsedMs: number): boolean {
   return reason.kind === 'signal' && reason.signal !== 'SIGHUP' && elapsedMs >= doubledSignalMs;
 }
@@ -154,7 +153,7 @@ async function end(
   cleanUps: readonly CleanUp[],
   troubles: unknown[],
 ): Promise<void> {
-  // The reason may come from a key handler, which runs within React: not the moment to take the tree away.
+  // The shutdown may start in a key handler inside React, where unmounting the tree is unsafe.
   await Promise.resolve();
   let isRestored = false;
   const restoreTerminal = (): boolean => {
@@ -174,7 +173,7 @@ async function end(
   }
 }
 
-/** Restores the terminal as soon as it reads again. @returns whether it did */
+/** Restores the terminal as soon as it reads again, and returns whether that happened in time. */
 async function restoreLate(restoreTerminal: ShutdownEffects['restoreTerminal']): Promise<boolean> {
   const until = performance.now() + unreadLimitMs;
   while (performance.now() < until) {
@@ -184,7 +183,7 @@ async function restoreLate(restoreTerminal: ShutdownEffects['restoreTerminal']):
   return false;
 }
 
-/** @returns the phases that failed or hung; their errors are added to `troubles` */
+/** Returns the phases that failed or hung, and adds their errors to `errors`. */
 async function cleanUpAll(
   effects: Pick<ShutdownEffects, 'restoreTerminal'>,
   cleanUps: readonly CleanUp[],

@@ -1,33 +1,32 @@
 import process from 'node:process';
 import { keepFromBlocking } from './output.ts';
 
-/** Ink's `suspendTerminal` (from `useApp`): gives the terminal back, runs the callback, and paints again. */
+/** Ink's `suspendTerminal` (from `useApp`), which releases the terminal, runs the callback and repaints. */
 export type SuspendTerminal = (callback: () => Promise<void>) => Promise<void>;
 
 export interface SuspensionEffects {
-  /** Stops the whole process group. Returns when it goes on again, or at once where it cannot be stopped. */
+  /** Stops the whole process group. Returns when it continues, or immediately if it cannot be stopped. */
   stopGroup(): void;
-  /** @returns a function that unsubscribes */
+  /** Listens for SIGCONT, and returns a function that unsubscribes. */
   onContinued(listener: () => void): () => void;
   /** Reads the terminal's size again, because it may have changed while another program had the terminal. */
   readSize(): void;
-  /** Calls back once when the terminal has taken all that was written: `onceDrained` of the output. */
+  /** Calls back once when the terminal has accepted everything written. */
   onceDrained(callback: () => void): void;
   /** Stops reading keys until Ink listens again. */
   leaveInput(): void;
-  /** After another program used the same terminal: output does not block again. */
+  /** Makes the streams non-blocking again after another program has used the terminal. */
   takeBack(): void;
 }
 
 export interface Suspension {
-  /** Ctrl+Z: leaves the terminal to the shell until `fg`. Does nothing while already suspended. */
+  /** Handles Ctrl+Z by leaving the terminal to the shell until `fg`. Does nothing if already suspended. */
   suspend(): Promise<void>;
   /**
-   * Leaves the terminal to another program while `callback` runs: no key is read and nothing painted, but the
-   * program goes on otherwise. Ctrl+Z in that program stops us too, being of one process group; both go on at `fg`,
-   * with the terminal still the other's. Does nothing, and does not call back, while already suspended.
-   *
-   * @throws what `callback` throws, with the terminal taken back
+   * Leaves the terminal to another program while `callback` runs. This program continues, but reads no keys and paints
+   * nothing. Ctrl+Z stops both, since they share a process group, and after `fg` the other program still has the
+   * terminal. If already suspended, this does nothing and skips the callback.
+   * @throws whatever `callback` throws, after taking the terminal back
    */
   handOver(callback: () => Promise<void>): Promise<void>;
   isSuspended(): boolean;
@@ -35,20 +34,19 @@ export interface Suspension {
 }
 
 /**
- * How long to wait for the continuation, in ms. A stopped process does not see the time pass: this is for the
- * process that was not stopped, because its group has no shell to come back to (a terminal window of its own,
- * `ssh -t host talos-tui`): the kernel then ignores TSTP. It also keeps Node running meanwhile: with standard
- * input paused, nothing else may.
+ * The kernel ignores SIGTSTP if the process group has no shell to return to (its own terminal window, or `ssh -t host
+ * talos-tui`), so SIGCONT may never come. A process that did stop does not notice this timeout. The timer also keeps
+ * Node alive, which nothing else may do while stdin is paused.
  */
 const notStoppedMs = 200;
 
-/** How long to wait for the terminal to take the escape sequences that give it back, in ms. */
+/** This limits the wait for the terminal to accept the escape sequences that release it. */
 const drainLimitMs = 1000;
 
 /**
- * Ctrl+Z and `fg`. In raw mode the terminal sends no TSTP for Ctrl+Z; the caller calls `suspend` at the key.
- * When the program was stopped from elsewhere (`kill -STOP`), the shell has changed the terminal's modes and
- * written over the screen, so each continuation paints again.
+ * Implements Ctrl+Z and `fg`. In raw mode Ctrl+Z sends no SIGTSTP, so the caller must call `suspend` on that key. Every
+ * SIGCONT repaints, because after an external `kill -STOP` the shell has changed the terminal's modes and overwritten
+ * the screen.
  */
 export function createSuspension(suspendTerminal: SuspendTerminal, effects: SuspensionEffects): Suspension {
   let suspended = false;
@@ -87,7 +85,7 @@ export function createSuspension(suspendTerminal: SuspendTerminal, effects: Susp
   };
 }
 
-/** What is not on the terminal when the process stops stays in memory until it goes on. */
+/** Output that is still pending when the process stops would stay in memory until it continues. */
 function drained(effects: SuspensionEffects): Promise<void> {
   return new Promise((resolve) => {
     const timer = setTimeout(resolve, drainLimitMs);
@@ -111,19 +109,18 @@ function continued(effects: SuspensionEffects): Promise<void> {
   });
 }
 
-/** The real effects; `onceDrained` comes from the owner of standard output. */
 export function suspensionEffects(onceDrained: SuspensionEffects['onceDrained']): SuspensionEffects {
   return {
-    // The group, not only us: npm and its shell wait for us in the foreground, and nothing would come back.
+    // The whole group must stop, or npm and its shell would keep waiting in the foreground with no prompt.
     stopGroup: () => process.kill(0, 'SIGTSTP'),
     onContinued: (listener) => {
       process.on('SIGCONT', listener);
       return () => process.off('SIGCONT', listener);
     },
-    // Who is not in the foreground gets no WINCH from the terminal; Node asks for the size when it gets one.
+    // A background process gets no SIGWINCH from the terminal, and Node only rereads the size on that signal.
     readSize: () => process.kill(process.pid, 'SIGWINCH'),
     onceDrained,
-    // Ink only takes its own listener away: others have the keys read on, and the program would get every other one.
+    // Ink removes only its own listener. The others would keep reading and steal keys from the other program.
     leaveInput: () => process.stdin.pause(),
     takeBack: () => {
       for (const stream of [process.stdin, process.stdout, process.stderr]) keepFromBlocking(stream);

@@ -3,8 +3,8 @@ import { type Style, type Theme, withSgr } from './painter/line.ts';
 export type Background = 'dark' | 'light';
 
 /**
- * The colours that the screen uses, by their parameter in SGR sequences, and `faint`. These are only names: the theme
- * decides what the terminal gets for them.
+ * These codes only identify the colours (and `faint`) that the UI uses. The theme decides which codes the terminal
+ * actually receives.
  */
 const colourNames = {
   faint: '2',
@@ -21,10 +21,10 @@ const colourNames = {
   cyanBright: '96',
 } as const;
 
-/** Numbers of the 256 colours, which are the same in all terminals. */
+/** The values are indices into the 256-colour table, which is the same in all terminals. */
 type Palette = Readonly<Record<keyof typeof colourNames, number>>;
 
-/** `test/terminal/theme.test.ts` calculates their contrast. */
+/** `test/terminal/theme.test.ts` checks the contrast of these palettes. */
 export const palettes: Readonly<Record<'normal' | 'high-contrast', Readonly<Record<Background, Palette>>>> = {
   normal: {
     dark: {
@@ -88,10 +88,10 @@ export const palettes: Readonly<Record<'normal' | 'high-contrast', Readonly<Reco
   },
 };
 
-/** The selected row is a shade off the background, so that its colours stay as they are. */
+/** The selected row is only a shade off the background, so that its text colours can stay unchanged. */
 export const tints: Readonly<Record<Background, number>> = { dark: 237, light: 254 };
 
-/** With high contrast, it is a bar in the colours of the opposite palette. */
+/** With high contrast, the selected row is a bar that uses the colours of the opposite palette. */
 export const bars: Readonly<Record<Background, { readonly text: number; readonly background: number }>> = {
   dark: { text: 16, background: 255 },
   light: { text: 231, background: 236 },
@@ -102,19 +102,19 @@ export type ThemeName = (typeof themeNames)[number];
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
-/** The selected row has this background, which is only a name as well: blue, used for nothing else. */
+/** The UI marks the selected row with a blue background, which it uses for nothing else. Themes replace it. */
 const bar = '44';
-/** Red and yellow, for a selected row with a problem: each with the colour of its text. */
+/** A selected row with a problem has a red or yellow background code, which maps to the matching text colour. */
 const problemBars: Replacements = { 41: colourNames.red, 43: colourNames.yellow };
-/** Magenta, for the part of that row that keeps its colours even if the bar cannot. */
+/** A magenta background marks the part of the selected row that keeps its colours even if the rest cannot. */
 const tint = '45';
 
-/** By parameter of SGR; others stay as they are. An empty one is left out. */
+/** Maps SGR parameters to replacements. Unlisted parameters are unchanged, and an empty replacement drops one. */
 type Replacements = Readonly<Record<string, string>>;
 
 /**
- * @param start - what the selected row looks like before its own colours
- * @param problems - what a row with a problem gets in place of its background; by default the same as other rows
+ * @param start - the selected row's base style, applied before its own colours
+ * @param problems - replaces the background of a row with a problem; by default it looks like other rows
  */
 function themeFrom(usual: Replacements, selected: Replacements, start: string, problems: Replacements = {}): Theme {
   const known = new Map<Style, Style>();
@@ -142,22 +142,22 @@ const parametersOf = (palette: Palette): Replacements =>
 
 const noColours: Replacements = Object.fromEntries(Object.values(colourNames).map((one) => [one, '']));
 
-/** Colours would be blocks in an inverse row. A match of a search is underlined instead. */
+/** Colours would appear as blocks in an inverse row, so they are dropped. Search matches are underlined. */
 const inInverse: Replacements = { ...noColours, [bar]: '', 7: '4' };
 
-/** The sixteen colours that users can choose in their terminal. */
+/** This uses the sixteen colours that users can configure in their terminal. */
 const ownColours = themeFrom({}, inInverse, '7', problemBars);
 const ownStrongColours = themeFrom({ [colourNames.faint]: '', [colourNames.gray]: '' }, inInverse, '7', problemBars);
 
 const withoutColours = themeFrom(noColours, inInverse, '7');
 
-/** A VT100 does not know how to end a single attribute. */
+/** A VT100 cannot turn off a single attribute. */
 const withoutStyles: Theme = () => '';
 
 const has256Colours = ({ TERM = '', COLORTERM = '' }: Environment): boolean =>
   COLORTERM !== '' || /256|direct|kitty|ghostty|alacritty|foot|wezterm|contour/.test(TERM);
 
-/** @param background - null if it is unknown: then the terminal's own colours are the best guess */
+/** If `background` is null (unknown), the terminal's own colours are the best guess. */
 export function themeOf(name: ThemeName, background: Background | null, environment: Environment): Theme {
   if (/^vt\d/.test(environment.TERM ?? '')) return withoutStyles;
   if (environment.NO_COLOR) return withoutColours;
@@ -177,7 +177,7 @@ export function themeOf(name: ThemeName, background: Background | null, environm
   return themeFrom(parametersOf(usual), selected, `38;5;${text};48;5;${behind}`);
 }
 
-/** @param colour - from the answer to OSC 11, e.g. `rgb:1e1e/1e1e/1e1e`, with 1 to 4 digits each */
+/** `colour` is the response to OSC 11, e.g. `rgb:1e1e/1e1e/1e1e`, with 1 to 4 digits per channel. */
 export function backgroundOf(colour: string): Background | null {
   const parts = /^rgba?:([\da-f]{1,4})\/([\da-f]{1,4})\/([\da-f]{1,4})/i.exec(colour)?.slice(1);
   if (!parts) return null;
@@ -185,7 +185,7 @@ export function backgroundOf(colour: string): Background | null {
   return 0.299 * red + 0.587 * green + 0.114 * blue > 0.5 ? 'light' : 'dark';
 }
 
-/** What some terminals say of themselves: `COLORFGBG=15;0`, with the number of the background at the end. */
+/** Some terminals set a variable like `COLORFGBG=15;0`, whose last number is the background colour. */
 export function backgroundHint({ COLORFGBG = '' }: Environment): Background | null {
   const number = /;(\d+)$/.exec(COLORFGBG)?.[1];
   if (number === undefined) return null;

@@ -23,7 +23,7 @@ import { Rehearsal, RehearsalFaults } from './screens/rehearsal.tsx';
 
 export interface AppProps {
   readonly screen: Screen;
-  /** False with NO_COLOR: then nothing may depend on colours, not even the text cursor. */
+  /** This is false with NO_COLOR. Nothing may depend on colours then, not even the text cursor. */
   readonly colours: boolean;
   /** Passes Ink's suspend function to the terminal layer. */
   readonly onSuspender: (suspend: ReturnType<typeof useApp>['suspendTerminal']) => void;
@@ -67,9 +67,9 @@ function useLayout(columns: number, rows: number, noticeLines: number): Layout {
 export function App({ screen, colours, onSuspender }: AppProps): ReactElement {
   const { columns, rows } = useWindowSize();
   const { suspendTerminal } = useApp();
-  // Announce an unfinished run until the user has seen it.
+  // This re-renders when the run changes, so that an unfinished run is announced until the user has seen it.
   useRunWords(screen.upgrade.run, ({ kind }) => kind);
-  // The notice only names the key where it works, and while it helps.
+  // This re-renders on focus changes, because the notice names a key only where that key works and is useful.
   useView(focusOf);
   const notice = useCluster((state) => screen.notice(state));
   const lines = noticeLines(notice, columns);
@@ -82,10 +82,10 @@ export function App({ screen, colours, onSuspender }: AppProps): ReactElement {
     if (keys.length > 0) screen.everyday.meters.wake();
     for (const name of keys) handleKey(name, screen, keys.length === 1);
   });
-  // Always mounted, so that the terminal marks pasted text, which must never act as keys.
+  // This hook is always mounted so that the terminal marks pasted text, which must never act as keys.
   usePaste((text) => handlePaste(text, screen));
 
-  // In percent, because after a resize Ink lays out the old tree before the new one is rendered.
+  // The width is a percentage because, after a resize, Ink lays out the old tree before rendering the new one.
   return (
     <Box flexDirection="column" width="100%" height={rows} overflow="hidden">
       <ErrorBoundary pane="the header">

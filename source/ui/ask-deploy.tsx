@@ -13,20 +13,23 @@ export interface AskDeployOptions extends Pick<StartOptions, 'terminal' | 'outpu
   readonly shutdown: Shutdown;
 }
 
-/** For the shell, after the screen is gone; null if nothing is left to do. Practice machines end with the program. */
+/**
+ * This is printed after the screen has closed. It is null if nothing is left to do, which includes practice machines
+ * because they end with the program.
+ */
 export function lastDeployWords({ store, isPractice }: DeploySource): string | null {
   const { record } = store.getState();
   if (record === null || record.isFinished || isPractice) return null;
   return `The deployment is not finished. \`${talosTuiLine('deploy')}\` continues it.`;
 }
 
-/** Stands for a source while there is no cluster. The keys that would use more of it are not on this screen. */
+/** Replaces a source while there is no cluster. The keys that would need more of it are not on this screen. */
 const still = <S,>(state: unknown = null, more: object = {}): S =>
   ({ getState: () => state, subscribe: () => () => {}, ...more }) as S;
 
 const ignore = (): void => {};
 
-/** What the live view has of its cluster. */
+/** Creates placeholders for the cluster data that the live view normally has. */
 function withoutCluster({ releases }: DeploySource) {
   const upgrade: UpgradeSource = still(null, {
     survey: still(),
@@ -65,7 +68,7 @@ function withoutCluster({ releases }: DeploySource) {
   return { cluster: still<StartOptions['cluster']>(cluster), upgrade, everyday };
 }
 
-/** Shows the deployment until the user leaves it; the screen is down again when it resolves. */
+/** Shows the deployment until the user leaves it. The screen is closed by the time this resolves. */
 export async function askDeploy({ source, shutdown, ...options }: AskDeployOptions): Promise<DeployEnd> {
   const { promise, resolve: end } = Promise.withResolvers<DeployEnd>();
   const screen = startScreen({
@@ -86,7 +89,7 @@ export async function askDeploy({ source, shutdown, ...options }: AskDeployOptio
   });
   shutdown.onCleanUp('screen', screen.close);
   const how = await promise;
-  // It is not resumed the next time.
+  // A finished deployment must not be resumed on the next start.
   if (source.store.getState().record !== null && source.step().kind === 'finished') source.finish();
   source.stop();
   await screen.close();

@@ -4,11 +4,11 @@ import { type ColumnName, columnSpaces, headingLine, markWidth, placeNodeColumns
 
 export interface FirstPicture {
   readonly context: string;
-  /** Those that are asked first. */
+  /** The addresses of the nodes that are contacted first. */
   readonly nodes: readonly string[];
-  /** What they were called the last time, by address. */
+  /** The nodes' names and roles from the previous session, by address. */
   readonly remembered: Readonly<Record<string, Remembered>>;
-  /** What they have said of themselves so far, by address. */
+  /** The states that the nodes have reported so far, by address. */
   readonly states: ReadonlyMap<string, FirstState>;
   readonly columns: number;
   readonly rows: number;
@@ -18,7 +18,7 @@ export interface FirstPicture {
 const green = '\u001b[32m';
 const yellow = '\u001b[33m';
 
-/** As Talos puts it: whether its services are healthy is not known yet. */
+/** This uses Talos's own terms, because the health of the node's services is not known yet. */
 function stateOf(state: FirstState | undefined): { readonly text: string; readonly colour: string } {
   if (!state) return { text: '–', colour: '' };
   if (state.stage !== 'running') return { text: `▲ ${state.stage}`, colour: yellow };
@@ -26,9 +26,8 @@ function stateOf(state: FirstState | undefined): { readonly text: string; readon
 }
 
 /**
- * What the screen shows while the rest of the program is loaded: the nodes that are asked first, with their names from
- * the last time in grey, and what they say of themselves. It loads little, and has the columns of the table that takes
- * its place.
+ * Renders the screen shown while the rest of the program loads: the initial nodes, with their remembered names in grey
+ * and the states they report. It imports little, and uses the same columns as the table that replaces it.
  */
 export function firstPicture(picture: FirstPicture): string {
   const { context, nodes, remembered, states, columns, rows, colours } = picture;

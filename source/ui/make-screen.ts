@@ -70,10 +70,10 @@ function followMoved(screen: Screen): void {
   });
 }
 
-/** How long a message replaces the keys in the footer, in ms. Longer messages stay longer. */
+/** A note replaces the key hints in the footer for this long. */
 const noteMs = (note: string): number => 4000 + 50 * note.length;
 
-/** Hides each message after a while. A key press hides it earlier. */
+/** Hides each note after a while. A key press hides it earlier. */
 function fadeNotes({ view, later }: Pick<Screen, 'view' | 'later'>): void {
   let cancel = (): void => {};
   view.subscribe(({ note }, before) => {
@@ -87,7 +87,7 @@ export interface ScreenOptions {
   readonly cluster: ClusterSource;
   readonly log: LogsSource;
   readonly archive: LogArchive;
-  /** Called when the screen needs different logs. */
+  /** This is called when the screen needs different logs. */
   readonly showLogs: (sources: readonly LogSource[]) => void;
   readonly readContainers: ReadContainers;
   readonly takeAway: ExportSource;
@@ -95,16 +95,16 @@ export interface ScreenOptions {
   readonly upgrade: UpgradeSource;
   readonly everyday: EverydaySources;
   readonly warnings: readonly string[];
-  /** A deployment, instead of a cluster. */
+  /** If this is set, the screen shows a deployment instead of a cluster. */
   readonly deploy?: Deploying | null;
-  /** The user's own keys, by action. */
+  /** These are the user's custom keys, by action. */
   readonly keys?: OwnKeys;
-  /** What the user had at the last time. */
+  /** This is the view state saved from the previous session. */
   readonly start?: Partial<ViewState>;
   readonly size: () => { readonly columns: number; readonly rows: number };
-  /** The current time, in ms since the epoch. */
+  /** Returns the current time in ms since the epoch. */
   readonly now: () => number;
-  /** Calls back once after a delay; returns a function to cancel that. */
+  /** Runs a callback once after a delay, and returns a function that cancels it. */
   readonly later: Screen['later'];
   readonly refresh: () => void;
   readonly quit: () => void;
@@ -113,19 +113,18 @@ export interface ScreenOptions {
   readonly nextTheme: () => string;
 }
 
-/** Runs after pending keys and timers. */
+/** The callback runs after pending key presses and timers. */
 function soon(callback: () => void): () => void {
   const immediate = setImmediate(callback);
   return () => clearImmediate(immediate);
 }
 
-/** A search made progress, so the typed text may now have a match. */
+/** The typed text may have a match now that the search has advanced. */
 function looked(screen: Screen): void {
   screen.view.setState(({ log }) => ({ log: { ...log, looked: log.looked + 1 } }));
   seekTyped(screen);
 }
 
-/** Number of lines in the open dialog. */
 function contentHeight(screen: Screen, columns: number): number {
   const { dialog } = screen.view.getState();
   if (dialog === 'help') return helpLines(screen, columns).length;
@@ -139,7 +138,6 @@ interface LayoutSources extends Pick<ScreenOptions, 'cluster' | 'size'> {
   readonly notice: (state: ClusterState) => string | null;
 }
 
-/** Returns the current layout of the screen. */
 function createLayoutReader({ cluster, size, view, notice }: LayoutSources): () => MeasuredLayout {
   return () => {
     const { columns, rows } = size();
@@ -158,7 +156,7 @@ function createLayoutReader({ cluster, size, view, notice }: LayoutSources): () 
   };
 }
 
-/** Starts with the page the program was started for. */
+/** Opens the page that the command line asked for, if any. */
 function openAtStart(screen: Screen): void {
   const { commandLine } = screen.upgrade;
   if (!commandLine) return;
@@ -167,7 +165,7 @@ function openAtStart(screen: Screen): void {
   openRehearsal(screen);
 }
 
-/** Updates the question guard, the marks and the logs after every change. */
+/** Updates the prompt guard, the marks and the followed logs after every change. */
 function followChanges(screen: Screen, { cluster, upgrade, everyday, later }: ScreenOptions): Guard {
   const { view, retarget } = screen;
   const guard = createGuard({
@@ -195,11 +193,11 @@ function followChanges(screen: Screen, { cluster, upgrade, everyday, later }: Sc
   return guard;
 }
 
-/** The key table with the user's own keys, for the screen of a deployment or of a cluster. */
+/** Applies the user's custom keys, and keeps the bindings for either the deployment or the cluster screen. */
 function keysOf(keys: OwnKeys, isDeploy: boolean): Pick<Screen, 'bindings' | 'bindingOf'> {
   setOwnKeys(keys);
   const own = withOwnKeys(bindings, keys);
-  // The help opens on both.
+  // The help dialog opens on both screens.
   const isHere = (place: Focus): boolean =>
     place === 'dialog' || deployPages.some((page) => page === place) === isDeploy;
   return {
@@ -211,7 +209,7 @@ function keysOf(keys: OwnKeys, isDeploy: boolean): Pick<Screen, 'bindings' | 'bi
   };
 }
 
-/** Draws the deployment after each of its changes, from the page where it is. */
+/** Redraws the screen whenever the deployment changes, and opens the page for its current stage. */
 function followDeployment(screen: Screen, { source: { store } }: Deploying): ReturnType<typeof createSilence> {
   const questions = createSilence(deployQuestions(screen), screen.later);
   screen.view.subscribe(questions.settle);
@@ -220,14 +218,13 @@ function followDeployment(screen: Screen, { source: { store } }: Deploying): Ret
   return questions;
 }
 
-/** The logs that match what is typed in the picker. */
 const choicesIn = (
   { nodes }: ClusterState,
   selected: string | null,
   { picker, marked }: Pick<ViewState, 'picker' | 'marked'>,
 ) => matching(logChoicesOf(selectNodes(nodes), selected, picker.containers, marked), picker.query.text);
 
-/** Returns the most important thing to say above the nodes. */
+/** The reader returns the most important notice to show above the nodes. */
 function createNoticeReader(
   { warnings, upgrade, everyday }: ScreenOptions,
   view: Screen['view'],
@@ -247,7 +244,7 @@ function createNoticeReader(
   };
 }
 
-/** Builds the object that the keys act on. */
+/** Builds the object that the key handlers act on. */
 export function makeScreen(options: ScreenOptions): Screen {
   const { cluster, log, archive, faults, upgrade, size, readContainers, takeAway, now, later } = options;
   const { keys = {}, start = {}, deploy = null } = options;

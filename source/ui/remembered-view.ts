@@ -8,18 +8,18 @@ import { isSort } from './format/rows.ts';
 import { openNode } from './tabs/commands.ts';
 import { openView } from './views/commands.ts';
 
-/** What the live view of a cluster still has at the next start. */
+/** This part of a cluster's live view is restored at the next start. */
 export interface RememberedView extends Pick<ViewState, 'sort' | 'filter' | 'tableShare'> {
-  /** The open page; null for the nodes. */
+  /** This is the open page, or null for the node table. */
   readonly page: PageName | null;
-  /** The node whose tab it is. */
+  /** If the page is a tab, this is the address of its node. */
   readonly node: string | null;
 }
 
-/** The contexts are for leaving this cluster. */
+/** The contexts view is left out because its purpose is to leave this cluster. */
 const shown = viewNames.filter((name) => name !== 'contexts');
 
-/** Pages that only show something. The others begin a change or ask for something. */
+/** Only read-only pages are reopened. The others start a change or ask for input. */
 const openers: Readonly<Partial<Record<PageName, (screen: Screen) => void>>> = Object.fromEntries(
   shown.map((name) => [name, (screen: Screen) => openView(screen, name)]),
 );
@@ -30,10 +30,10 @@ export function viewToRemember({ sort, filter, tableShare, pages, node }: ViewSt
   return { sort, filter, tableShare, page, node: tabOfPage(page) === null ? null : node.address };
 }
 
-/** The usable part of what a file says. */
+/** Returns the valid fields of the saved view and ignores the rest. */
 export function readRememberedView(said: Readonly<Record<string, unknown>>): Partial<RememberedView> {
   const { sort, filter, tableShare, page, node } = said;
-  // The page of the doctor had another name.
+  // Older files call the doctor's page "health".
   const open = reopened.find((name) => name === (page === 'health' ? 'doctor' : page));
   return {
     ...(isSort(sort) && { sort }),
@@ -46,7 +46,7 @@ export function readRememberedView(said: Readonly<Record<string, unknown>>): Par
 
 type RememberedPage = Pick<RememberedView, 'page' | 'node'>;
 
-/** Opens the page if what it shows is known. */
+/** Returns false if the nodes that the page shows are not known yet. */
 function open(screen: Screen, { page, node }: RememberedPage): boolean {
   const { ids, byId } = screen.cluster().nodes;
   const tab = tabOfPage(page);
@@ -56,7 +56,7 @@ function open(screen: Screen, { page, node }: RememberedPage): boolean {
   return true;
 }
 
-/** A page that opens later than this would surprise. */
+/** A page that opened later than this would surprise the user. */
 const longestMs = 5000;
 
 /** Opens the remembered page, unless the user does something before its node is found. */

@@ -17,60 +17,60 @@ import { createMouseHandler } from './keys/handle-mouse.ts';
 import { makeScreen } from './make-screen.ts';
 import { type RememberedView, readRememberedView, reopenPage, viewToRemember } from './remembered-view.ts';
 
-/** New data is never rendered more often, and not more often than it is painted (terminal/paint-pace.ts). */
+/** New data is rendered at most this often, and never more often than it is painted (terminal/paint-pace.ts). */
 const dataIntervalMs = 100;
 
-/** The same for logs while more lines arrive than fit on the screen, because nobody can read them. */
+/** This interval applies while more log lines arrive than fit on the screen, because nobody can read them. */
 const floodIntervalMs = 500;
 
-/** The same for the log pane while no key has been pressed for `restMs`. A busy log would cost a frame every second, all day. */
+/** This applies to the log pane after `idleTimeoutMs` without a key. A busy log would cost a frame a second all day. */
 const restingIntervalMs = 10_000;
 const restMs = 60_000;
 
-/** Retry interval for a resize while suspended. A stopped process does not notice the time. */
+/** A resize is retried at this interval while suspended. The timer does not run while the process is stopped. */
 const askAgainMs = 100;
 
-/** Until then, the first frame has reached the terminal. */
+/** The first frame has reached the terminal after this delay. */
 const firstFrameMs = 50;
 
 /** Hands the terminal to another program until the callback has finished. */
 type HandOver = (callback: () => Promise<void>) => Promise<void>;
 
 export interface StartOptions {
-  /** The engine's store, without rate limit. */
+  /** This is the engine's store, without a rate limit. */
   readonly cluster: ClusterSource;
-  /** The log store without rate limit, its lines, and the function that requests logs. */
+  /** These are the log store (without a rate limit), its lines, and the function that requests logs. */
   readonly log: LogsSource;
   readonly archive: LogArchive;
   readonly onShowLogs: (sources: readonly LogSource[]) => void;
   readonly readContainers: ReadContainers;
-  /** Copies, saves or opens lines; `handOver` hands the terminal to another program for that. */
+  /** Creates the exporter, which uses `handOver` to lend the terminal to another program. */
   readonly takeAway: (handOver: HandOver) => ExportSource;
-  /** null on a real cluster. */
+  /** This is null on a real cluster. */
   readonly faults: Faults | null;
-  /** Plans for the wizard; the survey has no rate limit. */
+  /** This provides the wizard's plans. Its survey has no rate limit. */
   readonly upgrade: UpgradeSource;
-  /** The data sources of the daily commands, without rate limit. */
+  /** These are the data sources of the pages, without a rate limit. */
   readonly everyday: EverydaySources;
   readonly terminal: InkTerminal;
   readonly output: TerminalOutput;
   readonly warnings: readonly string[];
-  /** A deployment, instead of a cluster. */
+  /** If this is set, the screen shows a deployment instead of a cluster. */
   readonly deploy?: Deploying;
-  /** The user's own keys, by action. */
+  /** These are the user's custom keys, by action. */
   readonly keys: OwnKeys;
-  /** What the file says about the view at the last time. */
+  /** This is the view saved by the previous session, as read from the file and not yet validated. */
   readonly remembered: Readonly<Record<string, unknown>>;
   readonly colours: boolean;
-  /** Whether the mouse is used from the start. */
+  /** If this is true, the mouse is enabled from the start. */
   readonly mouse: boolean;
   readonly onRefresh: () => void;
   readonly onQuit: () => void;
-  /** Called for an uncaught error while rendering. Ink has already closed the screen. */
+  /** This is called for an uncaught error while rendering. Ink has already closed the screen by then. */
   readonly onCrash: (error: unknown) => void;
 }
 
-/** Ink settings for this terminal: alternate screen and full frames, regardless of any CI variable. */
+/** Ink uses the alternate screen and full frames, regardless of any CI variable. */
 export function inkOptions({ stdin, stdout }: Pick<InkTerminal, 'stdin' | 'stdout'>) {
   // Ink always draws with the sixteen colours. The theme decides what the terminal gets (terminal/theme.ts).
   chalk.level = 1;
@@ -79,14 +79,14 @@ export function inkOptions({ stdin, stdout }: Pick<InkTerminal, 'stdin' | 'stdou
     stdout,
     alternateScreen: true,
     exitOnCtrlC: false,
-    // The painter finds the changes and sets the pace, so that a key press never waits for the previous frame.
+    // The painter finds the changes and limits the rate, so that a key press never waits for the previous frame.
     incrementalRendering: false,
     interactive: true,
     maxFps: 120,
   };
 }
 
-/** How long to wait before drawing the logs again, depending on the number of new lines. */
+/** The getter returns how long to wait before drawing the logs again, based on the number of new lines. */
 function createLogPace(
   archive: LogArchive,
   rows: () => number,
@@ -102,7 +102,7 @@ function createLogPace(
   };
 }
 
-/** Hides the gate's own `close`, which means something else than a source's. */
+/** Hides the gate's `close`, which would otherwise replace the source's own `close` with a different meaning. */
 const sourceOf = <S,>({ getState, subscribe }: DataSource<S>): DataSource<S> => ({ getState, subscribe });
 
 /** Limits how often each source is drawn, and pauses while the terminal accepts no output. */
@@ -126,7 +126,7 @@ function openGates(options: StartOptions) {
   const actions = paced(options.everyday.actions);
   const doctor = paced(options.everyday.doctor);
   const timeline = paced(options.everyday.timeline);
-  // Its progress bars change often.
+  // The support bundle's progress bars change often.
   const support = paced(options.everyday.files.support);
   const tabs = paced(options.everyday.tabs);
   const drift = paced(options.everyday.drift);
@@ -139,7 +139,7 @@ function openGates(options: StartOptions) {
   return {
     ...gates,
     endRest,
-    /** Keys change the view, and end the log's rest. */
+    /** A change to the view counts as a key press and ends the log's idle state. */
     follow: (view: Screen['view']) => void view.subscribe((state) => endRest(state.log.isFull)),
     close() {
       for (const gate of Object.values(gates)) gate.close();
@@ -147,7 +147,7 @@ function openGates(options: StartOptions) {
   };
 }
 
-/** The same sources, with changes that arrive at the pace of the screen. */
+/** Returns the same sources, with their updates limited to the screen's render rate. */
 function gatedEveryday(
   everyday: StartOptions['everyday'],
   gates: ReturnType<typeof openGates>,
@@ -167,7 +167,7 @@ function gatedEveryday(
   };
 }
 
-/** Uses the mouse whenever the view says so. @returns a function that stops following the view */
+/** Turns mouse tracking on and off as `hasMouse` changes. Returns a function that unsubscribes. */
 function followMouse(screen: Screen, terminal: InkTerminal, isOn: boolean): () => void {
   const handleMouse = createMouseHandler(screen);
   const stop = screen.view.subscribe(({ hasMouse }, before) => {
@@ -178,13 +178,12 @@ function followMouse(screen: Screen, terminal: InkTerminal, isOn: boolean): () =
 }
 
 export interface StartedScreen extends Pick<Screen, 'tell'> {
-  /** The engine continues without the screen. */
+  /** Closes the screen. The engine keeps running. */
   readonly close: () => Promise<void>;
-  /** What the next start should still have. */
+  /** Returns the part of the view to restore at the next start. */
   readonly view: () => RememberedView;
 }
 
-/** Opens the screen. */
 export function startScreen(options: StartOptions): StartedScreen {
   const { terminal, output, warnings, colours, everyday, onRefresh, onQuit, onCrash } = options;
   const { stdin, stdout } = terminal;

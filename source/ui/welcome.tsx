@@ -10,10 +10,10 @@ import { splitInput } from './input/keys.ts';
 import { inkOptions } from './start.tsx';
 import { blank, type Line, piece } from './text/lines.ts';
 
-// ink-table is CommonJS: the default import is its module.exports, whichever bundler is used.
+// ink-table is CommonJS, so the default import is its module.exports with every bundler.
 const Table = inkTable.default;
 
-/** Width of each column in terminal columns, by index and by heading, because a heading's component gets no index. */
+/** A heading component gets no column index, so it finds its width through the list of headings. */
 const WidthsContext = createContext<readonly number[]>([]);
 const HeadingsContext = createContext<readonly string[]>([]);
 
@@ -38,14 +38,13 @@ const noRules = (): null => null;
 export interface ShortTableProps {
   readonly headings: readonly string[];
   readonly rows: readonly (readonly string[])[];
-  /** Total width in terminal columns. If space is short, the widest column is cut. */
+  /** This is the total width in terminal columns. If space is short, the widest column is cut. */
   readonly columns: number;
 }
 
-/** ink-table adds a blank on both sides of a cell. */
+/** ink-table adds a space on both sides of a cell. */
 const cellPadding = 2;
 
-/** Column widths without any cuts. */
 const wholeWidths = ({ headings, rows }: Omit<ShortTableProps, 'columns'>): readonly number[] =>
   headings.map((heading, index) =>
     Math.max(displayWidth(heading), ...rows.map((row) => displayWidth(row[index] ?? ''))),
@@ -53,7 +52,6 @@ const wholeWidths = ({ headings, rows }: Omit<ShortTableProps, 'columns'>): read
 
 const totalOf = (widths: readonly number[]): number => widths.reduce((sum, width) => sum + width + cellPadding, 0);
 
-/** Whether the table fits without cuts. */
 export function isTableWhole(props: ShortTableProps): boolean {
   return totalOf(wholeWidths(props)) <= props.columns;
 }
@@ -65,7 +63,7 @@ function widthsOf(props: ShortTableProps): readonly number[] {
   return widths.map((width, index) => (index === widest ? Math.max(1, width - tooMuch) : width));
 }
 
-/** A short table without a cursor, drawn by ink-table. Long or live tables draw their own rows. */
+/** Draws a short table without a cursor, using ink-table. Long or live tables draw their own rows. */
 export function ShortTable(props: ShortTableProps): ReactElement {
   const { headings, rows } = props;
   const data = rows.map((row) => Object.fromEntries(headings.map((heading, index) => [heading, row[index] || ' '])));
@@ -80,13 +78,13 @@ export function ShortTable(props: ShortTableProps): ReactElement {
 
 export type WelcomeChoice = 'practice' | 'deploy' | 'quit';
 
-/** What is missing, and where we looked for it. */
+/** Describes what is missing and where the program searched for it. */
 export interface MissingWords {
   readonly message: string;
   readonly lookedFor: readonly { readonly place: string; readonly found: string }[];
-  /** How to fix it; null if the list of places is enough. */
+  /** This says how to fix the problem, or is null if the list of locations is enough. */
   readonly hint: string | null;
-  /** Whether creating a cluster would help. */
+  /** This is true if creating a cluster would help. */
   readonly isWithoutCluster: boolean;
 }
 
@@ -106,7 +104,7 @@ function Paragraph({ text, columns }: { readonly text: string; readonly columns:
   );
 }
 
-/** A table, or lines if it is too wide, because a cut path is useless. */
+/** Falls back to wrapped lines if the table is too wide, because a cut path is useless. */
 function LookedFor({ missing, columns }: Pick<WelcomeProps, 'missing'> & { readonly columns: number }) {
   const table = {
     headings: ['searched, in this order', 'found'],
@@ -119,7 +117,7 @@ function LookedFor({ missing, columns }: Pick<WelcomeProps, 'missing'> & { reado
   ));
 }
 
-/** The keys, right below the text. If the terminal is too short, the text is cut, not these. */
+/** The keys appear right below the text. If the terminal is too short, the text is cut and the keys stay. */
 function choiceLines({ isWithoutCluster }: MissingWords): readonly Line[] {
   const choice = (key: string, text: string, note = ''): Line => [
     piece(` ${key}`, 'accent'),
@@ -134,7 +132,7 @@ function choiceLines({ isWithoutCluster }: MissingWords): readonly Line[] {
   ];
 }
 
-/** Shown instead of the nodes if there is no cluster to read: what is missing, and how to try the program anyway. */
+/** If there is no cluster to read, this screen shows what is missing and how to try the program anyway. */
 export function Welcome({ missing, onChoice }: WelcomeProps): ReactElement {
   const { columns, rows } = useWindowSize();
   useInput((input, key) => {

@@ -16,7 +16,7 @@ import { unknown } from './words.ts';
 const mostReasons = 5;
 const mostNodes = 20;
 
-/** The problems of etcd and the whole cluster, then the first one of each node, in a few words. */
+/** Lists the problems of etcd and the whole cluster, then the first problem of each node, in short form. */
 function problemsOf(cluster: ClusterState): readonly string[] {
   const ofNodes = selectNodes(cluster.nodes).flatMap((node) => {
     const [first] = nodeAssessment(node).reasons;
@@ -28,7 +28,7 @@ function problemsOf(cluster: ClusterState): readonly string[] {
   return limitLines(all, mostReasons);
 }
 
-/** The live view knows its own cluster best. */
+/** The current context uses the live view's health, which is more accurate than a separate check. */
 function checkOf(cluster: ClusterState, { isCurrent, check }: ContextEntry): ContextCheck {
   if (!isCurrent) return check;
   const { health } = selectClusterVerdict(cluster);
@@ -106,7 +106,7 @@ function rowOf(cluster: ClusterState, entry: ContextEntry, hasMarks: boolean): S
   };
 }
 
-/** All clusters of the talosconfig, by name, as talosctl lists them. */
+/** This view lists all clusters of the talosconfig, sorted by name as talosctl lists them. */
 export const contextsView: View<ContextEntry, ContextsState> = {
   title: 'Contexts',
   isOfAll: true,

@@ -23,7 +23,7 @@ import { withoutRpc } from './words.ts';
 
 type Input = ViewInput<DoctorState>;
 
-/** A problem, something that follows from it, or a notice. */
+/** A row shows a problem, one of its consequences, or a notice. */
 export interface DoctorRow {
   readonly key: string;
   readonly group: FindingGroup;
@@ -35,7 +35,7 @@ export interface DoctorRow {
 
 const examined = ({ cluster, own }: Input): Diagnosis => diagnosisOf(cluster, own);
 
-/** Those about the wanted nodes, and about the whole cluster. */
+/** Returns the groups that concern the requested nodes or the whole cluster. */
 function groupsOf(input: Input, list: 'groups' | 'notices' = 'groups'): readonly FindingGroup[] {
   const groups = examined(input)[list];
   const wanted = new Set(input.nodes);
@@ -61,13 +61,13 @@ function rowsOf(input: Input, list: 'groups' | 'notices' = 'groups'): readonly D
 /** The page also has a row for each notice, so that it can be opened and muted. */
 const pageRows = (input: Input): readonly DoctorRow[] => [...rowsOf(input), ...rowsOf(input, 'notices')];
 
-/** "lab-2: its clock is 2 h behind". */
+/** Returns e.g. "lab-2: its clock is 2 h behind". */
 const sentence = ({ finding, nodes }: Pick<DoctorRow, 'finding' | 'nodes'>): string =>
   nodes.length === 0 ? finding.text : `${listed(nodes)}: ${finding.text}`;
 
 const sinceText = ({ since }: DoctorFinding, now: number): string => (since == null ? '' : timeSince(since, now));
 
-/** "2 h ago: ryzen started", "2 h ago: ryzen, API server to v1.34.5". */
+/** Returns e.g. "2 h ago: ryzen started" or "2 h ago: ryzen, API server to v1.34.5". */
 function changeText(change: Happening, input: Input): string {
   const { at, node, what, kind } = change;
   const hasFailed = 'end' in change && change.end === 'failed';
@@ -86,10 +86,10 @@ const changeJson = (change: Happening) => ({
   ...(change.kind === 'remove member' && { removed: change.hosts }),
 });
 
-/** In characters: as long an end of a sentence is no chance. */
+/** If a finding contains this many final characters of a piece of evidence, it is quoting that evidence. */
 const sameEnd = 30;
 
-/** A finding about a service usually quotes its last event. */
+/** A finding about a service usually quotes its last event, which need not be repeated as evidence. */
 const newEvidence = ({ evidence = [], text }: DoctorFinding) =>
   evidence.filter((one) => !text.includes(one.text.slice(-sameEnd)));
 
@@ -146,14 +146,14 @@ function table(input: Input, rows: readonly DoctorRow[], details: typeof details
   };
 }
 
-/** All looks of one kind. */
+/** This sums up all checks that have the same name. */
 interface Looked {
   readonly name: string;
   readonly command: string;
   readonly read: number;
   readonly reading: number;
   readonly notRead: number;
-  /** Why some could not be read; null if all could. */
+  /** This explains why some checks could not be read. It is null if all could be. */
   readonly error: string | null;
 }
 
@@ -171,11 +171,11 @@ function lookedAt({ checks }: Diagnosis): readonly Looked[] {
   });
 }
 
-/** The checks that cannot work while etcd or the Kubernetes API is down. */
+/** The checks in these two lists cannot work while etcd or the Kubernetes API, respectively, is down. */
 const ofEtcd = ['etcd', 'etcd quorum', 'speed of etcd'];
 const ofKubernetes = ['Node objects', 'pods that cannot start', 'storage'];
 
-/** "links, volumes: timed out": one line for each reason. No reason is given if a problem above is the reason. */
+/** Returns a line per reason, e.g. "links, volumes: timed out". A reason listed as a problem is omitted. */
 function unreadDetails(unread: readonly Looked[], input: Input): readonly Detail[] {
   const findings = rowsOf(input).map(({ finding }) => finding);
   const explained = [
@@ -189,7 +189,6 @@ function unreadDetails(unread: readonly Looked[], input: Input): readonly Detail
   });
 }
 
-/** How many problems and notices the user has accepted, by name. */
 function mutedCounts(input: Input): Diagnosis['muted'] {
   const counts = { ...examined(input).muted };
   for (const name of selectReleaseNotices(input.cluster).flatMap(({ muted }) => muted))
@@ -197,7 +196,7 @@ function mutedCounts(input: Input): Diagnosis['muted'] {
   return counts;
 }
 
-/** Versions that are due. @param isShort - in one line, because problems need the space */
+/** Lists the versions that are due for an upgrade. `isShort` uses one line, to leave space for problems. */
 function dueDetails({ cluster }: Input, isShort: boolean): readonly Detail[] {
   const due = selectReleaseNotices(cluster).filter(isDue);
   if (due.length === 0) return [];
@@ -207,7 +206,7 @@ function dueDetails({ cluster }: Input, isShort: boolean): readonly Detail[] {
     : [...due.map(({ text }) => ({ label: 'notice', text })), { label: 'what to do', text: upgradeKeyText() }];
 }
 
-/** The checks that have read something, and on how many nodes. */
+/** Returns the names of the checks that have read something, and the number of nodes. */
 const checked = (input: Input) => ({
   nodes: counted(selectNodes(input.cluster.nodes).length, 'node'),
   names: lookedAt(examined(input)).flatMap(({ read, name }) => (read > 0 ? name : [])),
@@ -218,7 +217,7 @@ function stillOpen(input: Input): readonly Detail[] {
   return open.length === 0 ? [] : [{ label: 'reading', text: counted(open.length, 'more check') }];
 }
 
-/** What could not be checked, what is no problem yet, and what the user does not want to see. */
+/** Lists the checks that could not be read, the nodes still starting or recovering, and muted findings. */
 function scope(input: Input): readonly Detail[] {
   const diagnosis = examined(input);
   const looked = lookedAt(diagnosis);
@@ -236,7 +235,6 @@ function scope(input: Input): readonly Detail[] {
   ];
 }
 
-/** The page without a problem. */
 function allClear(input: Input): readonly Detail[] {
   const { nodes, names } = checked(input);
   const notes = [...dueDetails(input, false), ...scope(input)];
@@ -249,11 +247,10 @@ function allClear(input: Input): readonly Detail[] {
   ];
 }
 
-/** Whether everything has been read, of every node. */
 const isComplete = ({ cluster, own }: Input): boolean =>
   own.readAt !== null && !selectEtcd(cluster).isPending && !selectNodes(cluster.nodes).some(isAwaited);
 
-/** What takes the whole cluster down is in the headline, wherever it stands in the list. */
+/** A cluster-wide outage is named in the headline, regardless of its position in the list. */
 function outageOf(findings: readonly DoctorFinding[]): string {
   if (findings.some(({ name }) => name === 'etcd-quorum')) return '; etcd has no quorum';
   const isDown = findings.some(({ name, gravity }) => name === 'api-down' && gravity === 'bad');
@@ -285,7 +282,7 @@ function verdict(input: Input): ViewVerdict {
   return { text: `${counts.join('; ')}${outageOf(findings)}`, gravity: isGrave ? 'grave' : 'warning' };
 }
 
-/** What is wrong with the cluster, why, and what to do. */
+/** This view shows what is wrong with the cluster, why, and what to do about it. */
 export const doctorView: View<DoctorRow, DoctorState> = {
   title: 'Doctor',
   key: 'h',
@@ -300,7 +297,7 @@ export const doctorView: View<DoctorRow, DoctorState> = {
   table: (input) => table(input, pageRows(input), shownDetails),
   verdict(input) {
     const { text, gravity } = verdict(input);
-    // In the title, because a line that comes and goes would move the rows.
+    // Progress goes in the title, because a line that appears and disappears would move the rows.
     const isOpen = groupsOf(input).length > 0 && stillOpen(input).length > 0;
     return { text: isOpen ? `${text}; still looking …` : text, gravity };
   },
@@ -322,21 +319,21 @@ const told = ({ since, ...finding }: DoctorFinding) => ({
   command: readerOf(finding),
 });
 
-/** What `↵` opens, as a command; null if there is none. */
+/** Returns the command that shows what Enter opens on the page, or null if there is none. */
 function moreCommand({ opens }: DoctorFinding, [address]: readonly string[]): string | null {
   if ('tab' in opens && opens.tab === 'etcd') return talosTuiLine('etcd');
   if (address === undefined) return null;
   if ('log' in opens)
     return talosTuiLine('logs', address, ...(opens.log === 'kernel' ? ['--dmesg'] : ['-s', opens.log]));
   if ('type' in opens) return talosTuiLine('get', opens.type, opens.id, '--nodes', address);
-  // There is no command for events, and a silent machine has no overview.
+  // There is no command for events, and an unresponsive machine has no overview.
   return ['events', 'overview'].includes(opens.tab) ? null : talosTuiLine(opens.tab, address);
 }
 
-/** As consequences, these only quote that something else is down. */
+/** As consequences of another problem, these findings only repeat that something else is down. */
 const echoes: readonly FindingName[] = ['condition', 'api-down', 'api-access'];
 
-/** The details of a cause. What follows needs no remedy, but its first quote may be what decides. */
+/** A cause gets full details. A consequence gets at most its first evidence, which may be decisive. */
 function printedDetails(row: DoctorRow, input: Input): readonly Detail[] {
   if (!row.isCause) {
     const isTelling =
@@ -352,13 +349,13 @@ function printedDetails(row: DoctorRow, input: Input): readonly Detail[] {
   ];
 }
 
-/** One line, with what was logged if the text does not say it. */
+/** Appends the logged message if the notice's text does not already contain it. */
 function noticeLine(row: DoctorRow): string {
   const [quote] = newEvidence(row.finding);
   return clip(`notice: ${sentence(row)}${quote ? ` (${quote.text})` : ''}`, 240);
 }
 
-/** The same for `talos-tui doctor`. */
+/** This is the doctor view as `talos-tui doctor` prints it. */
 export const doctorReport: Report<DoctorState> = {
   head(input) {
     const isOpen = !isComplete(input) && groupsOf(input).length === 0;
@@ -366,7 +363,7 @@ export const doctorReport: Report<DoctorState> = {
   },
   warnings: (input) => (isComplete(input) ? [] : ['not everything could be read in time, so more may be wrong']),
   sections(input) {
-    // The head tells if there is nothing.
+    // The heading already says so if there are no problems.
     return [{ ...table(input, rowsOf(input), printedDetails), isList: true, none: '' }];
   },
   foot(input) {
@@ -400,7 +397,7 @@ export const doctorReport: Report<DoctorState> = {
   exitCode(input) {
     const isAnswered = selectNodes(input.cluster.nodes).some(({ contact }) => contact.state === 'answering');
     if (!isAnswered) return exitCodes.nothingRead;
-    // What was not read in time may be wrong.
+    // Anything that was not read in time may hide a problem.
     const isWell = groupsOf(input).length === 0 && isComplete(input) && examined(input).unreadStorage.length === 0;
     return isWell ? exitCodes.healthy : exitCodes.notHealthy;
   },

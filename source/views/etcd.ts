@@ -20,7 +20,7 @@ import type { TabDefinition } from './tabs/tab.ts';
 import type { Report, ReportSection, View } from './view.ts';
 import { unknown } from './words.ts';
 
-/** Glyph, colour and word all say the same, so each works without the others. */
+/** The glyph, colour and label are redundant, so that each works without the others. */
 const standings: Readonly<Record<MemberStanding, readonly [glyph: string, tone: SheetTone]>> = {
   healthy: ['●', 'good'],
   unhealthy: ['✖', 'bad'],
@@ -33,7 +33,7 @@ const percentText = (share: number): string => `${Math.round(share * 100)} %`;
 
 const hasAlarm = ({ standing, alarms }: MemberView): boolean => standing === 'healthy' && alarms.length > 0;
 
-/** "✖ does not respond, 12 min". @param clock - the coarse one */
+/** Returns e.g. "✖ does not respond, 12 min". `clock` is the cluster's coarse clock. */
 function stateText(view: MemberView, clock: number): string {
   const { standing, label, silentSince, alarms } = view;
   const age = silentSince === null || standing === 'healthy' ? '' : `, ${timeSince(silentSince, clock)}`;
@@ -60,7 +60,6 @@ const columns: readonly SheetColumn[] = [
   { title: 'ETCD', dropOrder: 7 },
 ];
 
-/** In the order of the columns. */
 function cellsOf(view: MemberView, clock: number): readonly string[] {
   const { name, address, role, status, lag } = view;
   const idle = status && fragmentationOf(status);
@@ -98,7 +97,7 @@ function versionText({ protocolVersion, storageVersion }: EtcdStatus): string | 
   return `${protocolVersion}, storage ${storageVersion}`;
 }
 
-/** What is wrong with a member, and how to fix it. */
+/** Describes what is wrong with a member, and how to fix it. */
 function troubles(view: MemberView, clock: number, all: readonly MemberView[]): readonly Detail[] {
   const { standing, reason, label, status, alarms, silentSince } = view;
   const wasSeen = silentSince !== null && status !== null;
@@ -116,7 +115,6 @@ function troubles(view: MemberView, clock: number, all: readonly MemberView[]): 
   ];
 }
 
-/** All details of a member, problems first. */
 function detailsOf(view: MemberView, clock: number, all: readonly MemberView[]): readonly Detail[] {
   const { id, status, lag, peerHosts, clientHosts } = view;
   const facts: readonly (readonly [string, string | null])[] = [
@@ -130,7 +128,7 @@ function detailsOf(view: MemberView, clock: number, all: readonly MemberView[]):
   return [...troubles(view, clock, all), ...facts.flatMap(([label, text]) => (text === null ? [] : [{ label, text }]))];
 }
 
-/** @param own - address of the node whose tab it is */
+/** @param ownAddress - the address of the node whose tab shows the section */
 function statusSection(members: readonly MemberView[], clock: number, own?: string): Section {
   const rowOf = (view: MemberView): SheetRow => {
     const [name = '', ...others] = cellsOf(view, clock);
@@ -145,7 +143,6 @@ function statusSection(members: readonly MemberView[], clock: number, own?: stri
   return { key: 'status', columns, rows: members.map(rowOf) };
 }
 
-/** A table for the command alone. */
 const table = (key: string, titles: readonly string[], rows: readonly (readonly string[])[]): ReportSection => ({
   key,
   columns: titles.map((title) => ({ title })),
@@ -185,7 +182,7 @@ function alarmList(cluster: ClusterState, members: readonly MemberView[]): Repor
 
 const unreadList = 'member list not readable; there may be more members';
 
-/** The leader, the alarms, and read errors. */
+/** Summarizes the leader, the alarms and any read errors in one line. */
 function remark(cluster: ClusterState): Detail {
   const etcd = selectEtcd(cluster);
   if (etcd.notAllowed) return { label: null, text: 'only the member list is available', tone: 'dim' };
@@ -261,7 +258,7 @@ function etcdJson(cluster: ClusterState, now: number): object {
 
 function defragmentAll(cluster: ClusterState): ActionRequest | string {
   const { etcdMembers } = cluster;
-  // A dead machine is still known by its id after its member was removed.
+  // A dead machine still has its member id after the member has been removed.
   const isMember = (id: string | null): boolean =>
     id !== null && (etcdMembers.status !== 'ok' || etcdMembers.value.some((one) => one.id === id));
   const addresses = selectMembers(cluster).flatMap(({ id, address, role }) =>
@@ -271,7 +268,7 @@ function defragmentAll(cluster: ClusterState): ActionRequest | string {
   return addresses.length === 0 ? etcdView.none : { kind: 'defragment', addresses };
 }
 
-/** A request to the node of this member. */
+/** Builds a request to the member's node, or returns an error text if that node is unknown. */
 function at({ name, address }: MemberView, make: (address: string) => ActionRequest): ActionRequest | string {
   return address === null ? `the node of ${name} is unknown` : make(address);
 }
@@ -369,7 +366,7 @@ export const etcdView: View<MemberView> & Report = {
   tab: 'etcd',
 };
 
-/** The same members on the screen of a node, its own first. */
+/** This tab shows the etcd members on a node's screen, with that node's member first. */
 export const etcdTab: TabDefinition = {
   everyMs: null,
   parts: () => [],

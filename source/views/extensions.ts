@@ -13,13 +13,13 @@ import type { Report, View, ViewInput } from './view.ts';
 
 type Input = ViewInput<ExtensionsDraft>;
 
-/** An extension or a kernel argument that a node has or could have. */
+/** A row is an extension or a kernel argument that a node has or could have. */
 export interface ExtensionRow extends Pick<SchematicEdit, 'kind' | 'name'> {
   readonly key: string;
   readonly description: string;
-  /** The nodes that have it. */
+  /** These nodes have the extension or argument. */
   readonly on: readonly NodeRecord[];
-  /** What the user has marked; null for nothing. */
+  /** This is the change that the user has marked, if any. */
   readonly edit: SchematicEdit | null;
 }
 
@@ -31,7 +31,7 @@ export const extensionKey = (one: Pick<SchematicEdit, 'kind' | 'name'>): string 
 export const nodesInView = ({ cluster, nodes }: ViewInput<unknown>): readonly NodeRecord[] =>
   selectNodes(cluster.nodes).filter(({ address }) => nodes.includes(address));
 
-/** The names of this kind on a node; null if they are unknown. */
+/** Returns a node's extensions or kernel arguments, or null if they are unknown. */
 function namesOn({ facts }: NodeRecord, kind: SchematicEdit['kind']): readonly string[] | null {
   const read = lastValue(facts.extensions);
   if (read === null) return null;
@@ -40,7 +40,7 @@ function namesOn({ facts }: NodeRecord, kind: SchematicEdit['kind']): readonly s
   return read.schematic === null || read.schematic === emptySchematic ? [] : null;
 }
 
-/** What the nodes have or the user has marked, then the rest of the factory's list. */
+/** Lists the installed and marked entries first, then the Image Factory's other extensions. */
 function rowsOf(input: Input): readonly ExtensionRow[] {
   const { edits, official } = input.own;
   const installed = nodesInView(input).flatMap((node) =>
@@ -62,7 +62,7 @@ function rowsOf(input: Input): readonly ExtensionRow[] {
   }));
 }
 
-/** With more nodes than this, those with the same schematic share a column. */
+/** Above this many nodes, nodes with the same schematic share a column. */
 const maxSingleColumns = 5;
 
 function columnsOf(nodes: readonly NodeRecord[]): readonly (readonly NodeRecord[])[] {

@@ -10,12 +10,11 @@ const signs = {
 type Sign = (typeof signs)[keyof typeof signs];
 type Signed = Pick<DoctorFinding, 'name' | 'key' | 'gravity'>;
 
-/** A state has the same sign here as in the live view, however high the doctor ranks it. */
+/** A state gets the same glyph and tone as in the live view, however severely the doctor ranks it. */
 export function signOf({ name, key, gravity }: Signed): Sign {
   const isDegrading = key.startsWith('service:') || findingKinds[name].health === 'degraded';
   return signs[gravity === 'bad' && isDegrading ? 'warning' : gravity];
 }
 
-/** The sign for several problems together. */
 export const gravestSign = (problems: readonly Signed[]): Sign =>
   problems.some((one) => signOf(one) === signs.bad) ? signs.bad : signs.warning;

@@ -1,41 +1,40 @@
-/** The style of a row or a detail line. A glyph or word in it says the same. */
+/** A tone styles a row or a detail line. A glyph or word in the text always conveys the same meaning. */
 export type SheetTone = 'plain' | 'dim' | 'bold' | 'good' | 'warning' | 'bad';
 
 export interface SheetColumn {
-  /** In capitals, like in talosctl. */
+  /** Titles are in capitals, as in talosctl. */
   readonly title: string;
   readonly align?: 'right';
-  /** Dropped on narrow screens, highest number first; without a number the column stays. */
+  /** Narrow screens drop the columns with the highest numbers first. A column without one always stays. */
   readonly dropOrder?: number;
-  /** Takes the remaining width and is cut if there is too little; at most one per section. */
+  /** A growing column takes the remaining width, and is truncated if need be. A section has at most one. */
   readonly grows?: true;
-  /** Minimum width in terminal columns. For a growing column, others are dropped to keep it; its default is 16. */
+  /** This is the minimum width. For a growing column it defaults to 16, and others are dropped to reach it. */
   readonly least?: number;
-  /** Maximum width in terminal columns. */
+  /** This is the maximum width, in terminal columns. */
   readonly most?: number;
-  /** Names are cut in the middle, because their ends differ. */
+  /** Names are truncated in the middle, because their ends differ. */
   readonly isName?: true;
-  /** Only this column has the tone of the row, not the whole row. */
+  /** The row's tone applies only to this column instead of the whole row. */
   readonly hasTone?: true;
-  /** It names the value beside it, so it is dim. */
+  /** A label column is dimmed, because it only names the value beside it. */
   readonly isLabel?: true;
 }
 
-/** A detail line about the selected row. */
 export interface Detail {
-  /** One or two words; null if the line needs no label. */
+  /** A label is one or two words, or null if the line needs none. */
   readonly label: string | null;
-  /** Only a value and names have several lines. */
+  /** Only the kinds `value` and `names` may have several lines. */
   readonly text: string;
   readonly tone?: SheetTone;
   /**
-   * A value of a file, whose lines stay as they are and of which a list shows the first ones; a command to copy; or short
-   * names, one on each line, which the screen sets in columns.
+   * A `value` comes from a file and is not rewrapped; a list shows only its first lines. A `command` is meant to be
+   * copied. `names` has one short name per line, which the screen lays out in columns.
    */
   readonly kind?: 'value' | 'command' | 'names';
 }
 
-/** The lines of a detail; of a long value the first ones, and how many there are. */
+/** A value with more than `maxLines` lines is truncated, and ends with a line that gives the total. */
 export function linesOfDetail(
   { text, kind }: Detail,
   most: number,
@@ -61,69 +60,69 @@ export type TabName =
   | 'events'
   | 'security';
 
-/** A tab, the log of a Talos service, or a resource by type and ID. */
+/** A row can link to a tab, the log of a Talos service, or a resource by type and ID. */
 export type Opens =
   | { readonly tab: TabName }
   | { readonly log: string }
   | { readonly type: string; readonly id: string };
 
 export interface SheetRow {
-  /** Unique in the sheet and stable between readings, so that the cursor stays on the row. */
+  /** The key is unique in the sheet and stable between readings, so that the cursor stays on the row. */
   readonly key: string;
-  /** One per column; sanitised, one line each. */
+  /** There is one cell per column, each a single sanitised line. */
   readonly cells: readonly string[];
   readonly tone?: SheetTone;
-  /** The heading of its details. Default: its first cell. */
+  /** This is the heading of the row's details. It defaults to the first cell. */
   readonly title?: string;
-  /** True for values from before its node went silent: they are dim. */
+  /** The row is dimmed, because its values date from before its node stopped responding. */
   readonly isOld?: true;
-  /** Indentation below its parent row: a filter keeps the parents of a match. Default: 0. */
+  /** This is the nesting level, 0 by default. A filter retains the parents of a matching row. */
   readonly depth?: number;
-  /** Extra text that the filter searches besides the cells. */
+  /** The filter searches this text as well as the cells. */
   readonly words?: string;
-  /** Its path on the node, for opening it in the files tab. */
+  /** The files tab can open this path on the node. */
   readonly path?: string;
-  /** Where to find more about it. */
+  /** The row links to this target for more information. */
   readonly opens?: Opens;
-  /** Only created when shown. */
+  /** The details are built only when they are shown. */
   readonly details?: () => readonly Detail[];
 }
 
-/** A table. Most tabs have one, some have several. */
+/** A section is a table. Most tabs have one, and some have several. */
 export interface Section {
   readonly key: string;
-  /** The heading if there are several sections, e.g. "Addresses". */
+  /** This heading, e.g. "Addresses", is shown if there are several sections. */
   readonly title?: string | null;
   readonly columns: readonly SheetColumn[];
   readonly rows: readonly SheetRow[];
-  /** Keys of the parts it is made of (`partKey`). Until they have data, the section shows why. */
+  /** These are the keys (`partKey`) of the parts that supply the data. Until they do, the section shows why. */
   readonly from?: readonly string[];
-  /** The text if there are no rows although everything was read, e.g. "no static pod". */
+  /** This text, e.g. "no static pod", is shown if everything was read but there are no rows. */
   readonly none?: string;
-  /** True if it is the same for every node: then commands without a screen print it once. */
+  /** The section is the same for every node, so non-interactive commands print it only once. */
   readonly isOfAll?: true;
-  /** True if nested rows are of the same kind as their parents, so that the heading counts them too. */
+  /** The heading's count includes nested rows, because they are of the same kind as their parents. */
   readonly countsNested?: true;
 }
 
-/** The content of a tab as text, for the screen and for commands without one. Pure. */
+/** A sheet is a tab's content as plain data, shared by the screen and by non-interactive commands. */
 export interface Sheet {
-  /** A one-line summary, e.g. "212 processes, by CPU". */
+  /** The summary is one line, e.g. "212 processes, by CPU". */
   readonly summary: string;
   readonly sections: readonly Section[];
-  /** Notes above all sections, e.g. what is unknown and why. */
+  /** Notes appear above all sections, e.g. to explain what is unknown and why. */
   readonly notes: readonly Detail[];
 }
 
 const textOf = ({ cells, words = '' }: SheetRow): string => `${cells.join(' ')} ${words}`.toLowerCase();
 
-/** Rows that contain all the words, plus their parent rows. */
+/** Returns the rows that contain all the words, together with their parent rows. */
 function kept(rows: readonly SheetRow[], words: readonly string[]): readonly SheetRow[] {
   const isHit = rows.map((row) => {
     const text = textOf(row);
     return words.every((word) => text.includes(word));
   });
-  // From the last row up: a row above a match with less indentation is its parent.
+  // Scan upwards, because a less indented row above a match is its parent.
   let wantedDepth = 0;
   const isKept = rows.map(() => false);
   for (let at = rows.length - 1; at >= 0; at--) {
@@ -137,7 +136,7 @@ function kept(rows: readonly SheetRow[], words: readonly string[]): readonly She
   return rows.filter((_, at) => isKept[at] === true);
 }
 
-/** The sheet with only the rows that contain every word of the filter, ignoring case. */
+/** Retains only the rows that contain every word of the filter, ignoring case. */
 export function filterSheet(sheet: Sheet, filter: string): Sheet {
   const words = filter.toLowerCase().split(/\s+/).filter(Boolean);
   if (words.length === 0) return sheet;

@@ -3,108 +3,102 @@ import type { GuardedCommand } from '../domain/roles.ts';
 import type { ClusterState } from '../state/cluster.ts';
 import type { Detail, Section, TabName } from './sheet.ts';
 
-/**
- * What a view is made from.
- * `Own`: the state of readings that only it needs. They run while its page is open, or once for its command.
- */
+/** `Own` is the state of readings that only this view needs. They run while its page is open, or once for its command. */
 export interface ViewInput<Own = null> {
-  /** The live view. */
+  /** This is the state of the live view. */
   readonly cluster: ClusterState;
   readonly own: Own;
-  /** Addresses of the nodes that it is about: those marked on the screen or named after the command; else all. */
+  /** These are the addresses of the nodes marked on screen or named on the command line, or else of all nodes. */
   readonly nodes: readonly string[];
-  /** In ms since the epoch; on the screen the coarse clock. */
+  /** The time is in ms since the epoch. On the screen it comes from the coarse clock. */
   readonly now: number;
   /** `doctor --checks`: the report names its checks instead of counting them. */
   readonly listsChecks?: boolean;
 }
 
-/** A part of what a command prints. */
 export interface ReportSection extends Section {
-  /** Below the table: what its values mean. */
+  /** Footnotes are printed below the table to explain its values. */
   readonly footnotes?: readonly string[];
-  /** True if the command prints it without the lines about the whole if only this part is wanted. */
+  /** If only this section is requested, the command prints it without the report's summary lines. */
   readonly isAlone?: true;
-  /** True for a list of findings: each row is printed with its details. */
+  /** The section is a list of findings, so each row is printed with its details. */
   readonly isList?: true;
 }
 
-/** What a command prints about the cluster. `commands/views` prints any report. */
+/** A report defines what a command prints about the cluster. `commands/views` can print any report. */
 export interface Report<Own = null> {
-  /** The lines about the whole. */
+  /** Returns the summary lines at the top of the report. */
   head(input: ViewInput<Own>): readonly string[];
   sections(input: ViewInput<Own>): readonly ReportSection[];
-  /** The last lines, e.g. what could not be read. */
+  /** Returns the last lines of the report, e.g. about what could not be read. */
   foot?(input: ViewInput<Own>): readonly string[];
-  /** For standard error. */
+  /** Warnings are printed to standard error. */
   warnings?(input: ViewInput<Own>): readonly string[];
   json(input: ViewInput<Own>): object;
   exitCode(input: ViewInput<Own>): number;
 }
 
-/** The state of the whole, in a sentence. */
+/** A verdict sums up the whole view in one sentence. */
 export interface ViewVerdict {
   readonly text: string;
   readonly gravity: 'fine' | 'warning' | 'grave' | 'not known' | 'plain';
 }
 
-/** A key that changes something. What it does is planned, shown and confirmed elsewhere. */
+/** An action is a key that changes the cluster. The change is planned, shown and confirmed elsewhere. */
 export interface ViewAction<Row> {
-  /** The usual key. */
+  /** This is the default key. */
   readonly key: string;
-  /** For `keys` in config.json. */
+  /** Users rebind the key by this name under `keys` in config.json. */
   readonly name: string;
   readonly footer: string;
   readonly description: string;
-  /** True if it is only possible when something is wrong: then its key comes first in the footer. */
+  /** A remedy is possible only when something is wrong, so its key then comes first in the footer. */
   readonly isRemedy?: true;
-  /** What the talosconfig must be allowed to do. */
+  /** The talosconfig must be allowed to run this command. */
   readonly needs: GuardedCommand;
-  /** The request for the selected row, or why there is none now. */
+  /** Returns the request for the selected row, or the reason that there is none now. */
   request(row: Row, cluster: ClusterState): ActionRequest | string;
 }
 
-/** A page about the cluster, and its keys. `ui/views` draws any view. Most views are also a `Report`. */
+/** A view defines a page about the cluster and its keys. `ui/views` draws it. Most are also a `CommandReport`. */
 export interface View<Row, Own = null> {
-  /** The title of the page. */
   readonly title: string;
-  /** True if it is not about the cluster on the screen: then it opens from every pane, and without nodes. */
+  /** The view is not about the current cluster, so it opens from every pane, even if there are no nodes. */
   readonly isOfAll?: true;
-  /** Opens it from the nodes. */
+  /** This key opens the view from the node list. */
   readonly key: string;
-  /** The name of this key in config.json. */
+  /** Users rebind the key by this name in config.json. */
   readonly keyName: string;
-  /** True if the key came later than users' own keys: see `yields` of a binding. */
+  /** A user's own binding of this key takes precedence, because the key was added later. See `Binding.yields`. */
   readonly yields?: true;
-  /** What the key does, for the help. */
+  /** The help shows this text for the key. */
   readonly description: string;
-  /** Whether users most likely want it now: then its key comes first in the footer of the nodes. */
+  /** Returns true if users probably need the view now, which puts its key first in the node list's footer. */
   isWanted?(cluster: ClusterState): boolean;
-  /** What `r` does, for the help. */
+  /** The help shows this text for `r`. */
   readonly refresh: string;
-  /** What `/` does, for the help; missing if the page needs no filter. */
+  /** The help shows this text for `/`. A view without it has no filter. */
   readonly filter?: string;
   rows(input: ViewInput<Own>): readonly Row[];
-  /** Unique and stable, so that the cursor stays on the row. */
+  /** The key must be unique and stable, so that the cursor stays on the row. */
   keyOf(row: Row): string;
-  /** The addresses of its nodes: the page opens with the cursor on the selected node. */
+  /** Returns the addresses of the row's nodes, so that the page can open on the selected node's row. */
   nodesOf(row: Row): readonly string[];
-  /** What it is, in a few words. */
   titleOf(row: Row): string;
-  /** The row to start on, if not the first. */
+  /** Returns true for the row on which the cursor starts. The default is the first row. */
   isInitial?(row: Row): boolean;
-  /** The same rows as a table. */
+  /** Formats the same rows as a table. */
   table(input: ViewInput<Own>): Section;
   verdict(input: ViewInput<Own>): ViewVerdict;
-  /** More about the whole, below the title of the page. */
+  /** Remarks are about the whole view, and appear below the page's title. */
   remarks(input: ViewInput<Own>): readonly Detail[];
-  /** What keys say while there are no rows, e.g. "no etcd members found yet". */
+  /** Keys show this message while there are no rows, e.g. "no etcd members found yet". */
   readonly none: string;
-  /** What the page says then. */
+  /** Returns the content of the page while there are no rows. */
   waiting(input: ViewInput<Own>): readonly Detail[];
   readonly actions: readonly ViewAction<Row>[];
-  /** The Talos service whose log explains a row. */
+  /** The log of this Talos service explains the rows. */
   readonly log?: string;
-  /** The tab of the node screen with the same rows and keys. */
+  /** This tab of the node screen has the same rows and keys. */
   readonly tab?: TabName;
 }

@@ -6,7 +6,7 @@ import { extensionsView } from './extensions.ts';
 import { timelineView } from './timeline/timeline.ts';
 import type { View } from './view.ts';
 
-/** The pages about the cluster, in the order of the help. */
+/** The help lists the views in this order. */
 export const views = {
   doctor: doctorView,
   timeline: timelineView,
@@ -19,5 +19,5 @@ export const views = {
 export type ViewName = keyof typeof views;
 export const viewNames = Object.keys(views) as readonly ViewName[];
 
-/** A view whose rows and readings only it knows. */
+/** The row and reading types are erased, because only the view itself needs to know them. */
 export const viewOf = (name: ViewName): View<unknown, unknown> => views[name] as View<unknown, unknown>;

@@ -9,13 +9,13 @@ import type { Two } from '../domain/tabs/processes.ts';
 import type { PartReading } from '../state/tabs/tab-store.ts';
 import type { Detail, SheetColumn, SheetRow, SheetTone } from './sheet.ts';
 
-/** "14:03" in local time. A time stays the same, while an age would keep changing. */
+/** Returns the local time, e.g. "14:03". Unlike an age, a time does not keep changing on the screen. */
 export function clockTime(at: number): string {
-  // With options for hour and minute, this takes eighty times as long, for each silent node of each frame.
+  // Passing hour and minute options is eighty times slower, and this runs for each unresponsive node per frame.
   return new Date(at).toLocaleTimeString('en-GB').slice(0, 5);
 }
 
-/** The line under a node that does not respond: why, since when, what to try, and that its row is outdated. */
+/** Builds the line under an unresponsive node: the cause, since when, a hint, and that its row is outdated. */
 export function contactText({ address, contact, facts }: NodeRecord): string | null {
   if (!contact.error || contact.since === null) return null;
   const since = clockTime(contact.since);
@@ -34,19 +34,19 @@ export function contactText({ address, contact, facts }: NodeRecord): string | n
 
 const two = (value: number): string => String(value).padStart(2, '0');
 
-/** E.g. "2026-11-23" in local time; "–" if not reported. */
+/** Returns e.g. "2026-11-23", or "–" if the time was not reported. */
 export function dayText(at: number | null): string {
   if (at === null) return '–';
   const date = new Date(at);
   return [date.getFullYear(), two(date.getMonth() + 1), two(date.getDate())].join('-');
 }
 
-/** Older times include the year, because a machine may run for years. In ms. */
+/** Times older than this include the year, because a machine may run for years. */
 const halfYear = 183 * 86_400_000;
 
 /**
- * "11-23 04:58:18" in local time, "2025-11-23 04:58" if long ago; "–" if not reported. A time stays the same, while an
- * age would keep changing.
+ * Returns the local time as "11-23 04:58:18", as "2025-11-23 04:58" if it is long ago, or "–" if it was not reported.
+ * Unlike an age, a time does not keep changing on the screen.
  */
 export function momentText(at: number | null, now: number): string {
   if (at === null) return '–';
@@ -58,10 +58,9 @@ export function momentText(at: number | null, now: number): string {
     : `${day.slice('2026-'.length)} ${hours}:${minutes}:${seconds}`;
 }
 
-/** What to check if a node is not responding. */
 const reachNode = 'Check its power, its console, and whether its port 50000 is reachable.';
 
-/** What to do about a failed read; null if you can only retry. */
+/** Returns advice for a failed read, or null if the user can only retry. */
 export function failureAdvice({ kind, message, hint }: Failure, { address, contact }: NodeRecord): string | null {
   if (hint !== null) return hint;
   switch (kind) {
@@ -69,7 +68,7 @@ export function failureAdvice({ kind, message, hint }: Failure, { address, conta
     case 'refused':
       return reachNode;
     case 'timeout':
-      // If the node responds otherwise, this request was just slow.
+      // If the node responds to other requests, this one was just slow.
       return contact.state === 'answering' ? null : reachNode;
     case 'name':
       return message.includes(address)
@@ -80,27 +79,24 @@ export function failureAdvice({ kind, message, hint }: Failure, { address, conta
   }
 }
 
-/**
- * What to do about a node that is not responding, in addition to the hint from `contactText`; null if there is nothing
- * to add or it responds.
- */
+/** Returns null if the node responds, or if there is nothing to add to the hint from `contactProblemText`. */
 export function stepOfSilence(node: NodeRecord): string | null {
   const { state, error } = node.contact;
   return state === 'failing' && error?.hint === null ? failureAdvice(error, node) : null;
 }
 
-/** Bytes per second, e.g. "1.2 MB/s". */
+/** Formats bytes per second, e.g. "1.2 MB/s". */
 export const rateText = (bytes: number | null | undefined): string =>
   bytes === null || bytes === undefined ? '–' : `${bytesText(Math.round(bytes))}/s`;
 
-/** "✔ up", "▲ lowerLayerDown"; unknown states keep the kernel's own word. */
+/** Returns e.g. "✔ up" or "▲ lowerLayerDown". An unknown state is shown as the kernel names it. */
 export function linkStateText(link: Link): string {
   const isUp = isLinkUp(link);
   if (isUp === null) return link.operationalState === '' ? '–' : link.operationalState;
   return isUp ? '✔ up' : `▲ ${link.operationalState === 'unknown' ? 'down' : link.operationalState}`;
 }
 
-/** E.g. "2500 Mbit/s", "25 Gbit/s"; empty if there is none. */
+/** Returns e.g. "2500 Mbit/s" or "25 Gbit/s", or an empty string if the link has no speed. */
 export function speedText({ speedMegabits }: Link): string {
   if (speedMegabits === null) return '';
   const isWhole = speedMegabits >= 10_000 && speedMegabits % 1000 === 0;
@@ -110,7 +106,7 @@ export function speedText({ speedMegabits }: Link): string {
 /** Shortens digests, schematics and container IDs, because the useful text comes after them. */
 export const shortHashes = (text: string): string => text.replace(/([0-9a-f]{8})[0-9a-f]{56}/g, '$1…');
 
-/** The last two readings of a part; null before there are two. */
+/** Returns null until the part has been read twice. */
 export function twoOf<T>({ loaded, at, previous }: PartReading<T>): Two<T> | null {
   const now = lastValue(loaded);
   if (now === null || at === null || previous === null) return null;
@@ -124,23 +120,21 @@ export interface TonedText {
 
 export const unknown = '–';
 
-/** What a process or container uses of the processor. @param share - in percent of one core */
+/** `share` is the CPU usage of a process or container, in percent of one core. */
 export function cpuUseText(share: number | null | undefined, seconds: number | undefined): string {
   const now = share == null ? [] : [`${share.toFixed(1)} % of one core`];
   const total = seconds === undefined ? [] : [`${durationText(seconds * 1000)} of CPU time since it started`];
   return [...now, ...total].join(' · ') || unknown;
 }
 
-/** Wide enough for "100.0 %", so that a table does not move when its first figures arrive. */
+/** The column fits "100.0 %", so that a table does not shift when its first figures arrive. */
 export const cpuColumn: SheetColumn = { title: 'CPU', align: 'right', least: 7 };
 
-/** Has the same width in every section, so that their values line up. */
+/** The column has the same width in every section, so that their values line up. */
 export const labelColumn: SheetColumn = { title: '', least: 10, isLabel: true };
 
-/** A label and its value. */
 export const pairs: readonly SheetColumn[] = [labelColumn, { title: '', grows: true, hasTone: true }];
 
-/** @param more - additional details below the selected row */
 export function factRow(
   label: string,
   { text, tone }: TonedText,
@@ -157,7 +151,7 @@ export function factRow(
   };
 }
 
-/** Why a value is missing. Why the node is not responding is shown above all values. */
+/** For an unresponsive node the cause is left out, because it is shown once above all values. */
 export function whyNot(loaded: Loaded<unknown>, { contact }: NodeRecord): TonedText {
   const error = errorOf(loaded);
   if (error?.kind === 'permission') return { text: `– not allowed: ${error.message}`, tone: 'dim' };
@@ -168,13 +162,13 @@ export function whyNot(loaded: Loaded<unknown>, { contact }: NodeRecord): TonedT
   return { text: `✖ could not be read: ${error.message}`, tone: 'bad' };
 }
 
-/** The last value read; otherwise why there is none. */
+/** Describes the last value that was read, or explains why there is none. */
 export function toldOf<T>(loaded: Loaded<T>, node: NodeRecord, words: (value: NonNullable<T>) => TonedText): TonedText {
   const value = lastValue(loaded);
   return value === null || value === undefined ? whyNot(loaded, node) : words(value);
 }
 
-/** Without the layers that gRPC wraps around an error. */
+/** Removes the layers that gRPC wraps around an error message. */
 export const withoutRpc = (error: string): string =>
   error.replace(
     /rpc error: code = \w+ desc = |connection error: desc = |"transport: (?:Error while dialing: )?(.*)"/g,

@@ -10,14 +10,14 @@ import {
 } from './line.ts';
 
 /**
- * Writes cells with as few bytes as it finds. Takes only what a VT100 knows. The terminal's style is plain at the
- * beginning; where its cursor is, is not known.
+ * Writes cells in as few bytes as it can, using only VT100 sequences. It assumes that the terminal starts in the plain
+ * style with the cursor at an unknown position.
  */
 class Pen {
   #bytes = '';
   #style: Style = '';
   #row = -1;
-  /** -1: not known; also behind the last column, where terminals differ. */
+  /** This is -1 if unknown, which includes past the last column, where terminals differ. */
   #column = -1;
   readonly #columns: number;
 
@@ -31,7 +31,7 @@ class Pen {
     this.#column = column;
   }
 
-  /** Moves on to a column further right; short of it, what stands between is written once more when that is shorter. */
+  /** Moves right to a column. A small gap is crossed by rewriting its cells, which takes fewer bytes. */
   moveOver(row: number, column: number, between: readonly Cell[]): void {
     const isCheap =
       between.length <= 4 && between.every(({ glyph, style }) => glyph.length === 1 && this.#shows(glyph, style));
@@ -44,7 +44,7 @@ class Pen {
     if (!this.#shows(glyph, style)) this.setStyle(style);
     this.#bytes += glyph;
     this.#column += width;
-    // The next character would stand in the next row, or not: some wrap at once.
+    // Some terminals wrap immediately after the last column and others do not, so the position is unknown.
     if (this.#column >= this.#columns || isUncertain(glyph, width)) this.#column = -1;
   }
 
@@ -53,13 +53,13 @@ class Pen {
     this.#style = style;
   }
 
-  /** To the end of the row. */
+  /** Erases to the end of the row. */
   erase(): void {
     this.setStyle('');
     this.#bytes += '\x1b[K';
   }
 
-  /** Scrolls the rows from top to bottom. Index and reverse index: the Linux console has no SU and SD. */
+  /** Scrolls the rows `top` to `bottom` with index and reverse index, because the Linux console lacks SU and SD. */
   scroll(top: number, bottom: number, up: number): void {
     const at = up > 0 ? bottom : top;
     const once = up > 0 ? '\x1bD' : '\x1bM';
@@ -67,13 +67,13 @@ class Pen {
     this.#row = -1;
   }
 
-  /** All that was written, with the style plain again. */
+  /** Resets the style and returns everything written. */
   finish(): string {
     this.setStyle('');
     return this.#bytes;
   }
 
-  /** Whether the character looks right in the style that is set: of a blank, not all is seen. */
+  /** Returns whether the glyph looks right in the current style. Only some attributes are visible on a blank. */
   #shows(glyph: string, style: Style): boolean {
     return style === this.#style || (glyph === ' ' && style === styleOfBlank(this.#style));
   }
@@ -96,22 +96,21 @@ function right(columns: number): string {
 
 const shorter = (one: string, other: string): string => (one.length <= other.length ? one : other);
 
-/** Rows that stand elsewhere than before, as in a log that is followed. */
+/** A block of rows that has moved since the last frame, as when following a log. */
 interface MovedRows {
-  /** The rows that are scrolled, first and last, from 0: where the moved ones were, and where they are now. */
+  /** The first and last row (from 0) of the scroll region, which covers the old and the new positions. */
   readonly top: number;
   readonly bottom: number;
-  /** By how many rows: up when positive. */
+  /** The distance in rows. A negative value means down. */
   readonly up: number;
 }
 
-/** A scroll costs about 20 bytes, and rows that changed in a few cells are best written. */
+/** A scroll costs about 20 bytes, so rewriting is cheaper for rows that changed in only a few cells. */
 const fewestRows = 2;
 
 /**
- * The most rows that moved together. Whether it is worth a scroll is told by the bytes alone.
- *
- * @returns null when there are none, or too few
+ * Finds the largest block of rows that moved together, or null if it is too small. The caller compares byte counts to
+ * decide whether scrolling pays off.
  */
 function findMovedRows(before: readonly PaintedLine[], after: readonly PaintedLine[]): MovedRows | null {
   const rows = after.length;
@@ -139,17 +138,16 @@ function findMovedRows(before: readonly PaintedLine[], after: readonly PaintedLi
   return best;
 }
 
-/** The current or wanted content of a terminal. */
+/** The current or desired content of the terminal. */
 export interface Frame {
   readonly columns: number;
-  /** One for each row. */
   readonly lines: readonly PaintedLine[];
 }
 
-/** From here on two or three blanks are longer than CSI K. */
+/** From this many cells on, CSI K is no longer than writing blanks. */
 const shortestErase = 3;
 
-/** The output that turns one frame on the terminal into another of the same size. */
+/** Returns the output that turns one frame into another of the same size. */
 export function difference(before: Frame, after: Frame): string {
   const written = linesBetween(before, after, new Pen(after.columns));
   const moved = written === '' ? null : findMovedRows(before.lines, after.lines);
@@ -176,7 +174,7 @@ function linesBetween(before: Frame, after: Frame, pen: Pen): string {
   return pen.finish();
 }
 
-/** Where characters stand is not known, so none is left in its place. */
+/** The positions of the line's characters are uncertain, so the whole line is erased and rewritten. */
 function writeWhole(pen: Pen, row: number, line: PaintedLine): void {
   pen.moveTo(row, 0);
   pen.erase();
@@ -188,7 +186,6 @@ function writeWhole(pen: Pen, row: number, line: PaintedLine): void {
 }
 
 function writeChanges(pen: Pen, row: number, before: PaintedLine, after: PaintedLine): void {
-  /** The first column behind what was written last. */
   let behind = 0;
   let hasWritten = false;
   for (let column = 0; column < after.cells.length; column++) {

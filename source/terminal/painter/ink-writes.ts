@@ -1,23 +1,21 @@
-/** What Ink writes at a time, as far as it matters here. */
+/** The kind of a single write by Ink. */
 export type InkWrite =
-  /** A whole frame: its rows, text with SGR sequences. */
+  /** This is a whole frame. Its rows are text with SGR sequences. */
   | { readonly kind: 'frame'; readonly rows: readonly string[] }
-  /** Only has to do with how Ink itself would paint. */
+  /** This only matters to Ink's own way of painting, and is dropped. */
   | { readonly kind: 'needless' }
-  /** Shows or hides the cursor, or has pasted text marked: changes nothing of the screen. */
+  /** This toggles the cursor or bracketed paste, and leaves the screen's content unchanged. */
   | { readonly kind: 'mode' }
-  /** Goes to the alternate screen. */
+  /** This enters the alternate screen. */
   | { readonly kind: 'enter' }
-  /** Leaves the alternate screen. */
+  /** This leaves the alternate screen. */
   | { readonly kind: 'leave' }
-  /** Anything else. */
   | { readonly kind: 'other' };
 
-/** What stands before a frame of Ink's: the one before it is erased, row by row from its end, or the whole screen. */
+/** Before each frame, Ink erases either the previous frame, from the bottom row up, or the whole screen. */
 const erased = /^(?:(?:\x1b\[2K(?:\x1b\[1A)?)+\x1b\[G|\x1b\[1;1H\x1b\[J)/;
 
 const synchronizedMarks = ['\x1b[?2026h', '\x1b[?2026l'];
-/** Goes to the alternate screen. */
 export const entering = '\x1b[?1049h';
 export const hideCursor = '\x1b[?25l';
 export const showCursor = '\x1b[?25h';

@@ -1,7 +1,7 @@
 import { type Style, sgrBetween, withSgr } from './line.ts';
 import { type PlacedText, plainRow } from './plain-row.ts';
 
-/** What Ink collects for a frame before it makes text of it (`Output` in its build/output.js), as far as it matters here. */
+/** The parts used here of Ink's `Output` class (build/output.js), which collects a frame before rendering it. */
 export interface InkOutput {
   readonly width: number;
   readonly height: number;
@@ -21,11 +21,11 @@ interface Write {
   readonly x: number;
   readonly y: number;
   readonly text: string;
-  /** They give a line its colours. */
+  /** These functions apply colours to a line. */
   readonly transformers: readonly ((line: string, index: number) => string)[];
 }
 
-/** Half-open. What is missing in one of Ink's has no limit. */
+/** The bounds are half-open. A bound that Ink omits is unlimited. */
 interface Clip {
   readonly x1: number;
   readonly x2: number;
@@ -36,18 +36,18 @@ interface Clip {
 export type InkOutputClass = new (size: Pick<InkOutput, 'width' | 'height'>) => InkOutput;
 
 interface Row {
-  /** Equal for rows that look alike. */
+  /** Rows that render identically have the same key. */
   key: string;
   readonly pieces: PlacedText[];
 }
 
-/** Some screens' worth: a log that scrolls, or a page that one comes back to. */
+/** This holds a few screens, enough for a scrolling log or a page that the user returns to. */
 const mostRows = 300;
 
 const { NEGATIVE_INFINITY: least, POSITIVE_INFINITY: most } = Number;
 const everywhere: Clip = { x1: least, x2: most, y1: least, y2: most };
 
-/** A bound that Ink leaves open may stand there as undefined. */
+/** Ink may pass an open bound as undefined. */
 function within(outer: Clip, { x1 = least, x2 = most, y1 = least, y2 = most }: Partial<Clip>): Clip {
   return {
     x1: Math.max(outer.x1, x1),
@@ -59,7 +59,7 @@ function within(outer: Clip, { x1 = least, x2 = most, y1 = least, y2 = most }: P
 
 const sgr = /\x1b\[([\d;]*)m/g;
 
-/** The lines of a text; each begins in the style in which the one before it ended. */
+/** Each returned line starts in the style in which the previous one ended. */
 function linesOf(text: string): readonly string[] {
   if (!text.includes('\n')) return [text];
   let style: Style = '';
@@ -70,7 +70,7 @@ function linesOf(text: string): readonly string[] {
   });
 }
 
-/** Puts the lines of a text into their rows, if they can be seen. */
+/** Lines outside the clip are skipped. */
 function addTo(rows: readonly Row[], { x, y, text, transformers }: Write, clip: Clip): void {
   if (clip.x1 >= clip.x2) return;
   for (const [index, line] of linesOf(text).entries()) {
@@ -95,8 +95,8 @@ function rowsOf({ operations, height }: InkOutput): readonly Row[] {
 }
 
 /**
- * Ink makes each frame anew, cell by cell: that is most of what the program does while a log goes on. With this only
- * new rows are made, and Ink makes only those with wide or combined characters.
+ * Ink renders every frame from scratch, cell by cell, which is most of the CPU time while a log streams. This patch
+ * renders only new rows, and leaves to Ink only those with wide or combining characters.
  */
 export function keepRows(Output: InkOutputClass): void {
   const makeAll = Output.prototype.get as InkOutput['get'];

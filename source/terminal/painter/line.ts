@@ -2,12 +2,12 @@ import { isPlain } from '../../text/plain.ts';
 import { displayWidth, graphemes } from '../../text/width.ts';
 
 /**
- * How a cell looks, as the parameters of SGR (Select Graphic Rendition) that make it so from plain, in one order:
- * "1;31" is bold and red. Empty is the terminal's own look.
+ * A cell's style as SGR (Select Graphic Rendition) parameters in canonical order, e.g. "1;31" for bold red. The empty
+ * string is the terminal's default style.
  */
 export type Style = string;
 
-/** Attributes that are on or off, by the parameters for it. Bold and faint end together. */
+/** Each pair turns an attribute on and off. Bold and faint share one off code. */
 const attributes: readonly (readonly [on: string, off: string])[] = [
   ['1', '22'],
   ['2', '22'],
@@ -18,19 +18,19 @@ const attributes: readonly (readonly [on: string, off: string])[] = [
   ['9', '29'],
 ];
 
-/** What is seen of a blank too: underlined, inverse, struck out. */
+/** These are underline, inverse and strikethrough. */
 const seenOnBlanks = ['4', '7', '9'];
 
 interface Look {
   readonly attributes: ReadonlySet<string>;
-  /** Parameters, as "31" or "38;5;208"; empty for the terminal's own. */
+  /** Colours are SGR parameters such as "31" or "38;5;208", or empty for the terminal's default. */
   readonly foreground: string;
   readonly background: string;
 }
 
 const plain: Look = { attributes: new Set(), foreground: '', background: '' };
 
-/** How many parameters a colour has behind 38 or 48: `5;N` or `2;R;G;B`. */
+/** The parameters after 38 or 48 are either `5;N` or `2;R;G;B`. */
 const colourLengths: Readonly<Record<string, number>> = { 5: 2, 2: 4 };
 
 function withParameter(look: Look, parameter: string): Look {
@@ -49,7 +49,7 @@ function withParameter(look: Look, parameter: string): Look {
   return look;
 }
 
-/** From plain: an empty parameter is 0, which ends all. */
+/** Parsing starts from the plain style. An empty parameter means 0, which resets everything. */
 function lookOf(parameters: string): Look {
   let look = plain;
   const list = parameters.split(';');
@@ -67,7 +67,7 @@ function styleOf({ attributes: on, foreground, background }: Look): Style {
   return [...parameters, foreground, background].filter((one) => one !== '').join(';');
 }
 
-/** Few styles are in use, and each is asked for thousands of times. */
+/** Few styles are in use, and each is requested thousands of times. */
 function remembered(make: (first: string, second: string) => string): (first: string, second: string) => string {
   const known = new Map<string, string>();
   return (first, second) => {
@@ -81,7 +81,7 @@ function remembered(make: (first: string, second: string) => string): (first: st
   };
 }
 
-/** The style after `CSI parameters m`. */
+/** Returns the style that is in effect after `CSI parameters m`. */
 export const withSgr = remembered((style, parameters) => styleOf(lookOf(`${style};${parameters}`)));
 
 const blank = remembered((style) => {
@@ -91,10 +91,10 @@ const blank = remembered((style) => {
   return style;
 });
 
-/** What is seen of the style where nothing is written in it. */
+/** Reduces a style to what is visible on a blank cell. */
 export const styleOfBlank = (style: Style): Style => (style === '' ? '' : blank(style, ''));
 
-/** The shortest sequence from one style to another. */
+/** Returns the shortest sequence that switches from one style to another. */
 export const sgrBetween = remembered((from, to) => {
   if (from === to) return '';
   if (to === '') return '\x1b[m';
@@ -113,43 +113,43 @@ export const sgrBetween = remembered((from, to) => {
 });
 
 export interface Cell {
-  /** What stands in the cell, with its combining marks; empty in the right half of a wide character. */
+  /** The character with its combining marks. It is empty in the right half of a wide character. */
   readonly glyph: string;
   readonly style: Style;
 }
 
 /** One row of a frame. */
 export interface PaintedLine {
-  /** As it was drawn: text and SGR sequences. */
+  /** The row as Ink drew it, including SGR sequences. */
   readonly text: string;
-  /** Without the plain blanks at its end. */
+  /** Trailing unstyled blanks are omitted. */
   readonly cells: readonly Cell[];
-  /** Terminals do not agree on how wide some of its characters are (`isUncertain`). */
+  /** This is true if terminals disagree about the width of some of the row's characters. */
   readonly isUncertain: boolean;
 }
 
 export const plainBlank: Cell = { glyph: ' ', style: '' };
 export const emptyLine: PaintedLine = { text: '', cells: [], isUncertain: false };
 
-/** What the terminal gets for a style of the screen. */
+/** Maps a style used by the UI to the style that is sent to the terminal. */
 export type Theme = (style: Style) => Style;
 
 const asDrawn: Theme = (style) => style;
 
 const sgr = /\x1b\[([\d;]*)m/;
 
-/** Chinese, Japanese and Korean, which every terminal with Unicode draws two columns wide. */
+/** Every Unicode terminal draws these Chinese, Japanese and Korean characters two columns wide. */
 const surelyWide = /^[\u1100-\u115f\u2e80-\u303e\u3041-\ua4cf\uac00-\ud7a3\uf900-\ufaff\uff01-\uff60\uffe0-\uffe6]$/;
 
 /**
- * Emoji, sequences of them and letters with marks: how many columns they take depends on the terminal, its version of
- * Unicode and its font.
+ * The width of emoji, emoji sequences and letters with combining marks depends on the terminal, its Unicode version and
+ * its font.
  */
 export function isUncertain(glyph: string, width: number): boolean {
   return glyph.length > 1 || (width > 1 && !surelyWide.test(glyph));
 }
 
-/** By style and character. Rows share them, or each frame would leave thousands to be collected. */
+/** Rows share cells, keyed by style and character, so that a frame does not create thousands of objects. */
 const plainCells = new Map<Style, Map<number, Cell>>();
 
 function addPlainCells(cells: Cell[], text: string, style: Style, columns: number): void {
@@ -166,7 +166,7 @@ function addPlainCells(cells: Cell[], text: string, style: Style, columns: numbe
   }
 }
 
-/** Adds the characters to the row. @returns whether all of them are sure to be as wide as here */
+/** Appends the characters to the row, and returns whether all their widths are certain. */
 function addCells(cells: Cell[], text: string, style: Style, columns: number): boolean {
   let isSure = true;
   for (const glyph of graphemes(text)) {
@@ -180,12 +180,12 @@ function addCells(cells: Cell[], text: string, style: Style, columns: number): b
   return isSure;
 }
 
-/** @param text - of one row, as Ink has drawn it; what does not fit into the columns is cut. */
+/** Parses one row as Ink drew it. Anything beyond `columns` is cut off. */
 export function readPaintedLine(text: string, columns: number, theme: Theme = asDrawn): PaintedLine {
   const cells: Cell[] = [];
   let style: Style = '';
   let isSure = true;
-  // Every second part is what a sequence has between `CSI` and `m`.
+  // The parts at odd indices are the parameters between `CSI` and `m`.
   for (const [index, part] of text.split(sgr).entries()) {
     if (index % 2 === 1) style = withSgr(style, part);
     else if (isPlain(part)) addPlainCells(cells, part, theme(style), columns);

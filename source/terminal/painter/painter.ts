@@ -9,50 +9,50 @@ export interface PainterOptions {
   readonly stdout: WriteStream;
   readonly output: Pick<TerminalOutput, 'isDrained' | 'onceDrained'>;
   readonly pace: PaintPace;
-  /** What is asked of the terminal behind a paint; may be empty. */
+  /** Returns the query to send to the terminal after a paint, which may be empty. */
   readonly question: () => string;
-  /** Whether the terminal shows what stands between the marks of a synchronized update (mode 2026) at once. */
+  /** Returns whether the terminal supports synchronized updates (mode 2026). */
   readonly isSynchronized: () => boolean;
   readonly theme: Theme;
 }
 
 /**
- * Paints what Ink draws: the cells that differ from what the terminal shows. Of frames that come while the terminal
- * takes nothing, or before the next paint is due, only the newest is painted.
+ * Paints Ink's frames by writing only the cells that differ from what the terminal shows. If several frames arrive
+ * while the terminal is not reading or before the next paint is due, only the newest is painted.
  */
 export interface Painter {
-  /** Standard output, for Ink. */
+  /** The stdout to give to Ink. */
   readonly stdout: WriteStream;
-  /** What the terminal shows is not known any more: others have written to it, or it has another size. */
+  /** Marks the screen's content as unknown, after another program has written to it or it was resized. */
   forget(): void;
-  /** Paints all of the newest frame at once, where it is not known what the terminal shows. */
+  /** Immediately paints the whole newest frame, if the screen's content is unknown. */
   repaint(): void;
-  /** A key was pressed: what Ink draws now is its echo. */
+  /** Records a key press, so that Ink's next frame is painted as its echo. */
   keyPressed(): void;
-  /** Leaves the alternate screen, if Ink has not done it: the program may end before Ink has begun. */
+  /** Leaves the alternate screen if Ink has not, because the program may exit before Ink has started. */
   leave(): void;
-  /** Paints the newest frame in other colours: only the cells that look different. */
+  /** Repaints the cells of the newest frame that look different in the new theme. */
   setTheme(theme: Theme): void;
 }
 
-/** Top left, and nothing on the screen. Not CSI 2J: some terminals push the screen into the scrollback first. */
+/** This avoids CSI 2J, because some terminals first push the screen into the scrollback on that. */
 const eraseScreen = '\x1b[m\x1b[H\x1b[J';
 
 type Size = Pick<WriteStream, 'columns' | 'rows'>;
 
-/** In bytes: what arrives in one packet is seen at once anyway. */
+/** Output that arrives in one packet appears at once even without a synchronized update. */
 const packet = 1200;
 
 export function createPainter(options: PainterOptions): Painter {
   const { stdout, output, pace } = options;
-  /** The newest frame, painted or not; none while the screen is another's. */
+  /** This is the newest frame, painted or not. It is empty while another program has the screen. */
   let rows: readonly string[] = [];
   let isNew = false;
-  /** null: it is not known what the terminal shows. */
+  /** This is null if the screen's content is unknown. */
   let shown: Frame | null = null;
   let timer: NodeJS.Timeout | null = null;
   let waitsForTerminal = false;
-  /** The alternate screen is there already, with the first picture: Ink goes on with that. */
+  /** Start-up may enter the alternate screen before Ink does, in which case Ink's own request is dropped. */
   let isEntered = false;
   let { theme } = options;
 
@@ -108,7 +108,7 @@ export function createPainter(options: PainterOptions): Painter {
     rest();
     rows = [];
     isNew = false;
-    // Where there is no other screen (a VT100, GNU screen by default), nothing of ours stays on the only one.
+    // Erasing first leaves nothing behind on terminals with no alternate screen (VT100, GNU screen by default).
     return passOn(eraseScreen + bytes);
   };
 
@@ -127,7 +127,7 @@ export function createPainter(options: PainterOptions): Painter {
     keyPressed() {
       pace.keyPressed();
       rest();
-      // The key's own echo takes with it what waited; where there is none, it goes alone.
+      // A pending frame is painted with the key's echo, or on its own if the key draws nothing.
       setImmediate(paint);
     },
     leave() {
@@ -136,14 +136,14 @@ export function createPainter(options: PainterOptions): Painter {
     setTheme(next) {
       theme = next;
       isNew = rows.length > 0;
-      // No row is as it was drawn now.
+      // Changing every row's text forces it to be parsed again with the new theme.
       if (shown) shown = { ...shown, lines: shown.lines.map((line) => ({ ...line, text: `\0${line.text}` })) };
       paint();
     },
   };
 }
 
-/** What fits of Ink's rows into the terminal as it is now. Rows that are as before are not read again. */
+/** Fits Ink's rows to the terminal's current size. Unchanged rows are not parsed again. */
 function frameOf(rows: readonly string[], size: Size, shown: Frame | null, theme: Theme): Frame {
   const { columns } = size;
   const known = shown?.columns === columns ? shown.lines : [];

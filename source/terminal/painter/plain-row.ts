@@ -1,12 +1,11 @@
 import { plainWidth } from '../../text/plain.ts';
 import { type Style, sgrBetween, withSgr } from './line.ts';
 
-/** One line of a text in its row. */
 export interface PlacedText {
   readonly x: number;
-  /** With its SGR sequences. */
+  /** The text, including its SGR sequences. */
   readonly styled: string;
-  /** The columns in which it can be seen; half-open. */
+  /** The half-open range of columns in which the text is visible. */
   readonly clip: { readonly x1: number; readonly x2: number };
 }
 
@@ -31,9 +30,8 @@ function write(glyphs: string[], styles: Style[], { x, styled, clip }: PlacedTex
 }
 
 /**
- * Puts texts into a row, later ones over earlier ones. Ink makes several objects for each character to do this.
- *
- * @returns null unless every character takes one column
+ * Overlays texts in a row, later ones on top, without the several objects per character that Ink allocates. Returns
+ * null unless every character is one column wide.
  */
 export function plainRow(texts: readonly PlacedText[], width: number): string | null {
   if (texts.some(({ styled }) => plainWidth(styled) === null)) return null;

@@ -43,12 +43,11 @@ const doesLines = ({ at, columns }: DetailsInput): readonly Line[] => items(at.s
 const warningLines = ({ at, columns }: DetailsInput): readonly Line[] =>
   items(at.step.warnings, statusGlyphs.warning, columns, 'warning');
 
-/** The result of the step, or what it is waiting for. */
+/** Shows the step's result, or what it is waiting for. */
 function ownWords({ at, columns }: DetailsInput, sign: string, tone: Tone): readonly Line[] {
   return at.progress.words === null ? [] : hanging(` ${sign} `, at.progress.words, columns, tone);
 }
 
-/** The exact command, under a heading. */
 function exactly({ screen, at, columns }: DetailsInput, before: string): readonly Line[] {
   const { command, instead }: ActionStep = at.step;
   const text = command ? screen.upgrade.shown(command) : instead;
@@ -57,7 +56,6 @@ function exactly({ screen, at, columns }: DetailsInput, before: string): readonl
   return [lineOf(` ${before}${how}`, 'dim'), ...exactCommandLines(text, columns)];
 }
 
-/** The choices after a step was refused or failed. */
 function choiceLines({ screen, columns }: DetailsInput): readonly Line[] {
   if (screen.cluster().readOnly) return [];
   return [
@@ -71,7 +69,7 @@ function choiceLines({ screen, columns }: DetailsInput): readonly Line[] {
 
 function refusedLines(input: DetailsInput): readonly Line[] {
   const { at, columns } = input;
-  // The machine's message may repeat the same text.
+  // The machine's message may only repeat the blockers.
   const own = at.progress.words;
   const isTold = own === null || at.step.blocked.includes(own) || own === at.step.blocked.join('; ');
   return [
@@ -137,7 +135,7 @@ function timeText({ progress: { startedAt, endedAt, state } }: StepAt, now: numb
   return startedAt === null || end === null ? '' : durationText(end - startedAt);
 }
 
-/** One line per step. Several steps also show their last event; that of a single one is right below. */
+/** With several steps, each row also shows its last event. A single step's event is in the details below. */
 function rowsOf(steps: readonly StepAt[], now: number): readonly Line[] {
   const width = (texts: readonly string[]): number => Math.max(0, ...texts.map(displayWidth));
   const nameWidth = Math.min(widestName, width(steps.map(({ step }) => step.name)));
@@ -157,13 +155,12 @@ function rowsOf(steps: readonly StepAt[], now: number): readonly Line[] {
   });
 }
 
-/** What the step in turn asks for; null if there is none. */
 function askedBy(state: ActionState | null): ConfirmQuestion | null {
   const step = state && stepAtTurn(state)?.step;
   return step ? { word: step.word, purpose: stepPurpose(state.plan, step) } : null;
 }
 
-/** The question or the next possible keys, in a line that never scrolls. */
+/** These lines show the question or the available keys, and never scroll. */
 function nextLine(screen: Screen, state: ActionState, columns: number): readonly Line[] {
   const turn = stepAtTurn(state);
   if (!turn) return [lineOf(' Enter goes back.', 'dim')];
@@ -201,7 +198,7 @@ function content(screen: Screen, columns: number): PageContent {
     };
   }
   const steps = stepsOf(state);
-  // The row of a single step says how the request stands.
+  // With a single step, its row already shows the request's status.
   const standing = steps.length === 1 ? [] : [requestWords(state)];
   const title = [capital(state.plan.title), clusterTitle(screen), ...standing].join(' · ');
   return {
@@ -220,5 +217,5 @@ const field = confirmField('action', {
     everyday.actions.confirm(ticket, state.text) ? null : 'something has changed; checking again',
 });
 
-/** The page of an action: its steps, the question and the results. */
+/** This page shows a running action's steps, confirmation question and results. */
 export const actionPage: PageDefinition = { content, field, isTicking, onClose: leaveAction };

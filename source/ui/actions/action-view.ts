@@ -21,23 +21,21 @@ export function stepsOf({ plan, progress }: ActionState): readonly StepAt[] {
   });
 }
 
-/** The current step; undefined when all are done or canceled. */
+/** Returns undefined once all steps are done or cancelled. */
 export function stepAtTurn(state: ActionState): StepAt | undefined {
   return state.isOver && !isUnderWay(state) ? undefined : stepsOf(state)[state.at];
 }
 
-/** The request while it has unfinished steps, else null. */
 export function openRequest(screen: Screen): ActionState | null {
   const state = screen.everyday.actions.getState();
   return state && stepAtTurn(state) ? state : null;
 }
 
-/** The ticket of the open question, or null. */
 function askedTicket(state: ActionState | null): number | null {
   return state && stepAtTurn(state)?.progress.state === 'confirming' ? state.ticket : null;
 }
 
-/** The step under the cursor. Until the cursor is moved, that is the current step; undefined without a request. */
+/** This is the current step until the user moves the cursor, and undefined if there is no action. */
 export function stepAtCursor(screen: Screen): StepAt | undefined {
   const state = screen.everyday.actions.getState();
   if (!state) return undefined;
@@ -46,7 +44,7 @@ export function stepAtCursor(screen: Screen): StepAt | undefined {
   return steps.find(({ step }) => step.key === cursor) ?? stepAtTurn(state) ?? steps.at(-1);
 }
 
-/** The service whose log shows what the selected step did; null if there is none. */
+/** Returns the service whose log shows what the selected step did, or null if there is none. */
 export function logOfStep(screen: Screen): { readonly address: string; readonly service: string } | null {
   const request = screen.everyday.actions.getState()?.plan.request;
   const at = stepAtCursor(screen);
@@ -59,7 +57,7 @@ export function logOfStep(screen: Screen): { readonly address: string; readonly 
   return service === undefined ? null : { address, service };
 }
 
-/** The state shown to the user: a step that is not allowed was refused, it has not failed. */
+/** The status shown to the user. A step that was not allowed counts as refused rather than failed. */
 export type ActionStanding = ActionProgress['state'] | 'refused';
 
 export function actionStanding({ step, progress }: StepAt): ActionStanding {
@@ -79,7 +77,7 @@ export const standingWords: Readonly<Record<ActionStanding, string>> = {
   skipped: 'skipped',
 };
 
-/** null: the spinner. */
+/** A status with null shows the spinner. */
 export const standingGlyphs: Readonly<Record<ActionStanding, string | null>> = {
   waiting: '·',
   checking: null,
@@ -106,7 +104,7 @@ export const standingTones: Readonly<Record<ActionStanding, Tone>> = {
 
 export const capital = (text: string): string => text.slice(0, 1).toUpperCase() + text.slice(1);
 
-/** The results, e.g. "2 done, 1 failed, 1 skipped". */
+/** Returns a summary such as "2 done, 1 failed, 1 skipped". */
 function outcomeWords(state: ActionState): string {
   const counts = new Map<string, number>();
   for (const at of stepsOf(state)) {
@@ -116,7 +114,7 @@ function outcomeWords(state: ActionState): string {
   return [...counts].map(([how, count]) => `${count} ${how}`).join(', ');
 }
 
-/** The state of a request for its page title, e.g. "1 of 2 · waiting for confirmation" or "all done". */
+/** Returns the status for the page title, e.g. "1 of 2 · waiting for confirmation" or "done". */
 export function requestWords(state: ActionState): string {
   const all = stepsOf(state);
   const turn = stepAtTurn(state);
@@ -128,10 +126,7 @@ export function requestWords(state: ActionState): string {
   return isDone ? 'done' : outcomeWords(state);
 }
 
-/**
- * The text in the header of other pages, e.g. "restart kubelet 1/2: kubelet on intel · in progress"; null without a
- * request.
- */
+/** Returns the text for the header of other pages, e.g. "restart kubelet 1/2: kubelet on intel · in progress". */
 export function actionHeaderWords(state: ActionState | null): { readonly text: string; readonly short: string } | null {
   if (!state) return null;
   const turn = stepAtTurn(state);
@@ -140,7 +135,7 @@ export function actionHeaderWords(state: ActionState | null): { readonly text: s
   return { text: `${short}: ${turn.step.name} · ${standingWords[actionStanding(turn)]}`, short };
 }
 
-/** The action page, for the guard that drops keys typed before a question was read. */
+/** Adapts the action page to the guard that drops keys typed before the user could have read a question. */
 export function actionSilencePage(
   view: ViewStore,
   actions: Pick<ActionsSource, 'getState'>,
@@ -167,7 +162,7 @@ export function actionSilencePage(
     change: (asked) => {
       const isNew = asked.question !== null && asked.question !== view.getState().action.question;
       view.setState({ action: asked });
-      // Shows the details of the step that needs the confirmation.
+      // Resetting the cursor shows the details of the step that needs the confirmation.
       if (isNew) changePage({ cursor: null, isWhole: false, top: 0 });
     },
     dropField: () => changePage({ field: null }, isHere() ? 'the question is no longer open' : undefined),

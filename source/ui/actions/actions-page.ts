@@ -12,20 +12,19 @@ import { capital } from './action-view.ts';
 import { targetServices } from './commands.ts';
 import { targetNodes } from './marks.ts';
 
-/** An action with its key, the talosctl command behind it, and what is safer here. */
+/** An action with its key, the equivalent talosctl commands, and an explanation of what is safer here. */
 interface CatalogueEntry {
   readonly key: Key;
-  /** Where the key works. Its binding has the description and the reason if it is not available. */
+  /** The pane in which the key works. Its binding provides the description and any blocker. */
   readonly focus: Extract<Focus, 'table' | 'services'>;
-  /** What it acts on. */
   readonly group: 'service' | 'etcd' | 'cluster' | 'node';
   title(screen: Screen): string;
-  /** The commands in short, without node and cluster. */
+  /** Returns the commands without their node and cluster flags. */
   commands(screen: Screen): readonly string[];
   readonly safer: string;
 }
 
-/** E.g. "kubelet", or "3 services". */
+/** Returns a text such as "kubelet" or "3 services". */
 function servicesText(screen: Screen): string {
   const services = targetServices(screen);
   return services.length > 1 ? `${services.length} services` : (services[0] ?? 'a service');
@@ -56,7 +55,7 @@ function entry(
   return { key, focus: 'table', group, title: () => title, commands: () => commands, safer };
 }
 
-/** All actions on nodes and cluster, in display order. */
+/** This lists all node and cluster actions in display order. */
 export const catalogue: readonly CatalogueEntry[] = [
   service('T', 'restart'),
   service('U', 'start'),
@@ -207,10 +206,10 @@ export const catalogue: readonly CatalogueEntry[] = [
 
 interface Action {
   readonly entry: CatalogueEntry;
-  /** Its key in this list; null if the user has given that to another action. */
+  /** This is null if the user has assigned the key to another action. */
   readonly key: Key | null;
   readonly binding: Binding;
-  /** Why it is not available now; null if it is. */
+  /** The reason why the action is unavailable now, or null if it is available. */
   readonly whyNot: string | null;
 }
 
@@ -231,7 +230,7 @@ function actionAtCursor(screen: Screen): Action | undefined {
   const actions = actionsOf(screen);
   return (
     actions.find((action) => idOf(action) === cursor) ??
-    // Enter on the first selection must not begin a change.
+    // Pressing Enter on the initial selection must not start a change.
     actions.find(({ whyNot, entry }) => whyNot === null && entry.group !== 'service') ??
     actions[0]
   );
@@ -242,7 +241,7 @@ export const whyNotAtCursor = (screen: Screen): string | null => {
   return action ? action.whyNot : 'nothing to do';
 };
 
-/** Runs the action like its own key. Pages it opens are on top of the nodes. */
+/** Runs the action as its own key would. The list closes first, so new pages open on top of the nodes. */
 export function doAtCursor(screen: Screen): void {
   const action = actionAtCursor(screen);
   if (!action) return;
@@ -250,10 +249,7 @@ export function doAtCursor(screen: Screen): void {
   action.binding.run(screen);
 }
 
-/**
- * Runs the action with this key in the list.
- * @returns false if there is none
- */
+/** Returns false if no action in the list has this key. */
 export function pressAction(screen: Screen, key: Key): boolean {
   const meant = actionsOf(screen).find((action) => action.key === key);
   if (!meant) return false;
@@ -262,7 +258,7 @@ export function pressAction(screen: Screen, key: Key): boolean {
   return true;
 }
 
-/** The commands that the selected action stands for, to copy. Without -n, talosctl would act on all nodes of the talosconfig. */
+/** Returns the equivalent commands for copying. Without -n, talosctl would act on all nodes of the talosconfig. */
 export function commandsAtCursor(screen: Screen): readonly string[] {
   const [first = 'NODE', ...others] = targetNodes(screen);
   const node = others.length === 0 ? first : 'NODE';
@@ -272,16 +268,16 @@ export function commandsAtCursor(screen: Screen): readonly string[] {
   });
 }
 
-/** Beyond this, only the number is shown. */
+/** With more nodes than this, only their count is shown. */
 const mostNamed = 4;
 
-/** E.g. "for 2 marked nodes: ryzen, intel". */
+/** Returns a text such as "for 2 marked nodes: ryzen, intel". */
 function targetsText(screen: Screen): string {
   const { marked } = screen.view.getState();
   const targets = targetNodes(screen);
   const names = targets.map(screen.nodeName);
   const listed = names.length > mostNamed ? '' : names.join(', ');
-  // On the screen of a node, marks do not count.
+  // Marks are ignored on a node's own screen.
   const areMarked = marked.length > 0 && marked.every((address) => targets.includes(address));
   if (!areMarked) return names.length === 0 ? 'no node' : `for ${listed}`;
   const count = `for ${marked.length} marked node${marked.length === 1 ? '' : 's'}`;
@@ -329,5 +325,5 @@ function content(screen: Screen, columns: number): PageContent {
   };
 }
 
-/** All actions for the marked nodes (or the selected one) and for the cluster. */
+/** This page lists all actions for the marked nodes (or the selected one) and for the cluster. */
 export const actionsPage: PageDefinition = { content };

@@ -14,13 +14,12 @@ import { sheetRowAtCursor } from '../tabs/tab-state.ts';
 import { logOfStep, openRequest, stepAtCursor, stepAtTurn, stepsOf } from './action-view.ts';
 import { serviceAtCursor, targetNodes } from './marks.ts';
 
-/** Why no other request can start; null if one can. */
 export function whyBusy(screen: Screen): string | null {
   const state = openRequest(screen);
   return state === null ? null : `${state.plan.title} is in progress; press ${userKey('actions', 'a')} to see it`;
 }
 
-/** Starts a request and shows it. Nothing runs before its confirmation. */
+/** Starts a request and opens its page. Nothing runs until the user confirms it. */
 export function beginAction(screen: Screen, request: ActionRequest): void {
   const { actions } = screen.everyday;
   // A finished request does not block a new one.
@@ -56,7 +55,6 @@ export function whyNoActionConfirm(screen: Screen): string | null {
   return question !== null && !isHeld ? null : notAsked[turn.progress.state];
 }
 
-/** Opens the field for the current question. */
 export function openActionConfirm(screen: Screen): void {
   const { question } = screen.view.getState().action;
   if (question === null) return;
@@ -64,17 +62,17 @@ export function openActionConfirm(screen: Screen): void {
   openPageField(screen, 'action', 'confirm', '', question);
 }
 
-/** Opens the field for the question once it accepts keys. */
+/** Opens the confirmation field only if the question already accepts keys. */
 export function openAskedActionConfirm(screen: Screen): void {
   if (whyNoActionConfirm(screen) === null) openActionConfirm(screen);
 }
 
-/** Why Enter does nothing now. Otherwise it confirms, or closes the finished page. */
+/** Enter either confirms or, if the action has finished, closes the page. */
 export function whyNoEnter(screen: Screen): string | null {
   return openRequest(screen) === null ? null : whyNoActionConfirm(screen);
 }
 
-/** Does this to the current step, and shows its details. */
+/** Builds the behaviour of a key that retries or skips the current step and shows its details. */
 const toTurn = (act: 'retry' | 'skip', whyNot: (screen: Screen, state: ActionState) => string | null) =>
   planned((screen) => {
     const state = openRequest(screen);
@@ -103,12 +101,12 @@ export const copyCommand = planned((screen) => {
   return text ? async () => screen.tell(await screen.takeAway.copy(`${text}\n`)) : 'no command to copy';
 });
 
-/** Shows the log for the selected step. The request does not change. */
+/** This shows the selected step's log and leaves the request unchanged. */
 export const showActionLog = planned((screen) => {
   const log = logOfStep(screen);
   if (!log) return 'this step has no log';
   return () => {
-    // Closing the page would end a finished request.
+    // The page is removed directly, because closing it would discard a finished request.
     screen.view.setState(({ pages }) => ({ pages: pages.filter((name) => name !== 'action') }));
     showTabLog(screen, serviceLog(log.address, log.service), 'action');
   };
@@ -129,24 +127,24 @@ export function leaveAction(screen: Screen): void {
   if (left > 0) screen.tell(`${state.plan.title}: canceled, ${left} of ${stepsOf(state).length} not started`);
 }
 
-/** The services a key acts on: the marked ones, otherwise the selected one. */
+/** Returns the marked services, or else the selected one. */
 export function targetServices(screen: Screen): readonly string[] {
   const { markedServices, pages } = screen.view.getState();
-  // In a node's tab it is the selected service, whatever is marked in the pane.
+  // In a node's tab the selected service is used, regardless of the marks in the pane.
   const isTab = pages.includes('node-services');
   if (!isTab && markedServices.length > 0) return markedServices;
   const service = isTab ? (sheetRowAtCursor(screen, 'services')?.key ?? null) : serviceAtCursor(screen);
   return service === null ? [] : [service];
 }
 
-/** Whether the node has the service; true while its services are unknown. */
+/** Returns true if the node has the service or its services are still unknown. */
 function mayHave(screen: Screen, address: string, service: string): boolean {
   const node = screen.cluster().nodes.byId[address];
   const services = node ? lastValue(node.facts.services) : null;
   return services === null || services.some(({ id }) => id === service);
 }
 
-/** The chosen services on the chosen nodes, node by node. Skips services that a node does not have. */
+/** Pairs each target node with the target services, skipping those that the node does not have. */
 function serviceTargets(screen: Screen): readonly ServiceTarget[] {
   const services = targetServices(screen);
   return targetNodes(screen).flatMap((address) =>
@@ -154,7 +152,7 @@ function serviceTargets(screen: Screen): readonly ServiceTarget[] {
   );
 }
 
-/** Why none of the services can be started, stopped or restarted; null if at least one can. */
+/** Returns null if the verb can be applied to at least one of the services. */
 export function whyNoService(screen: Screen, verb: ServiceVerb): string | null {
   const forbidden = whyNotAllowed(screen.cluster(), 'service') ?? whyBusy(screen);
   if (forbidden !== null) return forbidden;

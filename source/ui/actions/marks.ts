@@ -4,20 +4,16 @@ import type { Screen } from '../core/screen.ts';
 import { serviceIndex } from '../core/services.ts';
 import { chosenService, moveSelection } from '../core/view-state.ts';
 
-/** Removes the item if the list has it, else appends it. */
 const toggled = (list: readonly string[], one: string): readonly string[] =>
   list.includes(one) ? list.filter((other) => other !== one) : [...list, one];
 
-/** The address of the node whose screen is open, also below other pages. */
+/** The node's screen counts as open even if other pages cover it. */
 export function openedNode({ view }: Screen): string | null {
   const { pages, node } = view.getState();
   return pages.some((page) => tabOfPage(page) !== null) ? node.address : null;
 }
 
-/**
- * The nodes a command acts on, by address: the one whose screen is open, otherwise the marked ones, otherwise the
- * selected one.
- */
+/** A command acts on the node whose screen is open, or else on the marked nodes, or else on the selected one. */
 export function targetNodes(screen: Screen): readonly string[] {
   const { byId } = screen.cluster().nodes;
   const opened = openedNode(screen);
@@ -28,7 +24,7 @@ export function targetNodes(screen: Screen): readonly string[] {
   return known.length > 0 || selected === null ? known : [selected];
 }
 
-/** The same if it is one node; undefined if several are marked. */
+/** Returns undefined unless there is exactly one target node. */
 export function onlyTarget(screen: Screen): NodeRecord | undefined {
   const [address, ...others] = targetNodes(screen);
   return address === undefined || others.length > 0 ? undefined : screen.cluster().nodes.byId[address];
@@ -45,7 +41,7 @@ export function toggleNodeMark(screen: Screen): void {
   }));
 }
 
-/** Marks all visible nodes. Nodes hidden by a filter keep their mark. */
+/** Nodes hidden by a filter retain their mark. */
 export function markAllShown(screen: Screen): void {
   const ids = screen.shownIds();
   screen.view.setState(({ marked }) => ({ marked: [...new Set([...marked, ...ids])] }));
@@ -63,7 +59,6 @@ export function dropGoneMarks(screen: Screen): void {
   if (left.length < marked.length) screen.view.setState({ marked: left });
 }
 
-/** The name of the selected service; null if no services are known. */
 export function serviceAtCursor(screen: Screen): string | null {
   const services = screen.shownServices();
   const chosen = chosenService(screen.view.getState(), screen.selectedId() ?? undefined);

@@ -12,10 +12,10 @@ import type { PageContent, PageDefinition } from '../pages/page.ts';
 import { exactCommandLines } from '../text/commands.ts';
 import { blank, hanging, type Line, lineOf, statusGlyphs } from '../text/lines.ts';
 
-/** Whether the key of the certificate works; the header shows the date everywhere. */
+/** The renewal key only works in these panes, although the header shows the expiry date everywhere. */
 const hasKey = (focus: Focus): boolean => focus === 'table' || focus === 'services';
 
-/** With the key that shows the commands for this cluster, which are too long for a line. */
+/** The hint names the key that shows this cluster's commands, because they are too long for one line. */
 export function withShortRemedy(state: ClusterState, focus: Focus): ClusterState {
   const { trouble } = state;
   if (trouble?.kind !== 'certificate-expired' || !hasKey(focus)) return state;
@@ -25,22 +25,20 @@ export function withShortRemedy(state: ClusterState, focus: Focus): ClusterState
   };
 }
 
-/**
- * A warning from 30 days before the client certificate expires. Once it has, the failing connections say so.
- */
+/** The warning starts 30 days before expiry. After expiry, the failing connections report the problem. */
 export function expiryNotice({ certificateNotAfter: notAfter, clock }: ClusterState, focus: Focus): string | null {
   if (!hasKey(focus) || notAfter === null || notAfter <= clock) return null;
   const soon = certificateText(notAfter, clock);
   return soon === null ? null : `the client ${soon} → press ${userKey('renew-certificate', 'N')} to renew it`;
 }
 
-/** True once it is too late to renew it with itself. */
+/** An expired certificate can no longer be used to renew itself. */
 function isExpired(screen: Screen): boolean {
   const { certificateNotAfter } = screen.cluster();
   return certificateNotAfter !== null && certificateNotAfter <= screen.now();
 }
 
-/** Those that renew it; once it has expired, those that make a new talosconfig from the secrets. */
+/** Returns the renewal command or, after expiry, the command that creates a new talosconfig from the secrets. */
 export function commandsShown(screen: Screen): readonly string[] {
   const { certificate } = screen.everyday;
   if (isExpired(screen)) return [certificate.regainCommand()];
@@ -48,7 +46,6 @@ export function commandsShown(screen: Screen): readonly string[] {
   return command === null ? [] : [screen.upgrade.shown(command)];
 }
 
-/** Why the certificate cannot be renewed now; null if it can. */
 export function whyNoRenewal(screen: Screen): string | null {
   const { certificate } = screen.everyday;
   const why = certificate.whyNot() ?? whyNotAllowed(screen.cluster(), 'new talosconfig');
@@ -61,14 +58,13 @@ export function whyNoRenewal(screen: Screen): string | null {
   return certificate.command() === null ? 'no control plane responds' : null;
 }
 
-/** The exact confirmation text. */
 const confirmationOf = (screen: Screen): string => (screen.cluster().production ? nameOfCluster(screen) : 'y');
 
 function openConfirm(screen: Screen): void {
   openPageField(screen, 'certificate', 'confirm');
 }
 
-/** Opens the page, with its question if there is one. */
+/** Opens the page, and also the confirmation field if the certificate can be renewed. */
 export function openCertificatePage(screen: Screen): void {
   const { certificate } = screen.everyday;
   certificate.reset();
@@ -91,7 +87,7 @@ function validityLine(screen: Screen): Line {
 const shownLines = (screen: Screen, columns: number): readonly Line[] =>
   commandsShown(screen).flatMap((command) => exactCommandLines(sanitizeLine(command), columns));
 
-/** The way out after it has expired: it cannot renew itself then. */
+/** Explains how to regain access, since an expired certificate cannot renew itself. */
 const expiredLines = (screen: Screen, columns: number): readonly Line[] => [
   ...hanging(' ', 'In another terminal, create a new one from the cluster’s secrets:', columns),
   ...shownLines(screen, columns),
@@ -146,7 +142,7 @@ function content(screen: Screen, columns: number): PageContent {
   };
 }
 
-/** The client certificate of the talosconfig, and how to renew it. */
+/** This page shows the talosconfig's client certificate and how to renew it. */
 export const certificatePage: PageDefinition = {
   content,
   field: confirmField('certificate', {

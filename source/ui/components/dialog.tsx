@@ -8,11 +8,11 @@ export interface DialogProps {
   readonly title: string;
   readonly columns: number;
   readonly rows: number;
-  /** A text or the row of a list for each line. */
+  /** Each line is either a text or a row of a list. */
   readonly lines: readonly (string | ReactElement)[];
-  /** Index of the first visible line. */
+  /** The index of the first visible line. */
   readonly top: number;
-  /** Index of the selected line; undefined if it is only text. */
+  /** The index of the selected line, or undefined if the dialog has only text. */
   readonly cursor?: number;
 }
 

@@ -6,12 +6,12 @@ import type { Line, Tone } from '../text/lines.ts';
 
 interface Props {
   readonly isSelected: boolean;
-  /** That of the row's worst problem. */
+  /** The tone of the row's worst problem. */
   readonly tone?: Tone | undefined;
   readonly children: ReactNode;
 }
 
-/** A bar over the whole width behind the selected row, which can have several lines. */
+/** Draws a full-width background behind the selected row, which can have several lines. */
 export function Bar({ isSelected, tone = 'plain', children }: Props): ReactNode {
   if (!isSelected) return children;
   return (
@@ -21,7 +21,6 @@ export function Bar({ isSelected, tone = 'plain', children }: Props): ReactNode 
   );
 }
 
-/** One line of a list. */
 export function ListRow({ isSelected, tone, children }: Props): ReactElement {
   return (
     <Bar isSelected={isSelected} tone={tone}>
@@ -37,7 +36,7 @@ interface RuleProps {
   readonly columns: number;
   /** Marks the pane that has the focus. */
   readonly focused?: boolean;
-  /** The column in which the line between two panes above it ends. */
+  /** The column where the divider of the two panes above meets this rule. */
   readonly joint?: number | undefined;
 }
 
@@ -56,7 +55,7 @@ export function Rule({ title, columns, focused = false, joint }: RuleProps): Rea
   );
 }
 
-/** The pieces of a line, inside a `Text`. */
+/** This must be rendered inside a `Text`. */
 export function Pieces({ line }: { readonly line: Line }): ReactNode {
   return line.map(({ text, tone }, index) => (
     // biome-ignore lint/suspicious/noArrayIndexKey: pieces of one line have no other identity.
@@ -69,7 +68,7 @@ export function Pieces({ line }: { readonly line: Line }): ReactNode {
 const worstTone = (line: Line): Tone | undefined =>
   (['blocked', 'warning'] as const).find((worst) => line.some(({ tone }) => tone === worst));
 
-/** One line, cut if it is too wide. */
+/** Renders one line, truncated if it is too wide. */
 export function LineText({
   line,
   isSelected = false,
@@ -85,7 +84,7 @@ export function LineText({
   );
 }
 
-/** The lines of a pane, with a blank at each edge. */
+/** Renders the lines of a pane with one column of padding on each side. */
 export function PaneLines({
   lines,
   columns,
@@ -113,7 +112,7 @@ export function Lines({ lines }: { readonly lines: readonly Line[] }): ReactElem
 
 export interface PaneProps {
   readonly columns: number;
-  /** Lines including the title. */
+  /** The height in lines, including the title. */
   readonly rows: number;
   readonly focused: boolean;
 }

@@ -9,7 +9,7 @@ import { notchOfRows, notchOfText, rowAt, textAt, useMouseArea } from './mouse-a
 
 const marks = { cursor: ' ▸ ', other: '   ' } as const;
 
-/** E.g. "intel · rows 1–9 of 21 · d: all of it". */
+/** Returns a title such as "intel · rows 1–9 of 21 · d: the rest". */
 function titleOf(content: LayoutContent, rows: string, details: string): string {
   const part = rows === '' ? '' : `rows ${rows}`;
   return [content.title, part, details].filter(Boolean).join(' · ');
@@ -21,15 +21,15 @@ function span(from: number, to: number, all: number): string {
 
 interface ListPageProps {
   readonly content: LayoutContent;
-  /** The line above everything else; null if there is none. */
+  /** An optional line above everything else. */
   readonly first: Line | null;
-  /** First visible line of the details, if there are no rows. */
+  /** The first visible line of the details. It only applies if there are no rows. */
   readonly scrolled: number;
   readonly columns: number;
   readonly rows: number;
 }
 
-/** A list with the details of its selected row, or only text if there are no rows. */
+/** Shows a list with the details of its selected row, or only text if there are no rows. */
 export function ListPage({ content, first, scrolled, columns, rows }: ListPageProps): ReactElement {
   const previousTop = useRef(0);
   const share = shareOf(content, rows - (first ? 1 : 0));

@@ -5,16 +5,15 @@ import type { Screen } from '../core/screen.ts';
 import type { Pane } from '../format/layout.ts';
 import type { Line, Press } from '../text/lines.ts';
 
-/** What a click does: a text or a place stands for something, and a row is so many steps from the selected one. */
+/** A click either triggers a key or command, or moves the selection by a number of rows. */
 type Spot = { readonly press: Press | ((screen: Screen) => void) } | { readonly steps: number };
 
-/** A part of the screen that the mouse can use. */
 interface MouseArea {
-  /** The pane that a click gives the keys to; null on a page. */
+  /** A click gives the focus to this pane. It is null on a page. */
   readonly pane: Pane | null;
-  /** @param line - from the top of the area, as is the column from its left edge */
+  /** The line and column are relative to the top left corner of the area. */
   readonly spotAt: (line: number, column: number) => Spot | null;
-  /** How many steps the wheel moves at a time; 0 for none. */
+  /** Returns how many steps one notch of the wheel moves, or 0 if the wheel does nothing here. */
   readonly notch: (direction: 1 | -1) => number;
 }
 
@@ -23,10 +22,10 @@ interface Mounted {
   area: MouseArea;
 }
 
-/** Those on the screen. Nothing is measured before the mouse is used. */
+/** Areas are measured only when the mouse is used. */
 const mounted = new Set<Mounted>();
 
-/** @returns a ref for the box that is the area */
+/** Returns a ref to attach to the area's box. */
 export function useMouseArea(area: MouseArea): RefObject<DOMElement | null> {
   const element = useRef<DOMElement>(null);
   const own = useRef<Mounted>({ element, area });
@@ -39,7 +38,7 @@ export function useMouseArea(area: MouseArea): RefObject<DOMElement | null> {
   return element;
 }
 
-/** The area at this place of the screen, from 0, and what a click does there; null if the mouse does nothing there. */
+/** Returns the area and click target at a zero-based screen position, or null if there is no area. */
 export function hitAt(column: number, row: number): { readonly area: MouseArea; readonly spot: Spot | null } | null {
   for (const { element, area } of mounted) {
     if (!element.current) continue;
@@ -50,7 +49,6 @@ export function hitAt(column: number, row: number): { readonly area: MouseArea; 
   return null;
 }
 
-/** What the text at this column stands for. */
 export function textAt(line: Line, column: number): Spot | null {
   let end = 0;
   for (const { text, press } of line) {
@@ -62,12 +60,11 @@ export function textAt(line: Line, column: number): Spot | null {
 
 const textNotch = 3;
 
-/** For text, and for a list that goes on above or below. */
+/** This step size applies to text and to lists that do not fit on the screen. */
 export const notchOfText = (direction: 1 | -1): number => direction * textNotch;
 
-/** The visible part of a list. */
 interface VisibleRows {
-  /** Lines per row, also of those that are not visible. */
+  /** This holds the height in lines of every row, including those that are not visible. */
   readonly heights: readonly number[];
   readonly top: number;
   readonly end: number;
@@ -83,7 +80,7 @@ export function rowAt({ heights, top, end, cursor }: VisibleRows, line: number):
   return null;
 }
 
-/** One row at a time, if all are visible. */
+/** The wheel moves one row at a time if all rows are visible. */
 export const notchOfRows =
   ({ heights, top, end }: VisibleRows) =>
   (direction: 1 | -1): number =>
@@ -95,7 +92,7 @@ interface Props {
   readonly children: ReactNode;
 }
 
-/** The rows of a list: a click selects one, the wheel moves through them. */
+/** A click selects a row, and the wheel moves through the rows. */
 export function MouseRows({ pane, visible, children }: Props): ReactElement {
   const area = useMouseArea({
     pane,

@@ -14,11 +14,11 @@ import { clip, wrapWords } from '../../text/width.ts';
 /** With more nodes than this, some are off-screen, so the notice names an unhealthy one. */
 const mostAtAGlance = 20;
 
-/** A notice is a string, so that an unchanged one draws nothing. Its mark says how severe it is. */
+/** A notice is a plain string, so that an unchanged one causes no redraw. Its first glyph gives its severity. */
 const errorMark = '✖';
 const isError = (notice: string): boolean => notice.startsWith(errorMark);
 
-/** Without quorum most members have a reason of their own, and these would not fit on a line. */
+/** Without quorum, most members have a reason of their own, and all of those would not fit on one line. */
 function etcdReasons(etcd: EtcdSummary): readonly string[] {
   const { reasons } = assessEtcd(etcd);
   const unhealthy = (etcd.members ?? []).filter(({ healthy }) => !healthy).map(({ name }) => name);
@@ -26,7 +26,7 @@ function etcdReasons(etcd: EtcdSummary): readonly string[] {
   return [...reasons.slice(0, 1), `unhealthy members: ${unhealthy.join(', ')}`];
 }
 
-/** What hides an unhealthy node in a long table; null if nothing does, or the keys of the table are out of reach. */
+/** The reason why an unhealthy node may be off-screen. It is null if there is none or the table's keys are inactive. */
 type HiddenBy = 'order' | 'filter' | null;
 
 function unwellNode({ nodes }: ClusterState, hiddenBy: HiddenBy): string | null {
@@ -64,11 +64,10 @@ function tipOf(state: ClusterState): string | null {
 }
 
 /**
- * The most important notice about the cluster rather than a single node: errors, then startup warnings, then tips.
- *
- * @param unfinished - the text about an unfinished run; null if there is none
- * @param away - the text while our own run has taken down the only control plane, or our restore etcd; otherwise null
- * @param isPlanned - a run has taken a node down, and nothing else is wrong
+ * Returns the most important cluster-wide notice: errors first, then start-up warnings, then tips.
+ * @param unfinished - the text about an unfinished run, if any
+ * @param outageText - set while our own run has taken down the only control plane, or our restore has stopped etcd
+ * @param isPlanned - true if a run has taken a node down and nothing else is wrong
  */
 export function noticeOf(
   state: ClusterState,
@@ -84,7 +83,7 @@ export function noticeOf(
   if (away !== null && (trouble === null || !isOfTheView(trouble))) return `▲ ${away}`;
   const failure = trouble ?? state.reloadFailure;
   if (failure) return `${errorMark} ${failure.message}${failure.hint ? ` → ${failure.hint}` : ''}`;
-  // Show the run first, because other problems may be a result of it.
+  // The run comes first, because other problems may be a result of it.
   if (unfinished !== null) return `▲ ${unfinished}`;
   const reasons = etcdReasons(selectEtcd(state));
   if (reasons.length > 0 && !isPlanned) return `▲ ${reasons.join(' · ')}`;
@@ -93,7 +92,7 @@ export function noticeOf(
   return warnings[0] ? `! ${warnings[0]}` : tipOf(state);
 }
 
-/** Errors are shown in full, other notices on one line. Empty without a notice. */
+/** Errors are wrapped and shown in full, while other notices get one line. */
 export function noticeLines(notice: string | null, columns: number): readonly string[] {
   if (notice === null) return [];
   return isError(notice) ? wrapWords(notice, columns - 4) : [notice];
@@ -102,7 +101,7 @@ export function noticeLines(notice: string | null, columns: number): readonly st
 export interface NoticeProps {
   readonly lines: readonly string[];
   readonly columns: number;
-  /** Number of available lines. */
+  /** The number of lines available. */
   readonly rows: number;
 }
 

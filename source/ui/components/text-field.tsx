@@ -4,10 +4,10 @@ import { displayWidth, graphemes } from '../../text/width.ts';
 import type { TextFieldState } from '../input/text-field.ts';
 
 export interface TextFieldProps {
-  /** Shown before the field, followed by a space. */
+  /** This is shown before the field, followed by a space. */
   readonly label: string;
   readonly state: TextFieldState;
-  /** Width of the field without the label; at least 3. */
+  /** The width of the field without the label. It must be at least 3. */
   readonly columns: number;
   /** Without colours there is no inverse text, so the cursor is a bar before its character. */
   readonly colours: boolean;
@@ -15,7 +15,7 @@ export interface TextFieldProps {
 
 const bar = '▏';
 
-/** A single-line text field. It handles no keys itself: `editText` and `pasteText` create its state. */
+/** A single-line text field. It handles no keys itself, because `editText` and `pasteText` produce its state. */
 export function TextField({ label, state, columns, colours }: TextFieldProps): ReactElement {
   const { before, at, after } = visiblePart(state, colours ? columns : columns - displayWidth(bar));
   return (
@@ -28,8 +28,8 @@ export function TextField({ label, state, columns, colours }: TextFieldProps): R
 }
 
 /**
- * The part of the text that fits into `columns`, centred on the cursor if the text continues on both sides. `at` is the
- * character under the cursor: a space at the end of the text.
+ * Returns the part of the text that fits, centred on the cursor if the text overflows on both sides. `at` is the
+ * character under the cursor, or a space at the end of the text.
  */
 function visiblePart(state: TextFieldState, columns: number): { before: string; at: string; after: string } {
   const characters = [...graphemes(state.text), ' '];

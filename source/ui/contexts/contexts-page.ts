@@ -12,7 +12,6 @@ import { viewPage } from '../views/view-page.ts';
 const contextAtCursor = (screen: Screen): ContextEntry | undefined =>
   viewRowAtCursor(screen, 'contexts') as ContextEntry | undefined;
 
-/** Why the selected context cannot replace this one; null if it can. */
 function whyNoSwitch(screen: Screen): string | null {
   const entry = contextAtCursor(screen);
   if (!entry) return 'no context selected';
@@ -22,7 +21,7 @@ function whyNoSwitch(screen: Screen): string | null {
   return action === null ? null : `"${action}" is in progress; wait until it is finished`;
 }
 
-/** Opens the selected cluster; for the one in use, only goes back to it. */
+/** Opens the selected cluster. If it is already the current one, this only returns to it. */
 function switchContext(screen: Screen): void {
   const entry = contextAtCursor(screen);
   if (!entry) return;
@@ -30,14 +29,14 @@ function switchContext(screen: Screen): void {
   if (!entry.isCurrent) screen.everyday.contexts.open(entry.name);
 }
 
-/** What happens to a run in progress, so that nobody switches in fear of it. */
+/** Explains what switching does to a run in progress, so that the user need not worry about it. */
 function runLines(screen: Screen, columns: number): readonly Line[] {
   if (!isRunUnderWay(screen.upgrade.run.getState())) return [];
   const text = `A run is in progress here. If you switch: ${whatStays(screen).join('; ')}. Come back to confirm its next step.`;
   return hanging(' ▲ ', text, columns, 'warning');
 }
 
-/** All clusters of the talosconfig. */
+/** This page lists all clusters of the talosconfig. */
 export const contextsPage = viewPage('contexts', { head: runLines });
 
 export const contextsBindings: readonly Binding[] = [

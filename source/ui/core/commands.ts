@@ -2,7 +2,7 @@ import { layoutScreen, nextShare, type Pane, panes } from '../format/layout.ts';
 import type { Screen } from './screen.ts';
 
 export function focusPane(screen: Screen, pane: Pane): void {
-  // Other panes have no key that would resume a paused log.
+  // Leaving the log resumes it, because other panes have no key to do so.
   screen.view.setState(({ log }) => ({
     pane,
     log: pane === 'log' ? log : { ...log, pause: null, rangeFrom: null },
@@ -15,12 +15,10 @@ export function cyclePane(screen: Screen, direction: 1 | -1): void {
   focusPane(screen, panes[next] ?? 'table');
 }
 
-/** Makes the table taller or shorter. */
 export function changeShare(screen: Screen, direction: 1 | -1): void {
   screen.view.setState({ tableShare: nextShare(screen.layout(), direction) });
 }
 
-/** Why the table cannot become taller (or shorter); null if it can. */
 export function whyNoShare(screen: Screen, direction: 1 | -1): string | null {
   const layout = screen.layout();
   if (layout.table === 0 || layout.log === 0) return 'only one pane fits';
@@ -29,7 +27,7 @@ export function whyNoShare(screen: Screen, direction: 1 | -1): string | null {
   return direction === 1 ? 'the node table cannot grow further' : 'the node table cannot shrink further';
 }
 
-/** The faults that the screen offers, besides those that are active. `--fault` accepts the others, too. */
+/** The dialog offers these faults plus any that are active. `--fault` also accepts all the others. */
 const featuredFaults: readonly string[] = [
   'node-down',
   'rebooting',
@@ -56,7 +54,7 @@ export function openFaults({ faults, view }: Screen, address: string): void {
   view.setState({ dialog: 'faults', faults: shown, faultIndex: 0, faultsOf: address });
 }
 
-/** Toggles the selected fault and refreshes everything to show its effect. */
+/** Everything is refreshed afterwards to show the fault's effect. */
 export function switchFault(screen: Screen): void {
   const { faults, faultIndex, faultsOf: address } = screen.view.getState();
   const fault = faults[faultIndex];

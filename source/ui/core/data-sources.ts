@@ -28,24 +28,21 @@ export interface DataSource<S> {
   subscribe(listener: () => void): () => void;
 }
 
-/** What happened in the cluster. */
+/** Provides the timeline of what happened in the cluster. */
 export interface TimelineSource extends DataSource<Timeline> {
-  /** Asks the machines for new memory kills and configuration changes, which are not polled. */
+  /** Reads new out-of-memory kills and configuration changes from the machines, because these are not polled. */
   again(): void;
 }
 
-/** Short commands that change something: services, etcd, Node objects. null if none was requested. */
+/** Runs short commands that change services, etcd or Node objects. The state is null if none was requested. */
 export interface ActionsSource extends DataSource<ActionState | null> {
   plan(request: ActionRequest): ActionPlan;
   /**
-   * Starts with the first target: checks it, then asks for confirmation.
-   * @returns why it cannot start; null if it started
+   * Checks the first target and then asks for confirmation.
+   * @returns the reason why the request cannot start, or null if it started
    */
   begin(request: ActionRequest): string | null;
-  /**
-   * Answers the question with this ticket.
-   * @returns whether the text confirms it
-   */
+  /** Answers the question with this ticket, and returns whether the text confirms it. */
   confirm(ticket: number, typed: string): boolean;
   /** Tries a failed or refused step again, with new checks and a new confirmation. */
   retry(): void;
@@ -55,66 +52,69 @@ export interface ActionsSource extends DataSource<ActionState | null> {
   close(): void;
 }
 
-/** Reboot, shutdown, rollback and reset. They use the same run engine as upgrades. */
+/** Plans and starts reboots, shutdowns, rollbacks and resets, which use the same run engine as upgrades. */
 export interface PowerSource {
-  /** Makes the new configurations that the plan of an `apply` needs; what was made before is forgotten. */
+  /** Builds the new configurations that an `apply` plan needs, and discards any built earlier. */
   prepare(request: PowerRequest): void;
   plan(request: PowerRequest): PowerPlan;
   /**
-   * Starts a run. No node goes down before its own confirmation.
-   * @returns why it cannot start; null if it started
+   * Starts a run. Each node is confirmed separately before it goes down.
+   * @returns the reason why the run cannot start, or null if it started
    */
   begin(request: PowerRequest): string | null;
 }
 
-/** What the doctor reads beyond the live view, while its page is open or it has found a problem. */
+/** Reads the doctor's extra data while its page is open or it has found a problem. */
 export interface DoctorSource extends DataSource<DoctorState> {
-  /** Reads now, then from time to time. */
+  /** Reads now and then periodically. */
   start(): void;
   stop(): void;
-  /** Mutes the finding with this ID; null unmutes all. @throws if that cannot be saved */
+  /**
+   * Mutes the finding with this ID, or unmutes all if it is null.
+   * @throws if the change cannot be saved
+   */
   mute(id: string | null): Promise<void>;
 }
 
 /** Writes files on this machine. Each method returns a sentence about the result or the error. */
 export interface FilesSource {
-  /** The suggested path for an etcd snapshot. */
+  /** Returns the suggested path for an etcd snapshot. */
   snapshotPath(): string;
-  /** The newest snapshot that was saved from this account; null if none is known, undefined before that is read. */
+  /** Returns this account's newest saved snapshot, null if none is known, or undefined until that has been read. */
   newestSnapshot(): NewestBackup | null | undefined;
-  /** Saves an etcd snapshot from this control plane and verifies it. `refused`: another path may work. */
+  /** Saves and verifies an etcd snapshot from this control plane. After `refused`, another path may work. */
   takeSnapshot(address: string, path: string): Promise<Written>;
   readonly kubeconfig: KubeconfigSource;
   readonly support: SupportSource;
 }
 
-/** The user's settings for the kubeconfig, as typed. */
+/** The user's settings for the kubeconfig, exactly as typed. */
 export interface KubeconfigWanted extends Wishes {
   /** The path of the file. */
   readonly typed: string;
 }
 
-/** The cluster's admin kubeconfig. Its secrets only go into the file. */
+/** Provides the cluster's admin kubeconfig. Its secrets go nowhere but into the file. */
 export interface KubeconfigSource extends DataSource<KubeconfigState> {
-  /** Suggested paths in short form: kubectl's own file, and a separate one. */
+  /** Returns the abbreviated paths of kubectl's own file and of a suggested separate one. */
   paths(): { readonly merge: string; readonly own: string };
-  /** Requests it from the cluster, then plans the changes. */
+  /** Requests the kubeconfig from the cluster, then plans the changes. */
   open(wanted: KubeconfigWanted): void;
   /** Plans the changes for these settings and puts them into the state. */
   look(wanted: KubeconfigWanted): void;
   /** Writes the last plan. */
   write(): Promise<KubeconfigWritten>;
-  /** Forgets it and stops reading. */
+  /** Discards the kubeconfig and stops reading. */
   close(): void;
 }
 
 export interface SupportWanted {
   readonly addresses: readonly string[];
-  /** As typed. */
+  /** The path as the user typed it. */
   readonly folder: string;
-  /** True to encrypt for Sidero Labs, if this talosctl supports it. */
+  /** If this is true and talosctl supports it, the bundle is encrypted for Sidero Labs. */
   readonly encrypts: boolean;
-  /** Time for the file names, in ms since the epoch. */
+  /** The timestamp for the file names, in ms since the epoch. */
   readonly at: number;
 }
 
@@ -122,101 +122,97 @@ export interface SupportPlan extends SupportTarget {
   readonly command: PlannedCommand;
 }
 
-/** Support bundles, collected one node at a time. */
+/** Collects support bundles, one node at a time. */
 export interface SupportSource extends DataSource<SupportState> {
-  /** The suggested directory, in short form. */
+  /** Returns the suggested directory as an abbreviated path. */
   folder(): string;
-  /** Whether this talosctl encrypts by default; null while its version is unknown. */
+  /** Returns whether this talosctl encrypts by default, or null while its version is unknown. */
   canEncrypt(): boolean | null;
   plan(wanted: SupportWanted): readonly SupportPlan[];
   /** Reads what users should know before collecting. */
   open(): void;
   start(wanted: SupportWanted): void;
-  /** Cancels collecting, deletes the incomplete file and forgets the rest. */
+  /** Cancels the collection, deletes the incomplete file and resets the state. */
   close(): void;
 }
 
-/** The result of writing a file: sentences about it, or why it failed. */
 export type Written =
   | { readonly sentences: readonly string[] }
   | { readonly problem: string; readonly isRefused?: true };
 
-/** Data for the tabs of the node screen, only read while visible. */
+/** Provides the data for the node screen's tabs, which is only read while a tab is visible. */
 export interface TabsSource extends DataSource<TabsState> {
-  /** Reads this tab from now on; null: none. If it is already being read, nothing changes. */
+  /** Starts reading this tab, or stops if it is null. Has no effect if the tab is already being read. */
   want(wanted: WantedTab | null): void;
   /** Refreshes now. */
   again(): void;
   /** Reads a file from the node. Cancels the previous read if it is still running. */
   readFile(address: string, path: string): Promise<NodeFileResult>;
-  /** A command as it would run; null if no endpoint is known. */
+  /** Returns the command as it would run, or null if no endpoint is known. */
   command(command: readonly string[], address: string): PlannedCommand | null;
 }
 
-/** Feeds `meters` in the cluster's state. */
+/** Supplies the `meters` of the cluster's state. */
 export interface MetersSource {
-  /** Says what is on the screen; nothing else is read. */
+  /** Declares which meters are on the screen. No others are read. */
   want(wanted: WantedMeters): void;
-  /** Somebody is looking, so the graphs are sampled every few seconds for a while. */
+  /** Signals user activity, after which the graphs are sampled every few seconds for a while. */
   wake(): void;
   /** The terminal has gained the focus, which counts as looking, or lost it. */
   setFocus(hasFocus: boolean): void;
 }
 
-/** The client certificate of the talosconfig in use. */
+/** Renews the client certificate of the talosconfig in use. */
 export interface CertificateSource extends DataSource<RenewalState> {
-  /** The path of the talosconfig, in short form. */
+  /** The abbreviated path of the talosconfig. */
   readonly file: string;
-  /** Why it cannot be renewed from here; null if it can. */
+  /** Returns the reason why the certificate cannot be renewed from here, or null. */
   whyNot(): string | null;
-  /** The command that creates a new one; null if no control plane responds. */
+  /** Returns the command that creates a new certificate, or null if no control plane responds. */
   command(): PlannedCommand | null;
   /** Replaces the certificate in the talosconfig. */
   renew(): void;
   /** Forgets the last result. */
   reset(): void;
-  /** Makes a new talosconfig from the secrets of the cluster, after the certificate has expired. */
+  /** Returns the command that creates a new talosconfig from the cluster's secrets once the certificate has expired. */
   regainCommand(): string;
 }
 
-/** The clusters of the talosconfig, only checked while their page is open. */
+/** Provides the talosconfig's clusters, which are only checked while their page is open. */
 export interface ContextsSource extends DataSource<ContextsState> {
-  /** Reads them now and every minute. */
+  /** Checks the clusters now and then every minute. */
   start(): void;
   stop(): void;
-  /** Replaces the cluster on the screen by this one. */
+  /** Switches the screen to this context's cluster. */
   open(context: string): void;
 }
 
-/** Brings the configuration folder to the documents of Talos 1.14. What it finds is in the state of the differences. */
+/** Converts the configuration folder to Talos 1.14 documents. The results go into the drift state. */
 export interface ConversionSource {
-  /** Looks for files in the old form while the page is open. */
+  /** Searches for files in the old format while the page is open. */
   open(): void;
   close(): void;
   /**
-   * Plans the conversion, and has talosctl check it.
-   * @returns why there is nothing to write, or null
+   * Plans the conversion and has talosctl check it.
+   * @returns the reason why there is nothing to write, or null
    */
   find(): Promise<string | null>;
-  /**
-   * Writes the files as shown.
-   * @returns the result, for the footer
-   */
+  /** Writes the files as shown, and returns a message for the footer. */
   write(): Promise<string>;
 }
 
-/** Changes to extensions and kernel arguments, up to the point where the upgrade wizard takes over. */
+/** Drafts changes to extensions and kernel arguments, until the upgrade wizard takes over. */
 export interface ExtensionsSource extends DataSource<ExtensionsDraft> {
   /** Reads the factory's list for the Talos version of these nodes. */
   list(nodes: readonly NodeRecord[]): Promise<void>;
-  /** The edit for a typed name, or what is wrong with it. */
+  /** Returns the edit for a typed name, or an error message. */
   typed(edit: SchematicEdit): SchematicEdit | string;
   mark(edits: readonly SchematicEdit[]): void;
-  /** The new schematics of these nodes; null if that fails or the page was closed. */
+  /** Builds the new schematics for these nodes. Returns null if that fails or the page was closed. */
   propose(nodes: readonly NodeRecord[]): Promise<Proposal | null>;
-  /** Registers them at the factory; null if that fails or the page was closed. */
+  /** Registers the schematics at the factory. Returns null if that fails or the page was closed. */
   send(proposal: Proposal): Promise<Proposal | null>;
-  /** Forgets everything. */
+  /** Discards the draft. */
   close(): void;
 }
 
@@ -238,69 +234,60 @@ export interface EverydaySources {
   readonly manifests: ManifestsSource;
 }
 
-/** Opens a file in the user's editor at this line, until the editor ends; null on success, else a sentence. */
+/** Opens a file at this line in the user's editor and waits for it to exit. Returns an error message or null. */
 export type OpenEditor = (file: string, line: number) => Promise<string | null>;
 
-/** `changed`: the file has a valid new configuration, with placeholders for secrets. */
+/** With `changed`, the file holds a valid new configuration, with placeholders for secrets. */
 export type EditResult =
   | { readonly kind: 'changed'; readonly file: string }
-  /** `keptIn`: the file with the edit, as it is shown, if there is an edit to continue. */
+  /** `savedPath` is the display path of the edited file, if there is an edit to continue. */
   | { readonly kind: 'ended'; readonly sentence: string; readonly keptIn?: string };
 
-/** Edits machine configurations. Changes nothing on a node. */
+/** Edits machine configurations without changing anything on a node. */
 export interface ConfigurationEditor {
-  /** Opens the editor until the configuration is valid, or the user gives up. */
+  /** Reopens the editor until the configuration is valid or the user gives up. */
   edit(address: string, name: string, open: OpenEditor): Promise<EditResult>;
 }
 
 /** A patch for the configuration folder itself. */
 export interface FolderPatch {
   readonly text: string;
-  /** Path relative to the folder. */
+  /** The path relative to the folder. */
   readonly file: string;
-  /** The place in the file, as text; null for a new file. */
+  /** A description of the position in the file, or null for a new file. */
   readonly where: string | null;
-  /** How many other nodes need the same patch, each in its own file. */
+  /** The number of other nodes that need the same patch, each in its own file. */
   readonly others: number;
 }
 
-/** How the nodes compare with the configuration folder. */
+/** Compares the nodes with the configuration folder. */
 export interface DriftSource extends DataSource<DriftState> {
   /** Reads the folder and the nodes now. */
   refresh(): void;
-  /** The patch that makes a node match the folder, as YAML; or why there is none. */
+  /** Returns the YAML patch that makes a node match the folder, or the reason why there is none. */
   patch(difference: Difference): { readonly text: string } | { readonly problem: string };
-  /** Where the folder defines the value: full path and line number from 1. null if unknown. */
+  /** Returns the full path and the line (from 1) where the folder defines the value, or null if unknown. */
   place(address: string, difference: Difference): Promise<{ readonly file: string; readonly line: number } | null>;
-  /** The reverse: a patch that makes the folder match the nodes, in the folder's own style; or why there is none. */
+  /** Returns a patch in the folder's own style that makes it match the nodes, or the reason why there is none. */
   forFolder(addresses: readonly string[], difference: Difference): Promise<FolderPatch | { readonly problem: string }>;
   /**
-   * Finds version lines in the folder that an upgrade made outdated and puts them into the state.
-   * @returns why there are none, or null
+   * Finds the folder's version lines that an upgrade has made outdated, and puts them into the state.
+   * @returns the reason why there are none, or null
    */
   findVersions(): Promise<string | null>;
-  /**
-   * Writes these lines as shown.
-   * @returns the result; its message is for the footer
-   */
+  /** Writes the version lines as shown. The result's message is for the footer. */
   writeVersions(): Promise<{ readonly isWritten: boolean; readonly message: string }>;
-  /**
-   * Adds cluster name, endpoint and versions to the folder if it does not have them.
-   * @returns the result, for the footer
-   */
+  /** Adds the cluster's name, endpoint and versions to the folder if missing. Returns a message for the footer. */
   writeDown(): Promise<string>;
-  /** Which nodes get which patch. */
+  /** These methods edit which nodes get which patch. */
   readonly patches: {
     /** Puts the current assignment into the state, as a proposal. */
     propose(): void;
-    /** @returns why the response is not understood, or null */
+    /** Returns the reason why the input is invalid, or null. */
     change(typed: string, nodes: readonly string[]): string | null;
-    /** Saves the proposal in config.json. @returns the result, for the footer */
+    /** Saves the proposal in config.json, and returns a message for the footer. */
     save(): Promise<string>;
   };
-  /**
-   * Allows the program that renders this folder, after the user's confirmation.
-   * @returns the result, for the footer
-   */
+  /** Allows this folder's rendering program to run, once the user has confirmed. Returns a message for the footer. */
   trust(): Promise<string>;
 }

@@ -15,11 +15,10 @@ export interface LogPause {
   readonly seen: SeenLog;
 }
 
-/** How many lines had arrived when it was paused. */
 export interface SeenLog {
-  /** All lines (`LogArchive.arrived`). */
+  /** The count of all lines (`LogArchive.arrived`). */
   readonly all: number;
-  /** Lines that passed the filter at that time, and the reader's number for that filter. */
+  /** The count of lines that passed the filter at that time. `order` is the reader's ID for that filter. */
   readonly passed: number;
   readonly order: number;
 }
@@ -33,31 +32,31 @@ export interface LogField extends Field {
 }
 
 export interface LogView {
-  /** The chosen logs; null: the log of the selected service. */
+  /** The chosen logs, or null to show the log of the selected service. */
   readonly picked: readonly LogSource[] | null;
-  /** The log takes the whole page. */
+  /** Whether the log takes the whole page. */
   readonly isFull: boolean;
-  /** null: follows the newest lines. */
+  /** This is null while the view follows the newest lines. */
   readonly pause: LogPause | null;
-  /** What lines must and must not contain, as typed (domain/logs/filter.ts). */
+  /** The filter text as typed (see domain/logs/filter.ts). */
   readonly filter: string;
-  /** Hides lines below this level. */
+  /** Lines below this level are hidden. */
   readonly level: Level;
-  /** The search text as typed (domain/logs/filter.ts). */
+  /** The search text as typed (see domain/logs/filter.ts). */
   readonly search: string;
-  /** The start of a search that has no match yet, as lines are still scanned; null: none is awaited. */
+  /** The starting point of a search that is still scanning for its first match, or null if none is pending. */
   readonly seeking: Pick<LogView, 'pause'> | null;
   readonly field: LogField | null;
   readonly wrap: boolean;
-  /** Horizontal scroll position in columns; 0 if lines are wrapped. */
+  /** The horizontal scroll position in columns. It is 0 if lines are wrapped. */
   readonly shift: number;
   readonly times: TimeMode;
-  /** Shows the original lines instead of their parts. */
+  /** Whether the original lines are shown instead of their parsed parts. */
   readonly raw: boolean;
   readonly marks: readonly LinePlace[];
-  /** The start of the selection, which ends at the cursor. */
+  /** The selection extends from here to the cursor. */
   readonly rangeFrom: LinePlace | null;
-  /** Increases as a search or filter makes progress, so that its results are drawn. */
+  /** This increases as a search or filter makes progress, so that its results are drawn. */
   readonly looked: number;
 }
 
@@ -79,7 +78,7 @@ export const initialLogView: LogView = {
   looked: 0,
 };
 
-/** For different logs: drops the old positions and keeps the display settings. */
+/** Drops all positions, which belong to the old logs, and retains the display settings. */
 export function atNewLogs(view: LogView): LogView {
   const field = view.field && { ...view.field, before: { ...view.field.before, pause: null } };
   return { ...view, pause: null, seeking: null, marks: [], rangeFrom: null, field };
@@ -89,103 +88,100 @@ export function samePlace(a: LinePlace | null, b: LinePlace | null): boolean {
   return a === b || (a !== null && b !== null && a.ring === b.ring && a.line === b.line);
 }
 
-/** A Kubernetes container, by its ID as listed by talosctl. */
+/** A Kubernetes container, identified by the ID that talosctl lists. */
 export interface ContainerChoice {
   readonly id: string;
   readonly isRunning: boolean;
 }
 
-/** The Kubernetes containers of a node, if requested. */
+/** The state of a request for a node's Kubernetes containers. */
 export type Containers =
   | { readonly state: 'reading' }
   | { readonly state: 'read'; readonly found: readonly ContainerChoice[] }
   | { readonly state: 'failed'; readonly message: string };
 
-/** The page for choosing logs. */
 export interface Picker {
   readonly query: TextFieldState;
   readonly cursor: number;
   readonly chosen: readonly LogSource[];
-  /** By address. */
+  /** This is keyed by node address. */
   readonly containers: Readonly<Record<string, Containers>>;
 }
 
 export const initialPicker: Picker = { query: textField(''), cursor: 0, chosen: [], containers: {} };
 
-/** One line of the page. */
+/** One row of the log picker. */
 export interface LogChoice {
-  /** Which logs, e.g. "kubelet". */
+  /** The name of the logs, e.g. "kubelet". */
   readonly name: string;
-  /** Whose, e.g. "ryzen" or "all nodes"; empty if that depends on the cursor. */
+  /** The nodes that the logs come from, e.g. "ryzen" or "all nodes". It is empty if that depends on the cursor. */
   readonly place: string;
-  /** The logs it selects. Empty: the log of the selected service, whichever that is. */
+  /** The logs that this choice selects. An empty list means the log of whichever service is selected. */
   readonly sources: readonly LogSource[];
-  /** The node whose containers must be read before any can be chosen. */
+  /** The address of the node whose containers must be read before any can be chosen. */
   readonly containersOf: string | null;
 }
 
-/** Number of screen rows for a line; at least one. */
+/** Returns the number of screen rows that a line takes, which is at least one. */
 export type HeightOf = (place: LinePlace) => number;
 
-/** The window size in rows, and the number of rows per line. */
 export interface WindowSize {
   readonly rows: number;
   readonly heightOf: HeightOf;
-  /** Changes whenever the heights may change. */
+  /** The key changes whenever the line heights may have changed. */
   readonly key: string;
 }
 
-/** The matches so far, for the title. */
+/** The number of matches so far, which the log's title shows. */
 export interface SearchHit {
   readonly count: number;
-  /** Scanned share of the lines, 0 to 1. */
+  /** The fraction of the lines that has been scanned, from 0 to 1. */
   readonly progress: number;
 }
 
-/** `from` inclusive, `to` exclusive, in UTF-16 code units. */
+/** Offsets are in UTF-16 code units. `from` is inclusive and `to` is exclusive. */
 export interface Range {
   readonly from: number;
   readonly to: number;
 }
 
-/** The visible part of the logs. */
 export interface LogPage {
   readonly places: readonly LinePlace[];
-  /** null while following. */
+  /** This is null while following. */
   readonly cursor: LinePlace | null;
-  /** While paused: number of new lines that were not seen yet. */
+  /** The number of new lines that the user has not seen since pausing. */
   readonly unseen: number;
 }
 
-/** Reads the archive for the screen: filtered, searched, one window at a time. */
+/** Reads the archive for the screen, applying the filter and the search one window at a time. */
 export interface LogReader {
   readonly archive: LogArchive;
-  /** Every kept line. */
+  /** All retained lines, unfiltered. */
   readonly everything: LogOrder;
-  /** Lines that pass filter and level, as far as they were scanned. */
+  /** Returns the lines that pass the filter and level, as far as they have been scanned. */
   lines(view: LogView): LogOrder;
-  /** The same after scanning everything, which may take a while. For copying and saving. */
+  /** Like `lines`, but first finishes the scan, which may take a while. It is used for copying and saving. */
   allLines(view: LogView): Promise<LogOrder>;
   page(view: LogView, size: WindowSize): LogPage;
-  /** The line that keys act on, or the nearest visible one if the filter hides it. null while following. */
+  /** Returns the line that keys act on, or the nearest visible one if it is filtered out. Null means following. */
   cursor(view: LogView): LinePlace | null;
-  /** The position after moving down (or up) this many lines; null at the end, where it follows again. */
+  /** Returns the position after moving this many lines down (or up), or null past the end, where following resumes. */
   moved(view: LogView, size: WindowSize, steps: number): LogPause | null;
-  /** The same with the cursor on the last line. */
+  /** Returns the paused position with the cursor on the last line. */
   atEnd(view: LogView, size: WindowSize): LogPause | null;
-  /** The same with the cursor on this line, or the nearest visible one. */
+  /** Returns the paused position with the cursor on this line, or on the nearest visible one. */
   pausedAt(view: LogView, size: WindowSize, place: LinePlace): LogPause | null;
-  /** The next match; `from` null: from the start or end. */
+  /** Returns the next match. If `from` is null, the search begins at the start or the end. */
   nextHit(view: LogView, from: LinePlace | null, direction: 1 | -1): LinePlace | null;
-  /** null without a search. */
+  /** Returns the search's progress, or null if there is no search. */
   hits(view: LogView): SearchHit | null;
-  /** null without a filter. */
+  /** Returns the filter's progress, or null if there is no filter. */
   passed(view: LogView): SearchHit | null;
-  /** Whether requests that machined has served are hidden. */
+  /** Returns whether the log lines about requests served by machined are hidden. */
   hidesRequests(view: LogView): boolean;
-  /** Positions of matches in the text. */
+  /** Returns the positions of the search's matches in the text. */
   hitsIn(view: LogView, text: string): readonly Range[];
-  /** The first visible line written at this time (ms since the epoch) or later; null if there is none. */
+  /** Returns the first visible line written at or after this time (ms since the epoch), or null. */
   lineAt(view: LogView, time: number): LinePlace | null;
   /** Stops scanning. */
   stop(): void;

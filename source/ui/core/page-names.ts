@@ -2,7 +2,7 @@ import type { TabName } from '../../views/sheet.ts';
 import { tabNames } from '../../views/tabs/tabs.ts';
 import { viewNames } from '../../views/views.ts';
 
-/** In their order. */
+/** The pages are listed in the order in which they are shown. */
 export const deployPages = ['deploy-machines', 'deploy-choices', 'deploy-files', 'deploy-run'] as const;
 
 export type DeployPage = (typeof deployPages)[number];
@@ -28,20 +28,20 @@ const everydayPages = [
   'palette',
 ] as const;
 
-/** The steps of the upgrade wizard and of a run. At most one of them is open. */
+/** These are the steps of the upgrade wizard and of a run. At most one of them is open. */
 export const stepPages = ['target', 'plan', 'preflight', 'commands', 'run', 'report'] as const;
 
-/** With what opens on top of a step: the details of its row, and the question about pulling images. */
+/** This adds the pages that open on top of a step: the row details and the prompt about pulling images. */
 const ofWizard = [...stepPages, 'sheet', 'pull'] as const;
 
 export const isWizardPage = (page: PageName): boolean => ofWizard.some((one) => one === page);
 
-/** The pages of the daily commands, of the wizard, of a deployment, and the tabs of the node screen. The top page gets the keys. */
+/** Pages open as a stack, and the top page receives the key presses. */
 export const pageNames = [...everydayPages, ...ofWizard, ...tabPages, ...deployPages] as const;
 
 export type PageName = (typeof pageNames)[number];
 
-/** The tab of a page; null for any other page. */
+/** Returns null if the page is not a tab. */
 export function tabOfPage(page: PageName | undefined | null): TabName | null {
   const at = (tabPages as readonly string[]).indexOf(page ?? '');
   return tabNames[at] ?? null;

@@ -7,61 +7,59 @@ import { initialChoices, type TabChoices } from '../../views/tabs/tab.ts';
 import type { TextFieldState } from '../input/text-field.ts';
 import type { PageName, WizardPage } from './page-names.ts';
 
-/** A text field at the bottom. */
+/** Holds the state of a text field at the bottom of the screen. */
 export interface Field {
   readonly state: TextFieldState;
-  /** Why the submitted text was refused, or null. */
+  /** This is the reason why the submitted text was rejected, or null. */
   readonly problem: string | null;
 }
 
-/** The text field of a page. */
 export interface PageField extends Field {
-  /** Its purpose; each page defines its own kinds. */
+  /** The kind identifies the field's purpose. Each page defines its own kinds. */
   readonly kind: string;
-  /** The ticket of the question it answers; 0 if none. */
+  /** This identifies the prompt that the field answers, or is 0 if there is none. */
   readonly ticket: number;
 }
 
-/** The user's position on a page. */
 export interface PageView {
-  /** Key of the selected row; null for the first. */
+  /** This is the key of the selected row, or null for the first row. */
   readonly cursor: string | null;
-  /** First visible line of the details, on a page without rows. */
+  /** On a page without rows, this is the first visible line of the details. */
   readonly top: number;
-  /** True while the page only shows the full details of the selected row. */
+  /** This is true while the page shows only the full details of the selected row. */
   readonly isWhole: boolean;
   readonly field: PageField | null;
-  /** Only rows with these words are shown; empty shows all. */
+  /** Only rows that contain these words are shown. An empty filter shows all rows. */
   readonly filter: string;
 }
 
 export const initialPageView: PageView = { cursor: null, top: 0, isWhole: false, field: null, filter: '' };
 
-/** A fault of the practice cluster with its current state. */
+/** This describes a fault of the practice cluster and whether it is active. */
 export interface FaultLine {
   readonly name: string;
   readonly description: string;
   readonly active: boolean;
 }
 
-/** A question that needs a typed text, and whether it accepts keys yet. */
+/** Tracks a prompt that needs typed text, and whether it accepts keys yet. */
 export interface SilenceQuestion {
-  /** Ticket of the visible question; null if there is none. */
+  /** This is the ticket of the visible prompt, or null if there is none. */
   readonly question: number | null;
-  /** True while all keys are dropped, because a question just appeared or a field was closed automatically. */
+  /** All keys are dropped while this is true, because a prompt just appeared or a field closed automatically. */
   readonly isHeld: boolean;
 }
 
 export const notAsked: SilenceQuestion = { question: null, isHeld: false };
 
-/** The state of the node screen: its node and the choices in its tabs. The visible tab is the top page. */
+/** Holds the node screen's node and the choices in its tabs. The visible tab is the top page. */
 export interface NodeScreenView {
-  /** null before it is first opened. */
+  /** This is null until the node screen is first opened. */
   readonly address: string | null;
-  /** The last visible tab; the next node opens on it. */
+  /** This is the last visible tab. The next node opens on it. */
   readonly tab: TabName;
   readonly choices: TabChoices;
-  /** The tab or page to return to from a full-screen log. */
+  /** Closing a full-screen log returns to this tab or page. */
   readonly behindLog: TabName | { readonly page: PageName } | null;
 }
 
@@ -73,9 +71,9 @@ export const initialNodeScreen: NodeScreenView = {
 };
 
 export interface DeployView {
-  /** null before the page with the choices. */
+  /** This is null until the choices page has been opened. */
   readonly choices: DeployChoices | null;
-  /** The question before a machine is changed. */
+  /** The state of the question that is asked before a machine is changed. */
   readonly asked: SilenceQuestion;
 }
 
@@ -83,12 +81,12 @@ export const initialDeploy: DeployView = { choices: null, asked: notAsked };
 
 /** The settings for the kubeconfig while its page is open. */
 export interface KubeconfigView {
-  /** As typed. Each way has its own path. */
+  /** The paths as typed. Merging and writing a separate file each have their own. */
   readonly paths: Readonly<Record<Wishes['way'], string>>;
   readonly wishes: Wishes;
-  /** The result after writing, as sentences; null before. */
+  /** The sentences that describe the result. It is null until the file has been written. */
   readonly written: readonly string[] | null;
-  /** Why writing failed; null if it succeeded or was not tried. */
+  /** The reason why writing failed, or null if it succeeded or was not tried. */
   readonly problem: string | null;
 }
 
@@ -99,36 +97,34 @@ export const initialKubeconfig: KubeconfigView = {
   problem: null,
 };
 
-/** The user's settings on the page for reboot, shutdown, rollback and reset. */
+/** Holds the user's settings on the page for reboot, shutdown, rollback and reset. */
 export interface PowerView {
-  /** As chosen. Until the user decides about draining a reboot, the cluster does (`powerRequest`). */
+  /** Until the user chooses whether a reboot drains, `applyDrainDefault` decides from the cluster's state. */
   readonly request: PowerRequest;
   readonly isDrainChosen: boolean;
 }
 
-/** An etcd snapshot requested on its page. */
+/** Tracks a snapshot that the user requested on the etcd page. */
 export type SnapshotProgress =
   | { readonly state: 'taking'; readonly name: string; readonly path: string }
   | { readonly state: 'taken'; readonly sentences: readonly string[] }
   | { readonly state: 'failed'; readonly problem: string };
 
-/** A fault for an upgrade rehearsal. */
 export interface RehearsalRow {
-  /** Name in the practice cluster; null: nothing goes wrong. */
+  /** This is the fault's name in the practice cluster, or null for the row without a fault. */
   readonly fault: string | null;
-  /** One sentence: what the user will see. */
+  /** This describes in one sentence what the user will see. */
   readonly seen: string;
-  /** False if it affects the whole cluster. */
+  /** This is false if the fault affects the whole cluster. */
   readonly isOfNode: boolean;
 }
 
-/** The choice of faults for the rehearsal. */
 export interface RehearsalView {
   readonly rows: readonly RehearsalRow[];
   readonly cursor: number;
-  /** The node address for each fault, by fault name. Faults that are missing here use the default node. */
+  /** This maps fault names to node addresses. A fault that is missing here uses the default node. */
   readonly places: Readonly<Record<string, string>>;
-  /** Names of the chosen faults. */
+  /** These are the names of the chosen faults. */
   readonly marked: readonly string[];
 }
 
@@ -136,11 +132,10 @@ export const initialRehearsal: RehearsalView = { rows: [], cursor: 0, places: {}
 
 export type RunLogName = 'none' | 'talosctl' | 'kernel';
 
-/** The user's position on the run page. */
 export interface RunPageView extends SilenceQuestion {
-  /** The log that the user has chosen; null before the first choice. */
+  /** This is the log that the user has chosen, or null before the first choice. */
   readonly log: RunLogName | null;
-  /** True once the user has dismissed the list of what happened while nobody was watching. */
+  /** This is true once the user has dismissed the "While you were away" list. */
   readonly isNewsRead: boolean;
 }
 
@@ -150,13 +145,13 @@ export const initialRunPage: RunPageView = {
   isNewsRead: false,
 };
 
-/** The user's position and choices in the wizard. Kept after closing it. */
+/** The user's position and choices are retained after the wizard closes. */
 export interface UpgradeView {
   readonly page: WizardPage;
-  /** The last open page of the plan, because the run page is empty without a run. */
+  /** The wizard returns to this planning page if there is no run to show on the run page. */
   readonly planPage: WizardPage;
   readonly choices: Choices;
-  /** Set while the nodes of the command line are looked up, or if one does not exist: then no run may start. */
+  /** This blocks a run while the nodes from the command line are being looked up, or if one does not exist. */
   readonly unknownNodes: { readonly verdict: 'reading' | 'blocked'; readonly reason: string } | null;
   readonly run: RunPageView;
 }

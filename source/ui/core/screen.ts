@@ -19,29 +19,28 @@ import type { PageName } from './page-names.ts';
 import type { FaultLine } from './page-states.ts';
 import type { Focus, ViewStore } from './view-state.ts';
 
-/** Faults of the practice cluster. */
 export interface Faults {
-  /** True if the practice cluster was started with a fault. */
+  /** This is true if the practice cluster was started with a fault. */
   readonly wereGiven?: boolean;
-  /** All faults, and whether each is on for this node (or for the cluster, if it affects the whole cluster). */
+  /** Lists all faults, and whether each is active for this node (or for the cluster, if it is cluster-wide). */
   list(address: string): readonly FaultLine[];
-  /** Toggles a fault, on this node if it affects a single one. */
+  /** Toggles a fault. The address is used only if the fault affects a single node. */
   toggle(name: string, address: string): void;
 }
 
-/** Copies, saves or opens lines from the screen. Results are a single sentence. */
+/** Copies, saves or opens lines from the screen. Each result is a single sentence for the user. */
 export interface ExportSource {
-  /** Where files are saved whose path is not absolute, e.g. "~/talos". */
+  /** Relative paths are saved in this folder, e.g. "~/talos". */
   readonly folder: string;
-  /** @param what - names it in the sentence; by default the number of lines */
+  /** @param what - how the result message names the text; the default is its number of lines */
   copy(text: string, what?: string): Promise<string>;
   save(
     path: string,
     lines: AsyncIterable<string>,
   ): Promise<{ readonly sentence: string } | { readonly problem: string }>;
   /**
-   * Opens the lines in $PAGER or $EDITOR, at a line number (from 1) that is requested after all lines are written; null
-   * on success.
+   * Opens the lines in $PAGER or $EDITOR. `at` is called once they are written and gives the line number, from 1.
+   * Resolves to an error message, or null on success.
    */
   open(
     program: 'pager' | 'editor',
@@ -49,156 +48,145 @@ export interface ExportSource {
     title: string,
     at: () => number,
   ): Promise<string | null>;
-  /** Opens an existing file in $EDITOR, at this line; null on success. */
+  /** Opens an existing file in $EDITOR at this line. Resolves to an error message, or null on success. */
   edit(path: string, line: number): Promise<string | null>;
 }
 
-/** The Kubernetes containers of a node, or why they are unknown. */
+/** Resolves to the Kubernetes containers of a node, or to the reason why they are unknown. */
 export type ReadContainers = (address: string) => Promise<readonly ContainerChoice[] | { readonly message: string }>;
 
-/** Data read for a plan, ready to draw: a view of the survey's store. */
+/** Gives read-only access to the survey, which holds the data read for a plan. */
 export interface SurveySource {
   getState(): Survey;
   subscribe(listener: () => void): () => void;
 }
 
-/** The source of newer releases. */
 export interface ReleaseList {
   /**
-   * Requests them now and updates the release table. That counts as agreeing to `refresh`.
+   * Fetches the releases now and updates the release table. This counts as consent to `refresh`.
    * @returns the result as a sentence
    */
   update(): Promise<string>;
-  /** The same if the user has agreed and six hours have passed; otherwise null. */
+  /** Does the same as `update` if the user has consented and six hours have passed. Otherwise resolves to null. */
   refresh(): Promise<string | null>;
 }
 
-/** Plans and data for the upgrade wizard. */
+/** Provides the plans and data for the upgrade wizard. */
 export interface UpgradeSource {
   readonly survey: SurveySource;
-  /** Always current: changes after the list of releases was updated. */
+  /** This table is always current, because it changes when the list of releases is updated. */
   readonly releases: ReleaseTable;
-  /** null in the practice cluster. */
+  /** This is null in the practice cluster. */
   readonly releaseList: ReleaseList | null;
-  /** Choices from the configuration or the command line. */
+  /** These choices come from the configuration or the command line. */
   readonly defaults: Choices;
   /**
-   * Choices from the command line, once the node names are known. Then the program starts with the wizard; null if it
-   * was not started for an upgrade. Rejects if a node does not exist.
+   * Resolves to the command line's choices once the node names are known, and rejects if a node does not exist. If this
+   * is set, the program opens the wizard. It is null if the program was not started for an upgrade.
    */
   readonly commandLine: (() => Promise<Choices>) | null;
-  /** Starts reading the data for a plan, until `stop`. */
+  /** Starts reading the data for a plan, and continues until `stop` is called. */
   start(): void;
   stop(): void;
-  /** Refreshes everything; existing data stays visible. */
+  /** Reads everything again. The existing data stays visible meanwhile. */
   refresh(): void;
-  /** Pulls these images, by node address. */
+  /** Pulls the given images, which are keyed by node address. */
   pull(images: Readonly<Record<string, string>>): void;
-  /** The plan for these choices, from all current data. */
+  /** Builds the plan for these choices from all current data. */
   plan(choices: Choices): Plan;
-  /** The exact command line as users would type it. */
+  /** Returns the exact command line as a user would type it. */
   shown(command: PlannedCommand): string;
   readonly run: RunSource;
 }
 
-/** The run: its state and the user's decisions. */
+/** Provides the state of the run and takes the user's decisions. */
 export interface RunSource {
   getState(): RunView;
   subscribe(listener: () => void): () => void;
   /**
-   * An unfinished run for a cluster with this name, according to its journal, before the cluster has responded; null if
-   * there is none.
+   * Describes an unfinished run from the journal of a cluster with this name, before the cluster has responded. Returns
+   * null if there is none.
    */
   unfinished(clusterName: string): string | null;
   /**
    * Looks for an unfinished run once the cluster's id is known, and resumes it. This only checks the current state and
-   * starts nothing. If another talos-tui has the run, only shows it. Does nothing the second time.
+   * starts nothing. A run that another talos-tui owns is only shown. A second call does nothing.
    */
   open(): void;
-  /**
-   * Starts a run with the plan for these choices.
-   * @returns why it cannot start; null if it started
-   */
+  /** Starts a run with the plan for these choices. Returns the reason why it cannot start, or null if it started. */
   begin(choices: Choices): string | null;
-  /**
-   * Answers the question with this ticket.
-   * @returns whether the text confirms it
-   */
+  /** Answers the prompt with this ticket, and returns true if the typed text confirms it. */
   confirm(ticket: number, typed: string): boolean;
   choose(choice: RunChoice): void;
   pause(): void;
   resume(): void;
-  /**
-   * Collects a support bundle from the current node.
-   * @returns a sentence with its path, or why it failed
-   */
+  /** Collects a support bundle from the current node, and resolves to a sentence with its path or the error. */
   collectSupport(): Promise<string>;
   /** Closes a finished run, so that a new plan is possible. */
   dismiss(): void;
-  /** What continues after the program quits, one sentence each; empty if nothing does. */
+  /** Returns one sentence for each thing that continues after the program quits. */
   leftRunning(): readonly string[];
 }
 
-/** A deployment, and what its pages have to know of it. */
+/** A deployment, with the additional data that its pages need. */
 export interface DeploySource extends Deployment {
-  /** The folder that comes out of it; a whole path. */
+  /** The absolute path of the folder that the deployment writes. */
   readonly folder: string;
   readonly releases: ReleaseTable;
-  /** The Image Factory that the images come from, as in "factory.talos.dev". */
+  /** The host of the Image Factory, such as "factory.talos.dev". */
   readonly factory: string;
-  /** A cluster that the machines can join; undefined while it is asked. */
+  /** A cluster that the machines can join. It is undefined while that is still being checked. */
   readonly running: JoinedCluster | null | undefined;
-  /** Of the machines that an earlier deployment wrote into the folder. */
+  /** The patches of the machines that an earlier deployment wrote into the folder. */
   readonly patches: readonly NamedPatch[];
-  /** The machines that the folder has configurations for; none if it is written here. */
+  /** The machines that the folder has configurations for. It is empty if this deployment writes the folder. */
   readonly prepared: readonly PreparedMachine[];
   readonly isPractice: boolean;
 }
 
-/** How the deployment is left: for the live view, or for good. */
+/** The user leaves a deployment either for the live view or to quit the program. */
 export type DeployEnd = 'view' | 'quit';
 
-/** What a screen has instead of a cluster while one is made. */
+/** A screen has this instead of a cluster while a cluster is being deployed. */
 export interface Deploying {
   readonly source: DeploySource;
   end(how: DeployEnd): void;
 }
 
-/** An entry in the table behind the key handler, the footer, the help and the README. */
+/** One entry in the table that drives the key handler, the footer, the help and the README. */
 export interface Binding {
-  /** For `keys` in config.json; the same for the same action in other places. Without one, its keys are fixed. */
+  /** The name under `keys` in config.json, shared by all bindings of an action. Without it, the keys are fixed. */
   readonly name?: string;
   readonly keys: readonly Key[];
-  /** Where the key works. */
+  /** The panes and pages in which the key works. */
   readonly focus: readonly Focus[];
-  /** One or two words for the footer; null to leave it out, but for `footerNow`. */
+  /** The footer label, of one or two words. With null, the key only appears there through `footerNow`. */
   readonly footer: string | null;
-  /** Its word in the footer right now, if that depends on something; null to leave it out. */
+  /** Returns a footer label that depends on the current state, or null to omit the key. */
   readonly footerNow?: (screen: Screen) => string | null;
-  /** The text in the help. */
+  /** This is shown in the help. */
   readonly description: string;
-  /** True if users most likely want this key now: then it comes first in the footer. */
+  /** Returns true if the user probably wants this key now, which puts it first in the footer. */
   readonly urgent?: (screen: Screen) => boolean;
-  /** Why it is not available now; null if it is. The key stays in the help with this reason. */
+  /** Returns the reason why the key is unavailable now, or null. The help shows the key with this reason. */
   readonly unavailable?: (screen: Screen) => string | null;
-  /** Leaves its keys to an action that the user has given them: for keys that came later than users' own. */
+  /** The user's own bindings win over this one. It is set on keys added after users may have assigned them. */
   readonly yields?: true;
-  /** Only shows another page, so the list of all actions does it from everywhere. */
+  /** The key only opens another page, so the list of all actions can run it from anywhere. */
   readonly isPage?: true;
   /**
-   * Starts something for the selected row, so from elsewhere the list of all actions only leads to the rows. If it is for nodes, the
-   * screen of a node counts as its row.
+   * The key acts on the selected row, so from elsewhere the list of all actions only navigates to the rows. For node
+   * actions, a node's screen counts as its row.
    */
   readonly isOfRow?: true;
-  /** Only works on the practice cluster, and is not listed elsewhere. */
+  /** The key only works on the practice cluster, and is hidden on others. */
   readonly practice?: true;
   readonly run: (screen: Screen) => void;
 }
 
 /**
- * What a key does, and why it does nothing now, in one place.
- *
- * @param plan - the reason, or what to do
+ * Derives a binding's `unavailable` and `run` from one function.
+ * @param plan - returns either the reason why the key is unavailable or the function to run
  */
 export const planned = (
   plan: (screen: Screen) => string | (() => unknown),
@@ -213,75 +201,72 @@ export const planned = (
   },
 });
 
-/** Everything that keys can use. Commands and views only use this part of the program. */
+/** Holds everything that key handlers can use. Commands and views reach the program only through this. */
 export interface Screen {
   readonly view: ViewStore;
-  /** null on a real cluster. */
+  /** This is null on a real cluster. */
   readonly faults: Faults | null;
-  /** The deployment that is shown instead of a cluster; null in the live view. */
+  /** This deployment is shown instead of a cluster. It is null in the live view. */
   readonly deploy: Deploying | null;
-  /** Addresses of the nodes in the table, in order. */
+  /** Returns the addresses of the nodes in the table, in order. */
   shownIds(): readonly string[];
-  /** Address of the selected node; null if the table is empty. */
+  /** Returns the address of the selected node, or null if the table is empty. */
   selectedId(): string | null;
-  /** The selected node's services, in the order of their pane. */
+  /** Returns the selected node's services, in the order of their pane. */
   shownServices(): readonly Service[];
-  /** The logs, ready to draw. */
   log(): LogState;
   readonly reader: LogReader;
-  /** The current size of the log window. */
   logSize(): WindowSize;
-  /** The logs to choose from that match the typed text. */
+  /** Returns the log picker's entries that match the typed text. */
   choices(): readonly LogChoice[];
   readonly readContainers: ReadContainers;
   readonly takeAway: ExportSource;
-  /** The binding that has this key in this focus by default, with the user's keys; undefined if none has. */
+  /** Returns the binding whose default key is `key` in this focus, with the user's custom keys applied. */
   bindingOf(key: Key, focus: Focus): Binding | undefined;
-  /** The whole key table, with the user's keys. */
+  /** This is the whole key table, with the user's custom keys applied. */
   readonly bindings: readonly Binding[];
   nodeName(address: string): string;
-  /** The notice above the nodes; null if there is none. */
+  /** Returns the notice to show above the nodes, or null if there is none. */
   notice(state: ClusterState): string | null;
-  /** The current time, in ms since the epoch. */
+  /** Returns the current time in ms since the epoch. */
   now(): number;
-  /** Calls back once after a delay; returns a function to cancel that. */
+  /** Runs a callback once after a delay, and returns a function that cancels it. */
   later(ms: number, callback: () => void): () => void;
-  /** True if a key or paste must be dropped, because it may have been typed before the user read a question. */
+  /** A key or paste must be dropped if it may have been typed before the user could read a prompt. */
   dropsKey(): boolean;
-  /** Call it after closing a page, because some pages then stop reading. */
+  /** Call this after closing a page, because some pages then stop reading data. */
   pageClosed(page: PageName): void;
-  /** Shows the result of a key until the next key press. */
+  /** Shows the result of a key in the footer until the next key press. */
   tell(note: string): void;
-  /** The cluster, ready to draw. */
   cluster(): ClusterState;
   readonly upgrade: UpgradeSource;
   readonly everyday: EverydaySources;
-  /** The plan for the choices in the wizard, ready to draw. */
+  /** Returns the plan for the current choices in the wizard. */
   plan(): Plan;
   layout(): MeasuredLayout;
-  /** How far the open dialog can scroll, in lines. */
+  /** Returns how far the open dialog can scroll, in lines. */
   dialogOverflow(): number;
-  /** Requests the log that is needed now, after the terminal was resized. */
+  /** Requests the logs that the screen needs now, e.g. after the terminal was resized. */
   retarget(): void;
   refresh(): void;
   quit(): void;
   suspend(): void;
   /** Redraws every cell of the terminal, whatever it shows. */
   repaint(): void;
-  /** Uses the next theme until the program ends. @returns its name */
+  /** Switches to the next theme until the program ends, and returns the theme's name. */
   nextTheme(): string;
 }
 
-/** Marks a simulated cluster, so that nobody confuses it with a real one. */
+/** This marks a simulated cluster, so that nobody confuses it with a real one. */
 export const practiceMark = 'PRACTICE';
 
-/** The name of the cluster, as users type it to confirm something. */
+/** Returns the name that users type to confirm an operation on the cluster. */
 export function nameOfCluster({ cluster }: Pick<Screen, 'cluster'>): string {
   const { clusterName, context } = cluster();
   return lastValue(clusterName) ?? context;
 }
 
-/** The cluster name for page titles: "homelab", "PRACTICE homelab" or "PRODUCTION shop". */
+/** Returns the name for page titles: "homelab", "PRACTICE homelab" or "PRODUCTION shop". */
 export function clusterTitle(screen: Pick<Screen, 'cluster' | 'faults'>): string {
   return [
     ...(screen.faults === null ? [] : [practiceMark]),

@@ -7,7 +7,7 @@ import { clockTime } from '../../views/words.ts';
 import { type Line, lineOf, piece } from '../text/lines.ts';
 import type { Screen } from './screen.ts';
 
-/** `over`: finished, or not needed on this node. */
+/** `over` means that the service has finished or is not needed on this node. */
 type Standing = 'up' | 'down' | 'over';
 
 export function serviceStanding(service: Service): Standing {
@@ -16,15 +16,15 @@ export function serviceStanding(service: Service): Standing {
   return up === 1 ? 'up' : 'down';
 }
 
-/** Services in the order of their pane: those that are not up first, the rest as listed by talosctl. */
+/** Puts the services that are down first, and keeps talosctl's order otherwise. */
 export const orderServices = memoize((services: readonly Service[]): readonly Service[] => [
   ...services.filter((service) => serviceStanding(service) === 'down'),
   ...services.filter((service) => serviceStanding(service) !== 'down'),
 ]);
 
 /**
- * The cursor's index: the chosen service if this node has it, otherwise the first that is not up, otherwise the
- * kubelet, otherwise the first. -1 without services.
+ * Prefers the chosen service, then the first that is down, then the kubelet, then the first. Returns -1 if there are no
+ * services.
  */
 export function serviceIndex(ordered: readonly Service[], chosen: string | null): number {
   const [first] = ordered;
@@ -42,10 +42,10 @@ const glyphs = { up: '●', down: '▲', over: '○' } as const;
 
 const healthWords = { OK: ', healthy', Fail: ', unhealthy', '?': '' } as const;
 
-/** From this width on, services that have ended also show their last event. In columns. */
+/** From this many columns on, services that have ended also show their last event. */
 const roomForEvents = 44;
 
-/** "● running, healthy", "▲ failed · exit code 1": glyph, state and last event, in exactly this many columns. */
+/** Returns e.g. "● running, healthy" or "▲ failed · exit code 1", in exactly `columns` columns. */
 export function stateLine(service: Service, columns: number): Line {
   const standing = serviceStanding(service);
   const health = service.state === 'Running' ? healthWords[service.health] : '';
@@ -62,11 +62,11 @@ export function stateLine(service: Service, columns: number): Line {
   ];
 }
 
-/** The note above the list: not loaded yet, not allowed, or outdated and since when. */
+/** The notice appears above the list if the services are loading, not allowed or outdated. */
 export function servicesNotice({ contact, facts }: NodeRecord): string | null {
   const { services } = facts;
   const isKnown = services.status === 'ok' || services.status === 'stale';
-  // A slow answer is no silence yet; the node’s row says that one is awaited.
+  // A slow response is not an outage yet, and the node's row already shows that one is pending.
   if (contact.state === 'waiting' && isKnown) return null;
   if (contact.error && contact.since !== null) {
     const what = contact.error.kind === 'certificate-expired' ? 'certificate expired, no data' : 'not responding';
@@ -82,12 +82,11 @@ export function servicesNotice({ contact, facts }: NodeRecord): string | null {
   return services.status === 'loading' ? 'loading' : null;
 }
 
-/** Why there is no service to act on; by default, on the selected node. */
 export function noServicesText(screen: Screen, address = screen.selectedId()): string {
   const node = screen.cluster().nodes.byId[address ?? ''];
   return node && isSilent(node) ? `${nodeName(node)} is not responding` : 'no services found yet';
 }
 
-/** Why the services pane has no row; null if it has one. */
+/** Returns the reason why the services pane is empty, or null if it has rows. */
 export const whyNoServices = (screen: Screen): string | null =>
   screen.shownServices().length === 0 ? noServicesText(screen) : null;

@@ -8,13 +8,12 @@ import type { LogReader } from './log-view.ts';
 import type { Screen } from './screen.ts';
 import { cursorIndex, type ViewState, type ViewStore } from './view-state.ts';
 
-/** The cluster's state, ready to draw: a view of the engine's store (source/terminal/commit-gate.ts). */
+/** Gives read-only, rate-limited access to the engine's store (source/terminal/commit-gate.ts). */
 export interface ClusterSource {
   getState(): ClusterState;
   subscribe(listener: () => void): () => void;
 }
 
-/** The logs, ready to draw. */
 export interface LogsSource {
   getState(): LogState;
   subscribe(listener: () => void): () => void;
@@ -40,18 +39,18 @@ function useStores(): Stores {
   return stores;
 }
 
-/** Only re-renders if the selector returns a different object, so selectors must return stable ones. */
+/** The component re-renders whenever the selector returns a different object, so selectors must return stable ones. */
 export function useCluster<T>(select: (state: ClusterState) => T): T {
   const { cluster } = useStores();
   return useSyncExternalStore(cluster.subscribe, () => select(cluster.getState()));
 }
 
-/** Reads log lines. Components that draw them also need `useLog` to notice new ones. */
+/** Components that draw log lines also need `useLogState` to notice new lines. */
 export function useReader(): LogReader {
   return useStores().reader;
 }
 
-/** The whole log state. Components that use it re-render with every batch of lines. */
+/** Components that use this hook re-render with every batch of lines. */
 export function useLog(): LogState {
   const { log } = useStores();
   return useSyncExternalStore(log.subscribe, log.getState);
@@ -62,7 +61,7 @@ export function useView<T>(select: (state: ViewState) => T): T {
   return useSyncExternalStore(view.subscribe, () => select(view.getState()));
 }
 
-/** The selected node among those in the table; undefined if the table is empty. */
+/** Returns undefined if the table is empty. */
 export function useSelectedNode(): NodeRecord | undefined {
   const nodes = useCluster((state) => state.nodes);
   const filter = useView((view) => view.filter);
@@ -72,7 +71,7 @@ export function useSelectedNode(): NodeRecord | undefined {
   return shown[cursorIndex(addressesOf(shown), selected)];
 }
 
-/** The data read for a plan. Components that use it re-render when there is more. */
+/** Returns the data read for a plan, and re-renders the component when more arrives. */
 export function useSurvey({ upgrade }: Screen): Survey {
   const { subscribe, getState } = upgrade.survey;
   return useSyncExternalStore(subscribe, getState);

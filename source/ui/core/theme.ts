@@ -9,22 +9,22 @@ export const healthTones: Readonly<Record<Health, Tone>> = {
   unknown: 'dim',
 };
 
-/** For keys, the focus and the open tab. It never says that something is good or bad. */
+/** The accent marks keys, the focus and the open tab. It never means that something is good or bad. */
 const accent = 'cyan';
 
-/** The background of the selected row, and of nothing else. */
+/** This background is used for the selected row and nothing else. */
 export const selectedRow = 'blue';
 
-/** The same for a row with a problem. A theme with an inverse bar gives the whole bar that colour. */
+/** These backgrounds mark a selected row with a problem. A theme with an inverse bar colours the whole bar. */
 export const selectedProblems: Readonly<Partial<Record<Tone, string>>> = {
   warning: 'yellow',
   blocked: 'red',
 };
 
-/** The background of the part of a selected row whose colours matter. A theme with an inverse bar leaves it out. */
+/** This background marks the part of a selected row whose own colours matter. A theme with an inverse bar omits it. */
 export const selectedTint = 'magenta';
 
-/** Colours for the severity of log lines; null: the terminal's default. */
+/** A null colour means the terminal's default. */
 export const levelColours: Readonly<Record<Level, 'gray' | 'yellow' | 'red' | null>> = {
   0: null,
   1: 'gray',
@@ -40,7 +40,7 @@ interface Looks {
   readonly bold?: boolean;
 }
 
-/** These are names of colours. How they look depends on the theme (terminal/theme.ts). */
+/** These are only colour names. The theme decides how they look (terminal/theme.ts). */
 export const toneLooks: Readonly<Record<Tone, Looks>> = {
   plain: {},
   bold: { bold: true },

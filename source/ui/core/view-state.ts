@@ -25,70 +25,63 @@ import {
   type UpgradeView,
 } from './page-states.ts';
 
-/**
- * What the user is looking at. Contains no cluster data and is never rate-limited, so that keys respond immediately.
- */
+/** The view state holds no cluster data and is never rate-limited, so that keys respond immediately. */
 export interface ViewState {
-  /** Address of the selected node; null before the first selection (then the first node is selected). */
+  /** This is the selected node's address. Before the first selection it is null, meaning the first node. */
   readonly selected: string | null;
   readonly dialog: 'none' | 'help' | 'faults' | 'rehearsal' | 'line' | 'sources' | 'quit';
-  /** First visible line of the dialog. */
+  /** This is the index of the dialog's first visible line. */
   readonly dialogTop: number;
-  /** True while the help lists the keys of all pages. */
+  /** If this is true, the help lists the keys of all pages. */
   readonly helpShowsAll: boolean;
-  /** The help only lists keys with these words; empty lists all. */
+  /** The help lists only the keys that match these words, or all keys if this is empty. */
   readonly helpSearch: string;
-  /** The help's search field while the user is typing. */
+  /** This is null unless the user is typing a search in the help. */
   readonly helpField: TextFieldState | null;
-  /** The table's filter; empty shows all. */
+  /** The node table shows only matching rows, or all rows if this is empty. */
   readonly filter: string;
-  /** The filter's text field while it is being edited. */
+  /** This is null unless the filter is being edited. */
   readonly filterField: TextFieldState | null;
   readonly sort: Sort;
-  /** The pane that gets the keys if no dialog is open. */
+  /** This pane receives the keys if no dialog is open. */
   readonly pane: Pane;
-  /** The table's maximum share of the lines for table and panes, in percent. */
+  /** The table gets at most this percentage of the lines that it shares with the other panes. */
   readonly tableShare: number;
-  /** The chosen service, on any node; null before the first choice. */
+  /** The chosen service applies to every node. This is null until the user chooses one. */
   readonly service: string | null;
-  /**
-   * The log of the selected service. If the user has not chosen a service, it stays the same while the node's services
-   * change.
-   */
+  /** Unless the user has chosen a service, the shown log stays the same while the node's services change. */
   readonly shownLog: LogSource | null;
   readonly log: LogView;
-  /** The selection of logs (dialog `sources`). */
+  /** This is the state of the log picker (the `sources` dialog). */
   readonly picker: Picker;
-  /** The result of the last key if the screen does not show it. Disappears with the next key. */
+  /** This reports the result of the last key if nothing else shows it. The next key clears it. */
   readonly note: string | null;
-  /** The list in the dialog `faults`, read when it opens and after each toggle. */
+  /** The `faults` dialog reads this list when it opens and after each toggle. */
   readonly faults: readonly FaultLine[];
   readonly faultIndex: number;
-  /** The address of their node. It stays while the table changes below the dialog. */
+  /** The dialog stays on this node even if the table changes beneath it. */
   readonly faultsOf: string;
-  /** The selection of faults (dialog `rehearsal`). */
   readonly rehearsal: RehearsalView;
-  /** The choices in the wizard, and its last step. */
   readonly upgrade: UpgradeView;
-  /** Open pages, top page last. They are on top of the nodes, and a dialog is on top of them. */
+  /** The top page is last. Pages cover the node list, and a dialog covers the pages. */
   readonly pages: readonly PageName[];
   readonly pageViews: Readonly<Partial<Record<PageName, PageView>>>;
-  /** Settings for a reboot, shutdown, rollback or reset; null before the first. */
+  /** These settings for a reboot, shutdown, rollback or reset are null until one is planned. */
   readonly power: PowerView | null;
   readonly kubeconfig: KubeconfigView;
-  /** Settings for support bundles; null before the first. */
+  /** These settings are null until the first support bundle is planned. */
   readonly support: SupportWanted | null;
-  /** Addresses of the marked nodes, in the order they were marked. */
+  /** These are the addresses of the marked nodes, in the order in which they were marked. */
   readonly marked: readonly string[];
-  /** An etcd snapshot in progress, or the result of the last one. */
+  /** This holds the progress of a running etcd snapshot, or the result of the last one. */
   readonly etcdSnapshot: SnapshotProgress | null;
-  /** Names of the marked services, on any node. */
+  /** Services are marked by name, so a mark applies to every node. */
   readonly markedServices: readonly string[];
   readonly node: NodeScreenView;
   readonly deploy: DeployView;
-  /** The question on the page of an action. */
+  /** This holds the question that the action page is asking. */
   readonly action: SilenceQuestion;
-  /** True while the mouse is ours; otherwise the terminal uses it, e.g. to select text. */
+  /** If this is false, the terminal handles the mouse, e.g. to select text. */
   readonly hasMouse: boolean;
 }
 
@@ -134,9 +127,7 @@ export function createViewStore(): ViewStore {
   return createStore<ViewState>()(() => initialView);
 }
 
-/**
- * The part that gets the keys: exactly one at a time, but an open text field comes first. `logs`: the full-screen log.
- */
+/** One part receives the keys at a time, unless a text field is open. `logs` is the full-screen log. */
 export type Focus = Pane | 'logs' | 'line' | 'dialog' | 'faults' | 'rehearsal' | 'sources' | 'quit' | PageName;
 
 export function focusOf({ dialog, pane, log, pages }: ViewState): Focus {
@@ -146,21 +137,21 @@ export function focusOf({ dialog, pane, log, pages }: ViewState): Focus {
   return dialog === 'help' ? 'dialog' : dialog;
 }
 
-/** Whether no page or dialog covers the first screen. */
+/** Returns true if no page or dialog covers the first screen. */
 export const isFirstScreen = (view: ViewState): boolean => panes.some((pane) => pane === focusOf(view));
 
-/** Index of the selected node in the visible list; the first if it is not in the list. */
+/** Falls back to the first row if the selected id is not in the list. */
 export function cursorIndex(ids: readonly string[], selected: string | null): number {
   return Math.max(0, selected === null ? 0 : ids.indexOf(selected));
 }
 
-/** The address this many rows further, stopping at the ends; null in an empty list. */
+/** Returns the id that is `steps` rows away, stopping at either end, or null if the list is empty. */
 export function moveSelection(ids: readonly string[], selected: string | null, steps: number): string | null {
   const index = Math.min(ids.length - 1, Math.max(0, cursorIndex(ids, selected) + steps));
   return ids[index] ?? null;
 }
 
-/** The chosen service, or the one whose log is shown for this node; null if there is neither. */
+/** Falls back to the service whose log is shown for this node, and then to null. */
 export function chosenService({ service, shownLog }: ViewState, address: string | undefined): string | null {
   return service ?? (shownLog && shownLog.address === address ? shownLog.name : null);
 }

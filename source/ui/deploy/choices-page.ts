@@ -109,7 +109,7 @@ function clusterRows({ choices, releases, problems, machines }: ChoicesInput): r
   ];
 }
 
-/** The cluster that runs already, or another one. */
+/** This row chooses between joining the existing cluster and creating a new one. */
 function joinRows({ choices, machines, releases, running, patches, problems }: ChoicesInput): readonly DeployRow[] {
   if (!running) return [];
   const { joins } = choices.cluster;
@@ -129,7 +129,7 @@ function joinRows({ choices, machines, releases, running, patches, problems }: C
   ];
 }
 
-/** Which configuration of the folder each machine gets. */
+/** These rows choose which of the folder's configurations each machine gets. */
 const preparedRows = ({ choices, prepared, problems }: ChoicesInput): readonly DeployRow[] =>
   choices.machines.map((choice) => {
     const { address, hostname } = choice;
@@ -154,13 +154,13 @@ const newRows = (input: ChoicesInput): readonly DeployRow[] => [
   ...input.choices.machines.flatMap((choice) => machineRows(choice, input)),
 ];
 
-/** What the rows are made of; null before anything can be chosen. */
+/** Returns null until there is something to choose. */
 export function choicesInput(screen: Screen): ChoicesInput | null {
   const { choices } = screen.view.getState().deploy;
   const { source } = deployOf(screen);
   if (choices === null) return null;
   const { machines: byAddress, addresses } = source.store.getState();
-  // One that was taken off the list counts no more.
+  // A machine that was removed from the list is ignored.
   const machines = addresses.flatMap((address) => byAddress[address] ?? []);
   const skipped = addresses.filter((one) => choices.machines.every(({ address }) => address !== one));
   const { releases, prepared, patches } = source;
@@ -169,7 +169,7 @@ export function choicesInput(screen: Screen): ChoicesInput | null {
   return { choices, machines, skipped, releases, running, prepared, patches, problems };
 }
 
-/** All that can be chosen: first of the cluster, then of each machine. */
+/** The cluster's choices come first, followed by those of each machine. */
 export function choiceRows(screen: Screen): readonly DeployRow[] {
   const input = choicesInput(screen);
   if (input === null) return [];
@@ -215,7 +215,7 @@ function content(screen: Screen, columns: number): PageContent {
   };
 }
 
-/** What the machines become. */
+/** On this page the user chooses the cluster's settings and each machine's configuration. */
 export const choicesPage: PageDefinition = {
   content,
   field: {

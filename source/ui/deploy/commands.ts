@@ -26,20 +26,19 @@ import { deployOf } from './deploy-view.ts';
 
 const stateOf = (screen: Screen): DeployState => deployOf(screen).source.store.getState();
 
-/** Whether only the details of the selected row are shown. */
+/** Returns whether only the details of the selected row are shown. */
 export const isDeploymentWhole = (screen: Screen): boolean => {
   const page = topPage(screen);
   return page !== null && pageView(screen, page).isWhole;
 };
 
-/** Why no key can act on the page: something is being done, or its rows are not visible. */
+/** No key can act while an operation is running or the page's rows are hidden. */
 export function whyNotNow(screen: Screen): string | null {
   const { busy } = stateOf(screen);
   if (busy !== null) return `${busy} …`;
   return isDeploymentWhole(screen) ? `press ${userKey('details', 'd')} first to go back to the list` : null;
 }
 
-/** The selected address; undefined without any. */
 export function addressAt(screen: Screen): string | undefined {
   const { addresses } = stateOf(screen);
   const { cursor } = pageView(screen, 'deploy-machines');
@@ -56,7 +55,7 @@ export function submitAddresses(screen: Screen, field: PageField): void {
   deployOf(screen).source.add(read.addresses);
 }
 
-/** Removes the selected machine from the list. The cursor goes to the next one, or else to the last. */
+/** The cursor moves to the next machine, or else to the previous one. */
 export function removeMachine(screen: Screen): void {
   const { addresses } = stateOf(screen);
   const address = addressAt(screen);
@@ -66,11 +65,11 @@ export function removeMachine(screen: Screen): void {
   deployOf(screen).source.remove(address);
 }
 
-/** The machines that can get a configuration, in their order. */
+/** Returns the machines that can receive a configuration, in list order. */
 const waitingMachines = ({ addresses, seen, machines }: DeployState): readonly BareMachine[] =>
   addresses.flatMap((address) => (seen[address]?.situation === 'waiting' ? (machines[address] ?? []) : []));
 
-/** Why nothing can be chosen yet: a machine that is still being read would be left out. */
+/** All machines must have been read first, or the unread ones would be left out. */
 export function whyNoChoices(screen: Screen): string | null {
   const state = stateOf(screen);
   const { addresses, seen, machines } = state;
@@ -97,7 +96,7 @@ export function toChoices(screen: Screen): void {
   openPage(screen, 'deploy-choices');
 }
 
-/** The next choice that has to be changed; null if none has. */
+/** Returns the key of the next row that needs a change, or null if there is none. */
 function nextProblem(screen: Screen): string | null {
   const rows = choiceRows(screen);
   const { cursor } = pageView(screen, 'deploy-choices');
@@ -108,7 +107,7 @@ function nextProblem(screen: Screen): string | null {
 
 export const hasProblem = (screen: Screen): boolean => choicesInput(screen)?.problems.length !== 0;
 
-/** Shows the files, or else the next choice that has to be changed. */
+/** If a choice still needs a change, this moves the cursor to it instead. */
 export function toFiles(screen: Screen): void {
   const { choices } = screen.view.getState().deploy;
   if (hasProblem(screen)) changePage(screen, 'deploy-choices', { cursor: nextProblem(screen) });
@@ -128,21 +127,21 @@ export function writeDeployFiles(screen: Screen): void {
     .source.prepare(choices)
     .then((isWritten) => {
       if (!isWritten) return;
-      // From here, nothing leads back.
+      // There is no way back once the files are written.
       closeAllPages(screen);
       openPage(screen, 'deploy-run');
     });
 }
 
-/** Writes the folder. Files of the user are replaced only after a confirmation. */
+/** Asks for confirmation only if files of the user would be replaced. */
 export function writeDeployment(screen: Screen): void {
   if (stateOf(screen).files?.some(isChanged)) openPageField(screen, 'deploy-files', 'replace');
   else writeDeployFiles(screen);
 }
 
-/** The question before a machine is changed: the user types its name to confirm. */
+/** The question asked before a machine is changed. The user types the machine's name to confirm. */
 interface DeployQuestion {
-  /** Its own for each machine and command, so that a name typed for one question never confirms another. */
+  /** This is unique per machine and command, so that a name typed for one question never confirms another. */
   readonly ticket: number;
   readonly address: string;
   readonly hostname: string;
@@ -160,7 +159,7 @@ export function deployQuestion(screen: Screen): DeployQuestion | null {
   return { ticket: 2 * at + (step.kind === 'configure' ? 1 : 2), address, hostname, kind: step.kind };
 }
 
-/** Opens the line for the name of the machine, if one is asked for. */
+/** Opens the field for the machine's name, if a question is pending. */
 export function openQuestion(screen: Screen): void {
   const question = deployQuestion(screen);
   if (question) openPageField(screen, 'deploy-run', 'confirm', '', question.ticket);
@@ -190,13 +189,12 @@ export function whyNoAnswer(screen: Screen): string | null {
   return isFinished(screen) || deployQuestion(screen) ? null : 'nothing to confirm yet';
 }
 
-/** Answers the open question; once the cluster runs, opens the live view. */
 export function answer(screen: Screen): void {
   if (isFinished(screen)) deployOf(screen).end('view');
   else openQuestion(screen);
 }
 
-/** The selected machine of the run: until the user selects one, the one that the page is about. */
+/** Until the user selects a machine, this is the one that the current step is about. */
 export function machineAt(screen: Screen): DeployedMachine | undefined {
   const machines = deployedMachines(stateOf(screen));
   const { cursor } = pageView(screen, 'deploy-run');
@@ -218,13 +216,13 @@ export function whyNoRetry(screen: Screen): string | null {
     : 'only for a machine that was excluded, or came back without a configuration';
 }
 
-/** From details to the list, otherwise to the page before. */
+/** Returns from the details to the list, or else to the previous page. */
 export function back(screen: Screen): void {
   if (isDeploymentWhole(screen)) toggleWhole(screen);
   else closePage(screen);
 }
 
-/** From details to the list, otherwise out of the program. */
+/** Returns from the details to the list, or else quits the program. */
 export function quit(screen: Screen): void {
   if (isDeploymentWhole(screen)) toggleWhole(screen);
   else screen.quit();

@@ -10,11 +10,11 @@ import { hanging, type Line, lineOf, piece, type Tone } from '../text/lines.ts';
 import { writeDeployFiles } from './commands.ts';
 import { deployOf, newsLines } from './deploy-view.ts';
 
-/** Only comments are wrapped: in other lines, the indentation has a meaning. */
+/** Only comments are wrapped, because indentation is significant in the other lines. */
 const fileLines = (line: string, columns: number): readonly Line[] =>
   line.startsWith('# ') ? hanging(' # ', line.slice(2), columns, 'dim') : [lineOf(` ${line}`)];
 
-/** The file; if it replaces another one, lines of both texts, with those marked that only one has. */
+/** Shows the file. If it replaces an existing one, the removed and added lines are marked. */
 function linesOf(file: DeployFile, columns: number): readonly Line[] {
   const { text, before } = file;
   if (!isChanged(file)) {
@@ -36,7 +36,7 @@ const standing = (file: DeployFile): readonly [string, Tone] => {
   return isChanged(file) ? ['replaces your file', 'warning'] : ['unchanged', 'dim'];
 };
 
-/** What happens beside the files. */
+/** Describes what happens in addition to writing the files. */
 function otherWords({ factory, isPractice }: DeploySource, { cluster }: DeployChoices): string {
   const images = isPractice ? '' : `${factory} will build the images. `;
   return cluster.joins
@@ -74,7 +74,7 @@ function content(screen: Screen, columns: number): PageContent {
   };
 }
 
-/** What is written into the folder. */
+/** This page previews the files that will be written into the folder. */
 export const filesPage: PageDefinition = {
   content,
   field: confirmField('deploy-files', {

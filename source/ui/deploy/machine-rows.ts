@@ -21,22 +21,20 @@ import type { ChoiceProblem } from '../../domain/deploy/problems.ts';
 import type { ReleaseTable } from '../../domain/releases.ts';
 import type { ChoiceRow } from '../pages/choice-rows.ts';
 
-/** The next one, and after the last one the first. */
 export const after = <T>(all: readonly T[], one: T): T => all[(all.indexOf(one) + 1) % all.length] ?? one;
 
-/** A choice of the deployment. */
 export type DeployRow = ChoiceRow<DeployChoices>;
 
 export interface ChoicesInput {
   readonly choices: DeployChoices;
   readonly machines: readonly BareMachine[];
-  /** The addresses without a machine that is ready. */
+  /** The addresses at which no machine is ready. */
   readonly skipped: readonly string[];
   readonly releases: ReleaseTable;
   readonly problems: readonly ChoiceProblem[];
-  /** The cluster that they can join. */
+  /** An existing cluster that the machines can join. */
   readonly running: JoinedCluster | null;
-  /** Of the machines in the folder. */
+  /** The patches of the machines that are already in the folder. */
   readonly patches: readonly NamedPatch[];
   /** The machines that the folder has configurations for. */
   readonly prepared: readonly PreparedMachine[];
@@ -67,11 +65,11 @@ const shortName = (extension: string): string => extension.replace('siderolabs/'
 
 interface ImageWords {
   readonly help: string;
-  /** What is wrong with the image, for the list; null if nothing is. */
+  /** A short warning about the image, shown in the list, or null if there is none. */
   readonly risk: string | null;
 }
 
-/** What happens to the image that the machine was booted from. */
+/** Describes what happens to the image that the machine was booted from. */
 function imageWords(machine: BareMachine, extensions: readonly string[]): ImageWords {
   const { image, architecture } = machine;
   const isSame = [...extensions].sort().join() === [...image.extensions].sort().join();
@@ -127,7 +125,6 @@ function extensionsRow({ extensions }: MachineChoices, machine: BareMachine, cha
   };
 }
 
-/** What can be chosen for one machine. */
 export function machineRows(choice: MachineChoices, input: ChoicesInput): readonly DeployRow[] {
   const { choices, machines, problems, running, patches } = input;
   const { address, hostname, role, network } = choice;

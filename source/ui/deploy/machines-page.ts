@@ -23,11 +23,11 @@ import { deployOf, newsLines, usedWords } from './deploy-view.ts';
 
 const joined = (...words: readonly (string | null | undefined | false)[]): string => words.filter(Boolean).join(', ');
 
-/** Memory is sold by powers of two. */
+/** Memory is sold in powers of two, so 1 GB is 2^30 bytes here. */
 const memoryText = ({ memoryBytes }: BareMachine): string =>
   memoryBytes === null ? '' : `${Math.round(memoryBytes / 2 ** 30)} GiB`;
 
-/** E.g. "Dell OptiPlex 7050". Some products repeat their manufacturer. */
+/** Returns a name such as "Dell OptiPlex 7050". Some product names already include the manufacturer. */
 function makeOf({ system }: BareMachine): string {
   const [maker, product] = [system?.manufacturer ?? '', system?.product ?? ''];
   return product.startsWith(maker) ? product : `${maker} ${product}`.trim();
@@ -39,7 +39,6 @@ function machineText(machine: BareMachine): string {
   return joined(cores > 0 && counted(cores, 'core'), memoryText(machine), makeOf(machine));
 }
 
-/** What is in a machine, a line for each part of it. */
 function machineLines(machine: BareMachine, fingerprint: string | null, columns: number): readonly Line[] {
   const { talos, architecture, processors, disks, links, cards, image, system } = machine;
   const own = ownAddress(machine);
@@ -91,24 +90,24 @@ const situationWidth = 30;
 const noDiskWords =
   'Talos needs a disk of at least 10 GB inside the machine. Add one and restart the machine, or remove it from the list.';
 
-/** Machines booted from Talos 1.9 or older do not tell it. */
+/** Machines booted from Talos 1.9 or older do not report their version. */
 const unknownWords = (): string =>
   `It cannot get a configuration, because the Talos version of its image is unknown. Boot it from a newer image, or remove it (${userKey('exclude', 'x')}) and add it again.`;
 
-/** A machine that stops responding fails each read alike, so one problem is quoted. */
+/** Only the first problem is quoted, because a machine that stops responding fails every read the same way. */
 function unreadWords({ unread: [first, ...rest] }: BareMachine): string {
   const others = rest.length === 0 ? '' : ` Also unknown: ${rest.map(({ part }) => part).join(', ')}.`;
   return `talos-tui ${first && unreadText(first)}.${others} To read it again, remove it (${userKey('exclude', 'x')}) and add it again. If that does not help, use a talosctl that matches its Talos version.`;
 }
 
-/** Shown before the first address. */
+/** This is shown until the first address has been added. */
 const introduction = () => [
   'Boot each machine from the Talos ISO or a USB stick. Its console then shows its address.',
   'https://factory.talos.dev builds the image: choose "Bare-metal Machine", and for a Mac the ARM64 image for a virtual machine.',
   `Then press ${userKey('add', 'a')} and type the addresses, e.g. 192.168.1.21-23. Only these are contacted.`,
 ];
 
-/** How the machine is, for its row, and what the user has to know beside the meaning of its situation. */
+/** Returns the row's status text and tone, and any warning beyond the usual explanation of the situation. */
 function standingOf(state: DeployState, address: string): readonly [string, Tone, warning: string | null] {
   const situation = state.seen[address]?.situation;
   const machine = state.machines[address];
@@ -160,7 +159,7 @@ function content(screen: Screen, columns: number): PageContent {
   };
 }
 
-/** The machines to deploy, and what is in them. */
+/** This page lists the machines to deploy, with their hardware. */
 export const machinesPage: PageDefinition = {
   content,
   field: {

@@ -15,7 +15,7 @@ import { deployCommand, deployStepLines } from './step-lines.ts';
 
 const wipe = ['STATE', 'EPHEMERAL'].flatMap((label) => ['--system-labels-to-wipe', label]);
 
-/** What stays as it is when a deployment is given up, and how to use its machines again. */
+/** Explains what remains after a deployment is given up, and how to reuse its machines. */
 function giveUpContent({ record }: DeployState, columns: number): PageContent {
   const configured = record?.machines.filter(({ configuredAt }) => configuredAt !== null) ?? [];
   const reset = configured.flatMap(({ address }) =>
@@ -62,7 +62,7 @@ function standing({ situation, isReady, isLeftOut, etcd }: DeployedMachine, memb
   if (isReady) return ['running', 'passed'];
   if (member?.waitsFor) return [member.waitsFor.reason, 'warning'];
   if (etcd === 'waiting') return ['installed; etcd has not started yet', 'plain'];
-  // Talos has the stage "running" also while its kubelet crashes.
+  // Talos reports the stage "running" even while its kubelet keeps crashing.
   if (member?.stage === 'running') return ['started, but not ready', 'plain'];
   return [member?.stage ?? 'starting', 'plain'];
 }
@@ -79,7 +79,7 @@ const phasesOf = (screen: Screen) => {
   return deployPhases(deployedMachines(state), source.step(), state.record?.isAddition === true);
 };
 
-/** The steps, the phases, a blank line and the title of the details. */
+/** These lines hold the steps, the phases, a blank line and the title of the details. */
 const frameLines = 4;
 
 function content(screen: Screen, columns: number): PageContent {
@@ -97,7 +97,7 @@ function content(screen: Screen, columns: number): PageContent {
     ...(field ? [blank, lineOf(' To exclude a machine, press Esc first.', 'dim')] : []),
   ];
   const all = deployedMachines(state);
-  // The user must see the command before confirming it, so the other machines make room.
+  // The user must see the command before confirming it, so the other machines are hidden if space is short.
   const isTight = field !== null && all.length + details.length + frameLines > screen.layout().page;
   const machines = isTight && 'address' in step ? all.filter(({ address }) => address === step.address) : all;
   const phases = phasesOf(screen).map((one) => ({
@@ -132,7 +132,7 @@ function content(screen: Screen, columns: number): PageContent {
 
 const purposes = { configure: 'install Talos on it', bootstrap: 'bootstrap etcd on it' } as const;
 
-/** Changes the machine if its exact name was typed. */
+/** The machine is changed only if the user types its exact name. */
 const machineField = confirmField('deploy-run', {
   ask(screen, { ticket }) {
     const question = deployQuestion(screen);
@@ -151,11 +151,11 @@ const giveUpField = confirmField('deploy-run', {
     source.finish();
     end('quit');
   },
-  // The question is still there.
+  // The machine's question is still pending, so its field is reopened.
   cancelled: openQuestion,
 });
 
-/** One machine after the other gets its configuration. */
+/** On this page the machines get their configurations, one after another. */
 export const runPage: PageDefinition = {
   content,
   isTicking: (screen) => phasesOf(screen).some(({ state }) => state === 'running'),

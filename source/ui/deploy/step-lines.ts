@@ -9,7 +9,7 @@ import { blank, hanging, type Line } from '../text/lines.ts';
 import { resultLines } from '../text/summary.ts';
 import { usedWords } from './deploy-view.ts';
 
-/** The cluster of a deployment is not the open one, so its commands always name it. */
+/** The command always names the deployment's cluster, because that is not the one that is open. */
 export const deployCommand = (
   { talosconfig, name }: DeployRecord,
   address: string,
@@ -39,7 +39,7 @@ const remedies: Readonly<Record<string, string>> = {
 const installingWords =
   'A machine downloads Talos, installs it and restarts in a few minutes. After 15 minutes, this page says what to check.';
 
-/** What is awaited, and each machine that waits for something itself. */
+/** Shows what the deployment is waiting for, and each machine that is itself waiting for something. */
 function waitLines(
   { record, seen, machines }: DeployState,
   { words, isEtcdStarting }: Extract<DeployStep, { kind: 'wait' }>,
@@ -166,7 +166,7 @@ function finishedLines({ record }: DeployState, columns: number): readonly Line[
   ];
 }
 
-/** What comes next, or the result. */
+/** Shows the next step of the deployment, or its result. */
 export function deployStepLines(state: DeployState, step: DeployStep, columns: number): readonly Line[] {
   if (step.kind === 'wait') return waitLines(state, step, columns);
   if (step.kind === 'finished') return finishedLines(state, columns);

@@ -6,7 +6,7 @@ import { useView } from '../core/stores.tsx';
 import { piece } from '../text/lines.ts';
 import { deployOf } from './deploy-view.ts';
 
-/** The current page among all: " ▸1 machines   2 choices   3 files   4 run". */
+/** Shows all pages and marks the current one: " ▸1 machines 2 choices 3 files 4 run". */
 export function DeploySteps({ screen }: { readonly screen: Screen }): ReactElement {
   const open = useView(({ pages }) => pages.findLast((page) => deployPages.some((one) => one === page)));
   const { isPractice } = deployOf(screen).source;

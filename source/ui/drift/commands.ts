@@ -14,27 +14,26 @@ import { openNode } from '../tabs/commands.ts';
 
 const rowOf = (screen: Screen): DriftRow | undefined => viewRowAtCursor(screen, 'drift') as DriftRow | undefined;
 
-/** The page with the rows of the node whose screen is open. */
+/** Opens the drift page, filtered to the node whose screen is open. */
 export function openDriftOfNode(screen: Screen): void {
   const { address } = screen.view.getState().node;
   if (address !== null) openPage(screen, 'drift', { filter: screen.nodeName(address) });
 }
 
-/** A patch, and how it is applied to one node. */
+/** A patch and the command that applies it to one node. */
 interface RowPatch {
   readonly text: string;
   readonly command: string;
-  /** ", node by node" if there are several. */
+  /** This is ", node by node" if the row has several nodes, and empty otherwise. */
   readonly each: string;
 }
 
-/** talosctl would patch the active configuration, and write the result to the disk. */
+/** A patch is unsafe in these states, because talosctl patches the active configuration and saves it to disk. */
 const pendingWhy = {
   trial: 'on trial: a patch would make the whole trial permanent',
   staged: 'a configuration is staged: a patch would drop it',
 } as const;
 
-/** Why a node must not get a patch for this difference; null if it may. */
 function whyNoPatch(comparison: NodeComparison | undefined, { kind }: Difference): string | null {
   if (comparison?.kind !== 'compared') return null;
   const { drift, missing, oldForm } = comparison;
@@ -48,7 +47,7 @@ function whyNoPatch(comparison: NodeComparison | undefined, { kind }: Difference
 
 const patchWords = ['patch', 'machineconfig', '--patch', '@FILE'] as const;
 
-/** The patch that gives the nodes of the selected row what the folder has; or why there is none. */
+/** Returns the patch that makes the selected row's nodes match the folder, or the reason why there is none. */
 export function patchAtCursor(screen: Screen): RowPatch | { readonly problem: string } {
   const row = rowOf(screen);
   const address = nodeAtCursor(screen, 'drift');
@@ -56,7 +55,7 @@ export function patchAtCursor(screen: Screen): RowPatch | { readonly problem: st
   const { drift, tabs } = screen.everyday;
   const { difference } = row.finding;
   const { nodes } = drift.getState();
-  // It is for each node of the row.
+  // The patch must be allowed on every node of the row.
   const [why] = row.addresses.flatMap((one) => whyNoPatch(nodes[one], difference) ?? []);
   if (why !== undefined) return { problem: why };
   const patch = drift.patch(difference);
@@ -69,7 +68,7 @@ export function patchAtCursor(screen: Screen): RowPatch | { readonly problem: st
   };
 }
 
-/** Copies the patch, with the command that applies it as a comment. */
+/** This copies the patch, with the command that applies it as a comment. */
 export const copyPatch = planned((screen) => {
   const patch = patchAtCursor(screen);
   if ('problem' in patch) return patch.problem;
@@ -92,7 +91,7 @@ async function copyOf(screen: Screen, addresses: readonly string[], one: Differe
   screen.tell(`${copied}; it belongs in ${place}${others}`);
 }
 
-/** Copies what the nodes have, as the folder would have it, with its place as a comment. */
+/** This copies the nodes' value in the folder's style, with its location in the folder as a comment. */
 export const copyForFolder = planned((screen) => {
   const row = rowOf(screen);
   if (row?.finding.kind !== 'difference') return 'no difference is selected';
@@ -100,26 +99,25 @@ export const copyForFolder = planned((screen) => {
   return () => copyOf(screen, row.addresses, difference);
 });
 
-/** Plans to give the nodes of the row what the folder says: all of it, not only this difference. */
+/** This plans to apply the folder's whole configuration to the row's nodes, not only this difference. */
 export const applyFolder = planned((screen) => {
   const { addresses = [] } = rowOf(screen) ?? {};
   if (addresses.length === 0) return 'this row has no node';
   return whyNotOpen(screen, 'apply') ?? (() => openPowerFor(screen, applyTask, addresses));
 });
 
-/** The configuration of the row's node, with its differences marked. */
+/** This opens the configuration of the row's node, with its differences marked. */
 export const openConfiguration = planned((screen) => {
   const address = nodeAtCursor(screen, 'drift');
   return address === null ? 'this row has no node' : () => openNode(screen, address, 'configuration');
 });
 
-/** A file of the folder. */
 interface Place {
   readonly file: string;
   readonly line: number;
 }
 
-/** The file that the row is about; null if there is none, or several. */
+/** Returns null if the row refers to no file, or to several. */
 async function placeOfRow(screen: Screen): Promise<Place | null> {
   const { folder } = screen.everyday.drift.getState();
   const finding = rowOf(screen)?.finding;
@@ -138,7 +136,7 @@ async function placeOfRow(screen: Screen): Promise<Place | null> {
   return screen.everyday.drift.place(nodeAtCursor(screen, 'drift') ?? '', finding.difference);
 }
 
-/** Opens the file in the user's editor, and compares again when that has ended. */
+/** This opens the file in the user's editor, and compares again after the editor exits. */
 export const openFile = planned((screen) => {
   const kind = rowOf(screen)?.finding.kind ?? '';
   const hasFile = ['difference', 'mistake', 'note', 'unmatched'].includes(kind);
@@ -156,7 +154,7 @@ async function editFile(screen: Screen): Promise<void> {
   else screen.tell(problem);
 }
 
-/** Each node has its own installer image and disk: there is nothing to write for all. */
+/** Installer images and disks differ per node, so no shared value can be written for them. */
 export function whyNoValues(screen: Screen): string | null {
   const { folder } = screen.everyday.drift.getState();
   return folder.kind === 'read' && folder.lacksValues ? null : 'the folder lacks no values';

@@ -20,17 +20,17 @@ import { type Line, labelled } from '../text/lines.ts';
 import { viewPage } from '../views/view-page.ts';
 import { patchAtCursor } from './commands.ts';
 
-/** The program that waits to be allowed; null if none does. */
+/** Returns the folder's program that still needs the user's permission, or null. */
 export const programOf = (screen: Screen): string | null => untrustedCommand(screen.everyday.drift.getState().folder);
 
-/** Asks whether to run it. */
+/** Asks the user whether the folder's program may run. */
 export function openTrustField(screen: Screen): void {
   const command = programOf(screen);
-  // The question is about this command, whatever the folder says when it is answered.
+  // The field records the command, because the folder may name a different one by the time the user answers.
   if (command !== null) openPageField(screen, 'drift', command);
 }
 
-/** What a question is about may be longer than the screen: keys that type nothing move it. */
+/** If a field has a ticket, keys that type nothing scroll the question's text, which may exceed the screen. */
 const scrolls = 1;
 
 const question = (word: string, purpose: string, does: (screen: Screen, kind: string) => Promise<string>) =>
@@ -97,7 +97,7 @@ export const whyNoConversion = (screen: Screen): string | null =>
     ? null
     : 'no file of the folder can get the documents of Talos 1.14 now';
 
-/** Plans it, and asks whether to write the files. */
+/** Plans the conversion, and asks whether to write the files. */
 export async function openConversionPage(screen: Screen): Promise<void> {
   screen.tell('checking what can move to the documents of Talos 1.14 …');
   const why = await screen.everyday.conversion.find();
@@ -114,14 +114,14 @@ const isBehind = memoize(({ nodes }: DriftState): boolean =>
 export const whyNoVersions = (screen: Screen): string | null =>
   isBehind(screen.everyday.drift.getState()) ? null : 'the folder has no older version than the nodes';
 
-/** Finds the lines, and asks whether to write them. */
+/** Finds the outdated version lines, and asks whether to update them. */
 export async function openVersions(screen: Screen): Promise<void> {
   const why = await screen.everyday.drift.findVersions();
   if (why === null) openPageField(screen, 'drift', 'versions', '', scrolls);
   else screen.tell(why);
 }
 
-/** The lines as they are and as they will be. */
+/** Shows each line before and after the change. */
 function versionDetails({ edits }: DriftState): readonly Detail[] {
   const say = (text: string, tone: Detail['tone'] = 'plain'): Detail => ({ label: null, text, tone });
   return [
@@ -135,14 +135,14 @@ function versionDetails({ edits }: DriftState): readonly Detail[] {
   ];
 }
 
-/** What the open question is about. */
+/** Returns the details that the open question refers to, or null if none is open. */
 function questionDetails(screen: Screen): readonly Detail[] | null {
   const kind = pageView(screen, 'drift').field?.kind;
   const state = screen.everyday.drift.getState();
   if (kind === 'versions') return versionDetails(state);
   if (kind === 'patches') return patchDetails(state);
   if (kind === 'conversion') {
-    // Files stand out from what moves in them.
+    // File names are bold, so that they stand out from the settings that move within them.
     const tones = { warning: 'warning', heading: 'bold', detail: 'plain' } as const;
     return (state.conversion ?? []).map((line) => ({
       label: null,
@@ -168,7 +168,7 @@ function howToFix({ difference }: Extract<DriftRow['finding'], { kind: 'differen
     : `press ${apply} to apply the folder’s configuration; you see the changes first`;
 }
 
-/** How to fix a difference: the keys, and the patch or why there is none. */
+/** Shows the keys that fix a difference, and the patch command or the reason why there is none. */
 function outlook(screen: Screen, columns: number): readonly Line[] {
   const { finding } = viewRowAtCursor(screen, 'drift') as DriftRow;
   if (finding.kind !== 'difference') return [];
@@ -186,7 +186,7 @@ function outlook(screen: Screen, columns: number): readonly Line[] {
   ];
 }
 
-/** Where the nodes differ from the folder with their configurations. */
+/** This page shows where the nodes differ from the configuration folder. */
 export const driftPage = viewPage('drift', {
   instead: questionDetails,
   outlook,

@@ -22,14 +22,14 @@ import { openAnew } from '../upgrade/commands.ts';
 import { viewPage } from '../views/view-page.ts';
 
 const page = 'extensions';
-/** With a ticket, the keys that type nothing scroll the text of a question. */
+/** If a field has a ticket, keys that type nothing scroll the question's text. */
 const scrolls = 1;
 
 const draftOf = (screen: Screen) => screen.everyday.extensions.getState();
 const nodesOf = (screen: Screen) => nodesInView(viewInputOf(screen, page));
 const rowAtCursor = (screen: Screen) => viewRowAtCursor(screen, page) as ExtensionRow | undefined;
 
-/** Replaces the mark of a row, and selects that row. @param isAdded - null clears the mark */
+/** Replaces a row's mark and selects the row. If `isAdded` is null, the mark is cleared. */
 function mark(screen: Screen, { kind, name }: Pick<SchematicEdit, 'kind' | 'name'>, isAdded: boolean | null): void {
   const cursor = extensionKey({ kind, name });
   const others = draftOf(screen).edits.filter((one) => extensionKey(one) !== cursor);
@@ -37,7 +37,7 @@ function mark(screen: Screen, { kind, name }: Pick<SchematicEdit, 'kind' | 'name
   changePage(screen, page, { cursor, filter: '', field: null });
 }
 
-/** Goes from adding to removing to no mark, and skips what would change no node. */
+/** Cycles through add, remove and no mark, skipping any mark that would change no node. */
 function toggle(screen: Screen, row: ExtensionRow): void {
   const marks = [...(row.on.length < nodesOf(screen).length ? [true] : []), ...(row.on.length > 0 ? [false] : [])];
   mark(screen, row, marks[row.edit ? marks.indexOf(row.edit.isAdded) + 1 : 0] ?? null);
@@ -54,7 +54,7 @@ const searchField: FieldDefinition = {
   hint: () => 'type to search · ↑ ↓ select',
   typed(screen, { state }) {
     changePage(screen, page, { filter: state.text });
-    // The words may also be in the description of another extension.
+    // A match in the name is preferred, because the text may also occur in another extension's description.
     const named = tableOf(screen, page).rows.find(({ cells }) => cells[0]?.startsWith(state.text));
     changePage(screen, page, { cursor: named?.key ?? null });
   },
@@ -80,7 +80,7 @@ function openWizardFor(screen: Screen, proposal: Proposal): void {
   const { nodes, cluster } = viewInputOf(screen, page);
   const leftOut = cluster.nodes.ids.filter((address) => !nodes.includes(address));
   const choices = choicesFor(proposal, { ...screen.upgrade.defaults, leftOut }, null);
-  // The report of an earlier run would open instead of the plan.
+  // Otherwise the report of an earlier run would open instead of the plan.
   screen.upgrade.run.dismiss();
   changeUpgrade(screen, { choices, page: 'nodes', planPage: 'nodes', unknownNodes: null });
   openAnew(screen);
@@ -124,13 +124,13 @@ function questionDetails(screen: Screen): readonly Detail[] | null {
   ];
 }
 
-/** The extensions and kernel arguments of all nodes, side by side. */
+/** This page shows the extensions and kernel arguments of all nodes side by side. */
 export const extensionsPage = viewPage(page, {
   instead: questionDetails,
   field: fieldByKind({ search: searchField, argument: argumentField }, questionField),
 });
 
-/** Marks must not change while their schematics are on the way to the factory. */
+/** Marks must not change while their schematics are being sent to the factory. */
 const whyNoMark = (screen: Screen): string | null =>
   readOnly(screen) ?? (draftOf(screen).isAsking ? 'waiting for the Image Factory' : null);
 

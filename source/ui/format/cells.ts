@@ -18,11 +18,10 @@ import { memoryPercent } from '../../domain/steady.ts';
 import { memoize, selectVerdict } from '../../state/selectors.ts';
 import { clipMiddle } from '../../text/width.ts';
 
-/** What the table shows about configurations. */
 interface ConfigTexts {
-  /** The DRIFT column by address, with null while a node is being compared; null: no column. */
+  /** The DRIFT cells by address, or null to hide the column. A cell is null while its node is being compared. */
   readonly texts: Readonly<Record<string, string | null>> | null;
-  /** A one-line summary if the column does not fit, e.g. "2 nodes have config drift"; null if nothing differs. */
+  /** A summary for when the column does not fit, e.g. "2 nodes have config drift". It is null if nothing differs. */
   readonly summary: string | null;
 }
 
@@ -42,11 +41,11 @@ function summaryOf(nodes: readonly NodeComparison[]): string | null {
   return words.length === 0 ? null : `${words.join(', ')}: ${userKey('compare', 'c')} lists them`;
 }
 
-/** E.g. if the role may not read configurations. The page then says so once instead of in each row. */
+/** This happens if, say, the role may not read configurations. The page then reports it once, not in each row. */
 const isNothingRead = (nodes: readonly NodeComparison[]): boolean =>
   nodes.some(({ kind }) => kind === 'unread') && nodes.every(({ kind }) => kind === 'unread' || kind === 'no file');
 
-/** null if there is no configuration folder for this cluster: then the table shows nothing about it. */
+/** Returns null if this cluster has no configuration folder, in which case the table shows no drift. */
 export const configTexts = memoize(({ folder, nodes }: DriftState): ConfigTexts | null => {
   if (folder.kind === 'untrusted')
     return {
@@ -64,7 +63,7 @@ export const configTexts = memoize(({ folder, nodes }: DriftState): ConfigTexts 
 
 export const unknownCell = '–';
 
-/** Shape and word say the same as the colour. */
+/** The glyph's shape and the text next to it convey the same as the colour. */
 export const glyphs: Readonly<Record<Health, string>> = {
   healthy: '●',
   degraded: '▲',
@@ -85,7 +84,7 @@ function silenceText({ contact }: NodeRecord): string {
   return 'not responding';
 }
 
-/** The health column: the state, plus the most severe reason if there is a problem. */
+/** Returns the health state, or the most severe reason if there is a problem. */
 export function healthText(node: NodeRecord): string {
   const { health, reasons } = selectVerdict(node);
   if (node.contact.failures >= triesUntilUnhealthy) return silenceText(node);
@@ -94,7 +93,7 @@ export function healthText(node: NodeRecord): string {
   return shortReason(reasons) ?? health;
 }
 
-/** Longer reasons are shown on the card, and the cell only has the start. */
+/** The cell shows only the start of a longer reason, and the card shows all of it. */
 const longestReason = 24;
 
 function shortReason([reason]: readonly string[]): string | undefined {
@@ -142,11 +141,11 @@ export interface NodeCells {
   readonly cpu: string;
   readonly memory: string;
   readonly uptime: string;
-  /** The image it was installed from. */
+  /** The image that the node was installed from. */
   readonly image: string;
-  /** Age of late data, or of a name from the last time; empty if neither. */
+  /** The age of late data or of a remembered name. It is empty if there is neither. */
   readonly age: string;
-  /** How its configuration compares with the configuration folder; empty without one. */
+  /** The node's drift from the configuration folder. It is empty if there is no folder. */
   readonly config: string;
 }
 
@@ -154,7 +153,7 @@ export function percent(value: number | null): string {
   return value === null ? unknownCell : `${Math.round(value)} %`;
 }
 
-/** The start of the schematic id; for an image not built by the factory, the number of extensions. */
+/** Returns the start of the schematic ID, or the number of extensions if the factory did not build the image. */
 function imageText({ schematic, list }: Extensions): string {
   if (schematic) return schematic.slice(0, 8);
   return list.length > 0 ? `${list.length} ext` : 'stock';
@@ -162,11 +161,11 @@ function imageText({ schematic, list }: Extensions): string {
 
 interface Own {
   readonly cells: Omit<NodeCells, 'etcd' | 'uptime' | 'age' | 'config'>;
-  /** Also null if the machine is not responding, because it may be down. */
+  /** This is also null if the machine is not responding, because it may be down. */
   readonly bootedAt: number | null;
 }
 
-/** Depends only on the node, so it is rebuilt only when the node changes. */
+/** These cells depend only on the node, so they are rebuilt only when the node changes. */
 const ownOf = memoize((node: NodeRecord): Own => {
   const { facts, shown } = node;
   const isUp = node.contact.failures < triesUntilUnhealthy;
@@ -190,22 +189,21 @@ const ownOf = memoize((node: NodeRecord): Own => {
   return { cells, bootedAt: isUp ? bootTime(bootMarkerOf(node)) : null };
 });
 
-/** What a row depends on besides its node. */
 export interface Surroundings {
   readonly etcd: EtcdSummary;
-  /** The etcd members, for nodes that have not reported their member id. */
+  /** The etcd members are needed for nodes that have not reported their member ID. */
   readonly members: readonly EtcdMember[] | null;
-  /** The one coarse clock, in ms since the epoch. */
+  /** The shared coarse clock, in ms since the epoch. */
   readonly clock: number;
-  /** Age of late data by node address. */
+  /** The age of late data, by node address. */
   readonly late: Readonly<Record<string, string>>;
-  /** How the configurations compare with the configuration folder; null without one. */
+  /** This is null if there is no configuration folder. */
   readonly configs: ConfigTexts | null;
 }
 
 const lastCells = new WeakMap<NodeRecord, NodeCells>();
 
-/** The texts of a node's row. Returns the same object while they do not change. */
+/** Returns the same object as long as the row's texts do not change. */
 export function nodeCells(node: NodeRecord, { etcd: summary, members, clock, late, configs }: Surroundings): NodeCells {
   const { cells, bootedAt } = ownOf(node);
   const etcd = etcdText(node, summary, members);
@@ -226,16 +224,14 @@ interface Named {
   readonly address: string;
 }
 
-/** Whether some of these names look the same at this width. */
+/** Returns whether any of these names become identical when truncated to this width. */
 export function lookAlike(names: readonly string[], columns: number): boolean {
   return new Set(names.map((name) => clipMiddle(name, columns))).size < names.length;
 }
 
 /**
- * Names that fit into this width.
- *
- * @param hasAddresses - true if addresses are shown next to the names; otherwise an address replaces names that would
- * look the same
+ * Truncates the names to this width. Names that would become identical are replaced by the nodes' addresses, unless
+ * `hasAddresses` says that those are shown anyway.
  */
 export function fitNames(nodes: readonly Named[], columns: number, hasAddresses = false): readonly string[] {
   const names = nodes.map(({ name }) => clipMiddle(name, columns));

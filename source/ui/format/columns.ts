@@ -1,6 +1,6 @@
 import { displayWidth, toWidth } from '../../text/width.ts';
 
-/** In display order. */
+/** The columns are listed in display order. */
 const titles = {
   name: 'NODE',
   address: 'ADDRESS',
@@ -32,17 +32,16 @@ export interface NodeColumn<Name extends ColumnName = ColumnName> {
 }
 
 export const columnSpaces = '  ';
-/** For the marks before a row. */
 export const markWidth = 3;
-/** A percentage beside its graph or bar: "12 %", "100%". */
+/** This fits the percentage beside a graph or bar, such as "12 %" or "100%". */
 export const figureWidth = 4;
-/** Longer names are cut if space is short. */
+/** Longer names are truncated if space is short. */
 export const wishedName = 24;
 
 const withFigure: readonly ColumnName[] = ['cpu', 'memory', 'disk'];
 const figures: readonly ColumnName[] = [...withFigure, 'services', 'temperature', 'uptime'];
 
-/** The line of headings. That of a graph or bar stands above its figure. */
+/** The heading of a graph or bar is aligned with its percentage. */
 export function headingLine(placed: readonly NodeColumn[]): string {
   const cells = placed.map(({ name, title, width, align }) =>
     withFigure.includes(name) ? title.padStart(figureWidth).padEnd(width) : toWidth(title, width, align),
@@ -58,7 +57,7 @@ function inOrder<Name extends ColumnName>(widths: Partial<Record<Name, number>>)
   });
 }
 
-/** For plain text: each column that has something to say, as wide as its texts. */
+/** Lays out plain text output, with every non-empty column as wide as its content. */
 export function wholeColumns<Name extends ColumnName>(
   rows: readonly Readonly<Record<Name, string>>[],
 ): readonly NodeColumn<Name>[] {
@@ -71,28 +70,28 @@ export function wholeColumns<Name extends ColumnName>(
   return inOrder(widths);
 }
 
-/** All that the columns of the screen depend on. Nothing in it changes when a node fails, so nothing moves then. */
+/** Everything that the column layout depends on. None of it changes when a node fails, so nothing shifts then. */
 export interface TableShape {
   /** The width of the terminal. */
   readonly columns: number;
   readonly nodes: number;
-  /** The widest host name and the widest address. */
+  /** The widths of the longest host name and the longest address. */
   readonly name: number;
   readonly address: number;
-  /** Columns that get space first: the sort column, and the address if names look the same. */
+  /** These columns get space first: the sort column, and the address if names look the same. */
   readonly urgent: readonly ColumnName[];
 }
 
-/** Above this, so many graphs are only noise. */
+/** With more nodes than this, the graphs would only be noise. */
 const mostWithGraphs = 24;
-/** Each temperature costs a call of its own, so larger clusters only have it on the card. */
+/** Each temperature needs a separate call, so larger clusters show it only on the card. */
 const mostWithTemperature = 6;
-/** An IPv4 address, which stands in for a name that is not known yet. */
+/** This fits an IPv4 address, which is shown while a node's name is still unknown. */
 const widestStandIn = 15;
 
 type Widths = Partial<Record<ColumnName, number>>;
 
-/** What more space buys, in this order. */
+/** Lists the columns to add or widen as more space becomes available, in order of priority. */
 function stepsOf({ nodes, name, address }: TableShape): readonly Widths[] {
   const graphs = (cells: number): Widths[] =>
     nodes > mostWithGraphs ? [] : [{ cpu: cells + 1 + figureWidth, memory: cells + 1 + figureWidth }];
@@ -128,10 +127,10 @@ function grown(widths: Widths, step: Widths): Widths {
   return { ...widths, ...Object.fromEntries(larger) };
 }
 
-/** The widest that a graph gets from columns that nothing else needs. */
+/** A graph grows up to this width into space that no other column needs. */
 const widestGraph = 40;
 
-/** Shares the free columns between the two graphs, if there are any. */
+/** Divides the free space between the two graphs, if they are shown. */
 function withWiderGraphs(widths: Widths, room: number): Widths {
   const { cpu = 0 } = widths;
   if (cpu <= figureWidth) return widths;
@@ -139,7 +138,7 @@ function withWiderGraphs(widths: Widths, room: number): Widths {
   return grown(widths, { cpu: width, memory: width });
 }
 
-/** The columns that fit, and their widths. Name and health are always there. */
+/** Returns the columns that fit, with their widths. Name and health are always included. */
 export function placeNodeColumns(shape: TableShape): readonly NodeColumn[] {
   const room = shape.columns - markWidth - 1;
   const wished = Math.max(titles.name.length, shape.name, Math.min(widestStandIn, shape.address));

@@ -1,10 +1,7 @@
 /** File names are limited to 255 bytes. */
 const mostOfTitle = 100;
 
-/**
- * E.g. "ryzen-kubelet-20261123-0551.log": only characters without a special meaning in a shell.
- * @param extension - without the dot
- */
+/** Returns a shell-safe name such as "ryzen-kubelet-20261123-055100.log". `extension` has no leading dot. */
 export function fileName(title: string, extension: string, now: Date): string {
   const digits = (value: number) => String(value).padStart(2, '0');
   const day = [now.getFullYear(), now.getMonth() + 1, now.getDate()].map(digits).join('');

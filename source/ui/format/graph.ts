@@ -1,32 +1,31 @@
 import { blockColumn } from '../../text/blocks.ts';
 
-/** Percentages, newest last; null is a gap. */
+/** The newest value comes last, and null is a gap. */
 type Values = readonly (number | null)[];
 
 interface GraphOptions {
-  /** The percentage at full height; 100 by default. */
+  /** The percentage that fills the full height. It defaults to 100. */
   readonly top?: number;
-  /** The type of terminal; TERM by default. */
+  /** The terminal type. It defaults to TERM. */
   readonly term?: string;
 }
 
-/** A graph of several rows, top row first. */
+/** Returns the rows from top to bottom. */
 export function graphRows(values: Values, height: number, options: GraphOptions = {}): readonly string[] {
   const { top = 100, term } = options;
   const columns = values.map((value) => blockColumn(value === null ? null : value / top, height, term));
   return Array.from({ length: height }, (_, row) => columns.map((cells) => cells[row]).join(''));
 }
 
-/** A graph of one row. */
 export const sparkRow = (values: Values, options?: GraphOptions): string => graphRows(values, 1, options).join('');
 
-/** A `top` at which the graph of a quiet machine is not flat. */
+/** Returns a `top` that is low enough for an idle machine's graph not to be flat. */
 export function graphTop(values: Values): number {
   const highest = Math.max(...values.map((value) => value ?? 0));
   return [25, 50].find((top) => highest <= top) ?? 100;
 }
 
-/** A bar in two parts, which can have different colours. It is only empty at 0 %, and only full from 95 % on. */
+/** Returns two parts that can be coloured separately. The bar is empty only at 0 % and full only from 95 %. */
 export function meterBar(percent: number, width: number): { filled: string; rest: string } {
   const [least, most] = [percent > 0 ? 1 : 0, percent >= 95 ? width : width - 1];
   const cells = Math.max(0, Math.min(most, Math.max(least, Math.round((percent * width) / 100))));
@@ -36,7 +35,7 @@ export function meterBar(percent: number, width: number): { filled: string; rest
 
 const rateUnits = ['bit/s', 'kbit/s', 'Mbit/s', 'Gbit/s'];
 
-/** E.g. "3.1 Mbit/s", "420 kbit/s". */
+/** Returns a text such as "3.1 Mbit/s" or "420 kbit/s". */
 export function bitRateText(bitsPerSecond: number): string {
   let [value, unit] = [bitsPerSecond, 0];
   for (; value >= 999.5 && unit < rateUnits.length - 1; unit += 1) value /= 1000;

@@ -20,12 +20,12 @@ import {
 import { clip, displayWidth } from '../../text/width.ts';
 import { glyphs } from './cells.ts';
 
-/** Marks a context that config.json says is production. */
+/** This marks a context that config.json declares to be production. */
 export const productionMark = 'PRODUCTION';
 
 type Side = 'left' | 'right';
 
-/** The kinds of parts, in the order in which they get space; the first two are always shown. */
+/** Parts get space in this order. The first two are always shown. */
 const byImportance = [
   'health',
   'name',
@@ -53,17 +53,17 @@ interface HeaderPart {
   readonly kind: (typeof byImportance)[number];
   readonly side: Side;
   readonly text: string;
-  /** Used if the text does not fit. */
+  /** This is used if the full text does not fit. */
   readonly short?: string;
-  /** May follow the text, the longest first. Only the endpoint gives way to it. */
+  /** Optional suffixes for the text, longest first. They only take priority over the endpoint. */
   readonly marks?: readonly string[];
 }
 
 export interface HeaderContent {
-  /** True if no node has responded or failed yet, and nothing prevents reaching them. */
+  /** This is true if no node has responded or failed yet, and nothing prevents reaching them. */
   readonly isAsking: boolean;
   readonly health: Health;
-  /** In display order. */
+  /** The parts are in display order. */
   readonly parts: readonly HeaderPart[];
 }
 
@@ -72,25 +72,22 @@ function part(kind: HeaderPart['kind'], side: Side, text: string | null, short?:
   return [short === undefined ? { kind, side, text } : { kind, side, text, short }];
 }
 
-/** The progress of a run, in short form. */
 export function upgradePart(words: string): HeaderPart {
   return { kind: 'upgrade', side: 'right', text: words, short: words.split(':')[0] ?? words };
 }
 
-/** The parts while a run has taken a node down and nothing else is wrong: its words replace the health. */
+/** Replaces the health with the run's text, for when a run has taken a node down and nothing else is wrong. */
 export function withPlanned(parts: readonly HeaderPart[], text: string): readonly HeaderPart[] {
   return parts.flatMap((one) => (one.kind === 'other health' ? [] : one.kind === 'health' ? { ...one, text } : one));
 }
 
-/** An action that is running, or finished but still open. */
+/** Shows an action that is running, or finished but still open. */
 export function actionPart({ text, short }: { readonly text: string; readonly short: string }): HeaderPart {
   return { kind: 'action', side: 'right', text, short };
 }
 
-/** Shown before the name of a simulated cluster. */
 export const practicePart = (mark: string): HeaderPart => ({ kind: 'practice', side: 'left', text: mark });
 
-/** Number of marked nodes; empty if none. */
 export function markedPart(count: number): readonly HeaderPart[] {
   return part('marked', 'right', count === 0 ? null : `${count} marked`);
 }
@@ -119,7 +116,7 @@ function versionPart(
   return [{ kind, side: 'left', text: `${name} ${oldest}`, ...(due && { marks: releaseMarks(due) }) }];
 }
 
-/** "etcd 3/3, can lose 1": healthy voters, all voters, and how many more can be lost. */
+/** "etcd 3/3, can lose 1" gives the healthy voters, all voters, and how many more may fail. */
 function etcdPart(etcd: EtcdSummary): HeaderPart[] {
   if (etcd.notAllowed) return part('etcd', 'right', 'etcd: not allowed');
   if (etcd.isPending) return part('etcd', 'right', etcd.memberCount === null ? null : 'etcd: loading');
@@ -135,7 +132,7 @@ function etcdPart(etcd: EtcdSummary): HeaderPart[] {
   return part('etcd', 'right', `etcd ${etcd.healthyVoters}/${voters}${learners}, ${quorum}${alarms}`, short);
 }
 
-/** The cluster's health in short: the worst state with its number of nodes, and other problems. */
+/** Shows the cluster's health with the number of affected nodes, followed by the other problem states. */
 function healthParts(state: ClusterState, health: Health): HeaderPart[] {
   const counts = new Map<Health, number>();
   for (const node of selectNodes(state.nodes)) {
@@ -152,7 +149,7 @@ function healthParts(state: ClusterState, health: Health): HeaderPart[] {
   ];
 }
 
-/** E.g. "by kim@host, 23 ms"; or that the jump host is unreachable, which matters most. */
+/** Shows e.g. "through kim@host, 23 ms". An unreachable jump host gets a part with a higher priority. */
 function jumpPart({ destination, state }: Jump): HeaderPart[] {
   if (state.kind === 'lost') return part('jump host lost', 'right', '✖ jump host lost');
   if (state.kind === 'connecting') return part('jump host lost', 'right', '… jump host');
@@ -192,12 +189,11 @@ function partsOf(state: ClusterState, isAsking: boolean, health: Health): readon
   ];
 }
 
-/** The full header if there is enough space: "homelab", "3 nodes", …, "● healthy". */
+/** Returns the texts of the untruncated header: "homelab", "3 nodes", …, "● healthy". */
 export function headerTexts(state: ClusterState): readonly string[] {
   return partsOf(state, false, selectClusterVerdict(state).health).map(({ text }) => text);
 }
 
-/** All parts the header can show for a state. */
 export const selectHeader: (state: ClusterState) => HeaderContent = memoizeSteady((state) => {
   const nodes = selectNodes(state.nodes);
   const { jump, answeredAt } = state;
@@ -212,9 +208,9 @@ export const selectHeader: (state: ClusterState) => HeaderContent = memoizeStead
 
 export const separators: Readonly<Record<Side, string>> = { left: ' · ', right: '   ' };
 
-/** One blank on each edge, and at least two between the sides. */
+/** The header has one blank at each edge, and at least two between its sides. */
 const margins = 4;
-/** This much of the name is shown before anything else. Longer names get more if there is space. */
+/** This much of the name is reserved first. A longer name gets more if space is left over. */
 const leastName = 16;
 
 export interface PlacedPart {
@@ -223,7 +219,7 @@ export interface PlacedPart {
   readonly text: string;
 }
 
-/** Adds the marks that fit to `texts`. Each part gets its shortest before any gets a longer one. @returns the room left */
+/** Adds the marks that fit to `texts`, and returns the width left. Every part gets its shortest mark first. */
 function addMarks(parts: readonly HeaderPart[], texts: Map<HeaderPart['kind'], string>, room: number): number {
   const shortest = parts.map((one) => ({ ...one, marks: one.marks?.slice(-1) ?? [] }));
   return [...shortest, ...parts].reduce((left, { kind, text, marks = [] }) => {
@@ -236,7 +232,7 @@ function addMarks(parts: readonly HeaderPart[], texts: Map<HeaderPart['kind'], s
   }, room);
 }
 
-/** The parts that fit into `columns`, chosen by importance, in display order. */
+/** Returns the parts that fit into `columns`, chosen by priority and listed in display order. */
 export function placeHeader(parts: readonly HeaderPart[], columns: number): readonly PlacedPart[] {
   let room = Math.max(1, columns - margins);
   const texts = new Map<HeaderPart['kind'], string>();

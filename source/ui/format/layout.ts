@@ -1,6 +1,5 @@
 import type { Line } from '../text/lines.ts';
 
-/** The panes of the screen, in Tab order. */
 export const panes = ['table', 'services', 'log'] as const;
 
 export type Pane = (typeof panes)[number];
@@ -8,26 +7,26 @@ export type Pane = (typeof panes)[number];
 export interface LayoutNeeds {
   readonly columns: number;
   readonly rows: number;
-  /** Lines the full notice needs; 0 without one. */
+  /** The number of lines that the full notice needs, or 0 if there is none. */
   readonly noticeLines: number;
-  /** The rows that the table wants for its nodes. */
+  /** The number of rows that the table needs for its nodes. */
   readonly nodes: number;
-  /** The table's maximum share of table and panes, in percent. */
+  /** The table's maximum share of the height of table and panes, in percent. */
   readonly tableShare: number;
   readonly pane: Pane;
-  /** The log takes the whole page while it has the focus. */
+  /** If this is true, the log takes the whole page while it has the focus. */
   readonly isLogFull: boolean;
 }
 
-/** Heights of the screen's parts, including their titles; 0 if not shown. */
+/** The heights of the screen's sections, including their titles. A hidden section has 0. */
 export interface Layout {
-  /** Below the table. Without a table on the screen, it is above the page. */
+  /** The notice is below the table, or above the page if no table is shown. */
   readonly notice: number;
-  /** A page on top of the first screen, below the notice. */
+  /** The height of a page that covers the first screen, below the notice. */
   readonly page: number;
-  /** With its heading, and the line below it for the notice. */
+  /** This includes the heading and the notice line below the table. */
   readonly table: number;
-  /** The graphs of several nodes side by side. */
+  /** The strip that shows the graphs of several nodes side by side. */
   readonly graphs: number;
   /** The card of the selected node, or its services while they have the focus. */
   readonly card: number;
@@ -36,31 +35,29 @@ export interface Layout {
   readonly log: number;
 }
 
-/** A layout with its input. */
 export interface MeasuredLayout extends Layout {
   readonly needs: LayoutNeeds;
 }
 
-/** With fewer rows, table and panes would both be unreadable. */
+/** With fewer rows, the table and the panes would both be unreadable. */
 const leastRowsForPanes = 16;
-/** Minimum width for the pane beside the card. */
 const leastColumnsForSide = 110;
 const sideShare = 0.42;
-/** A title, and a line each for facts, figures, graphs and services. */
+/** This fits a title, and one line each for facts, figures, graphs and services. */
 const smallCard = 5;
-/** A title, a line for the facts or the problem, and one for the services. */
+/** This fits a title, one line for the facts or the problem, and one for the services. */
 const smallestCard = 3;
-/** A large card needs this many lines together with the log, and this many columns. */
+/** The lines are those that the card and the log have together. */
 const leastForLargeCard = { lines: 20, columns: 100 };
 const largestCard = 16;
-/** With this many lines below the table, and this many columns, the graphs of three nodes stand side by side. */
+/** The lines are those below the table. At this size, the graphs of three nodes fit side by side. */
 const minForStrip = { lines: 36, columns: 150 };
 const stripShare = 0.42;
 const maxStrip = 24;
 const cardBelowStrip = 11;
-/** A title and the services of a control plane. */
+/** This fits a title and the services of a control plane. */
 const unfoldedServices = 15;
-/** Minimum lines for table and panes, whatever the share: a heading or title and some rows. */
+/** Whatever the table's share, the table and the panes each get a heading and a few rows. */
 const leastTable = 4;
 const leastPanes = 4;
 const noticeFrom = 8;
@@ -70,16 +67,16 @@ export const usualShare = 55;
 const shareStep = 10;
 const shares = { least: 10, most: 90 };
 
-/** The heading, the rows or a line that says that there are none, and the line for the notice. */
+/** Counts the heading, the rows (or one line saying that there are none) and the notice line. */
 const tableLines = (nodes: number): number => Math.max(1, nodes) + 2;
 
-/** The part of the lines below the table that the graphs of several nodes get. */
+/** `lines` is the space below the table. */
 function stripHeight(lines: number, { columns, nodes }: LayoutNeeds): number {
   const fits = columns >= minForStrip.columns && lines >= minForStrip.lines && nodes > 1;
   return fits ? Math.min(maxStrip, Math.round(lines * stripShare)) : 0;
 }
 
-/** The card's part of the lines below the table. */
+/** `lines` is the space that the card shares with the log. */
 function cardHeight(lines: number, { columns, pane }: LayoutNeeds): number {
   if (lines < smallCard + leastPanes) {
     if (pane === 'services') return lines;
@@ -90,12 +87,11 @@ function cardHeight(lines: number, { columns, pane }: LayoutNeeds): number {
   return pane === 'services' ? Math.max(card, Math.min(unfoldedServices, lines - leastPanes)) : card;
 }
 
-/** Maximum number of table lines on a page with this height. */
 function mostTableLines(page: number, tableShare: number): number {
   return Math.min(page - leastPanes, Math.max(leastTable, Math.round((page * tableShare) / 100)));
 }
 
-/** Unless the user has set its share, the table takes one step more if all nodes fit then. */
+/** Unless the user has set its share, the table grows by one step if that makes all nodes fit. */
 function tableHeight(lines: number, { nodes, tableShare }: LayoutNeeds): number {
   const whole = tableLines(nodes);
   const isWithinReach = tableShare === usualShare && whole <= mostTableLines(lines, usualShare + shareStep);
@@ -103,10 +99,9 @@ function tableHeight(lines: number, { nodes, tableShare }: LayoutNeeds): number 
 }
 
 /**
- * Divides the screen. Header and footer take one line each. The table takes what it needs up to its share, and card
- * and log get the rest. If only one of them fits, it is the one with the focus.
- *
- * The health of the cluster changes nothing here, except for an error that needs more than its one line.
+ * Divides the screen. The header and footer take one line each, the table takes what it needs up to its share, and the
+ * card and log get the rest. If only one pane fits, it is the focused one. The cluster's health does not affect the
+ * layout, except for an error that needs more than one line.
  */
 export function layoutScreen(needs: LayoutNeeds): Layout {
   const { columns, rows, noticeLines, nodes, pane } = needs;
@@ -128,7 +123,7 @@ export function layoutScreen(needs: LayoutNeeds): Layout {
   return { notice, page, table, graphs, card, side, log: lines - table - graphs - card };
 }
 
-/** The next larger or smaller share. If the table needs less than its share, start from what it needs. */
+/** Returns the next larger or smaller share. Shrinking starts from the height that the table actually uses. */
 export function nextShare({ page, notice, table, needs }: MeasuredLayout, direction: 1 | -1): number {
   const { tableShare, nodes } = needs;
   const now = tableLines(nodes) > table ? tableShare : Math.min(tableShare, Math.ceil((table / (page + notice)) * 100));
@@ -138,35 +133,31 @@ export function nextShare({ page, notice, table, needs }: MeasuredLayout, direct
 
 export const isShare = (value: number): boolean => value >= shares.least && value <= shares.most;
 
-/** The share that gives the table this many lines. */
 export function shareFor(lines: number, page: number): number {
   return Math.min(shares.most, Math.max(shares.least, (lines / page) * 100));
 }
 
-/** Lines for the text of a dialog. The rules above and below take two. */
+/** The rules above and below the text take two lines. */
 export function dialogRoom(page: number): number {
   return Math.max(1, page - 2);
 }
 
-/** Lines for the log itself, without its title and error line. */
+/** Excludes the log's title and error line. */
 export function logLines(panes: number, hasError: boolean): number {
   return Math.max(1, panes - 1 - (hasError ? 1 : 0));
 }
 
-/** The visible rows of a long list. */
 interface Window {
-  /** Index of the first visible row. */
+  /** The index of the first visible row. */
   readonly top: number;
-  /** Index after the last visible row. */
+  /** The index after the last visible row. */
   readonly end: number;
 }
 
 /**
  * Scrolls just enough to make the cursor's row fully visible.
- *
- * @param heights - lines per row (a row with an error line takes two)
- * @param previousTop - the previous first row
- * @param height - available lines; at least one row is always shown
+ * @param heights - the lines per row (a row with an error line takes two)
+ * @param height - the available lines; at least one row is always shown
  */
 export function windowAround(heights: readonly number[], cursor: number, previousTop: number, height: number): Window {
   if (heights.length === 0) return { top: 0, end: 0 };
@@ -182,25 +173,24 @@ export function windowAround(heights: readonly number[], cursor: number, previou
   return { top, end };
 }
 
-/** Lines that the parts of a page need to show everything. */
+/** The number of lines for each section of a page. */
 interface Wish {
   readonly head: number;
   readonly rows: number;
-  /** Without their title line. */
+  /** This excludes the title line of the details. */
   readonly details: number;
 }
 
-/** The lines they get. */
 interface Share extends Wish {
   /** Whether there is space for the title between list and details. */
   readonly hasTitle: boolean;
 }
 
-/** A title and one line below it. */
+/** This fits a title and one line below it. */
 const leastDetails = 2;
 const leastForDetails = 6;
 
-/** Lines for the details of a list, including their title: what the list leaves, but at least half. */
+/** The details, with their title, get what the list leaves, but at least half of the space if they need it. */
 function detailLines(room: number, { rows, details }: Wish): number {
   if (room < leastForDetails) return 0;
   const wanted = details + 1;
@@ -209,7 +199,7 @@ function detailLines(room: number, { rows, details }: Wish): number {
   return lines < leastDetails ? 0 : lines;
 }
 
-/** Divides a page below the line with the steps. The list to choose from comes before the details. */
+/** Divides the lines below the steps line. The list takes priority over the details. */
 export function divide(lines: number, wish: Wish): Share {
   const head = Math.min(wish.head, Math.max(0, Math.floor(lines / 3)));
   const room = Math.max(1, lines - head);
@@ -223,14 +213,14 @@ export function divide(lines: number, wish: Wish): Share {
 
 /** The content of a wizard page, independent of the available space. */
 export interface LayoutContent {
-  /** Above the list. */
+  /** These lines are shown above the list. */
   readonly head: readonly Line[];
   /** A tall page has a blank line after this many lines of the head. */
   readonly gapAfter?: number;
-  /** The list, one line per row; empty on a page that is only text. */
+  /** The list, with one line per row. It is empty on a page that has only text. */
   readonly rows: readonly Line[];
   readonly cursor: number;
-  /** Between the list and the details of the selected row. */
+  /** This is shown between the list and the details of the selected row. */
   readonly title: string;
   readonly details: readonly Line[];
 }
@@ -238,7 +228,6 @@ export interface LayoutContent {
 /** A page this tall has a blank line above its head, and one below its list. */
 const leastForGaps = 32;
 
-/** Divides this many lines between its parts. */
 export function shareOf(
   { head, gapAfter = 0, rows, details }: LayoutContent,
   lines: number,

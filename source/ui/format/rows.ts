@@ -9,21 +9,21 @@ import { compareVersions } from '../../domain/versions.ts';
 import { memoize, selectNodes, selectVerdict } from '../../state/selectors.ts';
 import { healthText, roleText } from './cells.ts';
 
-/** Sort keys of the table: columns with these names, or the order of the inventory. */
+/** The table sorts by one of these columns. `listed` is the order of the inventory. */
 export type SortColumn = 'listed' | 'health' | 'name' | 'talos' | 'cpu' | 'memory' | 'uptime';
 
 export interface Sort {
   readonly column: SortColumn;
-  /** True for the opposite of the usual direction. */
+  /** This is true for the opposite of the column's default direction. */
   readonly reversed: boolean;
 }
 
 export const listedOrder: Sort = { column: 'listed', reversed: false };
 
 interface Rule {
-  /** E.g. "by health". */
+  /** This is the label, e.g. "by health". */
   readonly words: string;
-  /** Whether the largest (or most severe) value comes first by default. */
+  /** This is true if the largest (or most severe) value comes first by default. */
   readonly largestFirst: boolean;
   readonly order: (nodes: readonly NodeRecord[], descending: boolean) => readonly NodeRecord[];
 }
@@ -48,7 +48,7 @@ function sinceBoot(node: NodeRecord): number | null {
   return booted === null ? null : -booted;
 }
 
-/** In the order in which the key switches them. Loads are compared as shown, so that rows do not keep moving. */
+/** The sort key cycles through these in order. Loads are compared as displayed, so that rows do not keep moving. */
 const rules: Readonly<Record<SortColumn, Rule>> = {
   listed: {
     words: 'as listed',
@@ -70,7 +70,7 @@ const rules: Readonly<Record<SortColumn, Rule>> = {
     ({ shown }) => (shown.memory === null ? null : memoryPercent(shown.memory)),
     byNumber,
   ),
-  // Recently booted nodes first, because users look for those.
+  // Recently booted nodes come first, because users look for those.
   uptime: rule('by uptime', 'smallest', sinceBoot, byNumber),
 };
 
@@ -90,13 +90,13 @@ export function reversedSort({ column, reversed }: Sort): Sort {
   return { column, reversed: !reversed };
 }
 
-/** E.g. "by health, reversed"; null for the order of the inventory. */
+/** Returns e.g. "by health, reversed", or null for the order of the inventory. */
 export function sortText({ column, reversed }: Sort): string | null {
   if (column === 'listed' && !reversed) return null;
   return `${rules[column].words}${reversed ? ', reversed' : ''}`;
 }
 
-/** The mark after the heading of the sort column: ▼ largest first, ▲ smallest first. */
+/** The arrow follows the heading of the sort column: ▼ for largest first, ▲ for smallest first. */
 export function sortMark({ column, reversed }: Sort): string {
   return rules[column].largestFirst !== reversed ? '▼' : '▲';
 }
@@ -106,13 +106,11 @@ export function sortNodes(nodes: readonly NodeRecord[], { column, reversed }: So
   return order(nodes, largestFirst !== reversed);
 }
 
-/** The part of the view state that decides which nodes the table shows, and in which order. */
 export interface RowChoice {
   readonly filter: string;
   readonly sort: Sort;
 }
 
-/** All text that the filter searches. */
 const searchText = memoize((node: NodeRecord): string => {
   const { health, reasons } = selectVerdict(node);
   const name = hostnameOf(node) ?? '';
@@ -129,10 +127,10 @@ function filtered(nodes: readonly NodeRecord[], filter: string): readonly NodeRe
   });
 }
 
-/** The last result per node list, because every key press asks again without changing anything. */
+/** The last result is cached because every key press reads it again, usually unchanged. */
 const lastShown = new WeakMap<Nodes, RowChoice & { readonly shown: readonly NodeRecord[] }>();
 
-/** Nodes in the table, in order. A node's text must contain every word of the filter. */
+/** Returns the table's nodes in order. A node's text must contain every word of the filter. */
 export function shownNodes(nodes: Nodes, { filter, sort }: RowChoice): readonly NodeRecord[] {
   const last = lastShown.get(nodes);
   if (last?.filter === filter && last.sort === sort) return last.shown;
@@ -144,14 +142,14 @@ export function shownNodes(nodes: Nodes, { filter, sort }: RowChoice): readonly 
 /** A filtered table grows by this many rows at once, so that the panes seldom move when a node starts to match. */
 const rowStep = 5;
 
-/** The number of rows that the table wants. While the user types a filter, it keeps the room for all nodes. */
+/** While the user types a filter, the table keeps space for all nodes. */
 export function wantedRows(nodes: Nodes, choice: RowChoice, isTyping: boolean): number {
   if (choice.filter === '' || isTyping) return nodes.ids.length;
   const steps = Math.max(1, Math.ceil(shownNodes(nodes, choice).length / rowStep));
   return Math.min(nodes.ids.length, steps * rowStep);
 }
 
-/** Their addresses. Returns the same list for the same nodes. */
+/** Returns the same array for the same list of nodes. */
 export const addressesOf = memoize((shown: readonly NodeRecord[]): readonly string[] =>
   shown.map(({ address }) => address),
 );

@@ -8,12 +8,12 @@ import { configTexts, fitNames, lookAlike, type NodeCells, nodeCells, type Surro
 import { type NodeColumn, placeNodeColumns, wishedName } from './columns.ts';
 import { type RowChoice, type Sort, shownNodes, sortMark } from './rows.ts';
 
-/** The content of the whole table, independent of scrolling. Lists are by row. */
+/** The content of the whole table, independent of scrolling. `shown` and `cells` have one entry per row. */
 interface TableContent {
   readonly shown: readonly NodeRecord[];
   readonly cells: readonly NodeCells[];
   readonly placed: readonly NodeColumn[];
-  /** The summary of the configurations if their column does not fit; null if there is nothing to say. */
+  /** The drift summary, shown if the DRIFT column does not fit. It is null if there is nothing to report. */
   readonly configs: string | null;
 }
 
@@ -21,7 +21,7 @@ interface Remembered extends Surroundings {
   readonly content: TableContent;
   readonly columns: number;
   readonly sort: Sort;
-  /** The row texts with full names. */
+  /** The row texts before the names are truncated. */
   readonly whole: readonly NodeCells[];
 }
 
@@ -29,12 +29,12 @@ const sameItems = <T>(a: readonly T[], b: readonly T[]): boolean =>
   a.length === b.length && a.every((item, index) => item === b[index]);
 
 /**
- * The last result. Key presses ask for the same again, and most updates change one row or none. Reusing equal objects
- * avoids re-rendering the other rows.
+ * Key presses request the same content again, and most updates change at most one row. Reusing equal objects avoids
+ * re-rendering the other rows.
  */
 let last: Remembered | null = null;
 
-/** Of all nodes, so that a filter moves no column. */
+/** All nodes are measured, so that filtering does not move any column. */
 const namesOf = memoizeSteady((nodes: ClusterState['nodes']) => {
   const all = selectNodes(nodes);
   const names = all.map((node) => hostnameOf(node) ?? node.remembered?.hostname ?? node.address);
@@ -53,7 +53,7 @@ function placedOf({ nodes }: ClusterState, columns: number, sort: Sort, hasConfi
   const { areAlike, ...names } = namesOf(nodes);
   const sorted = sort.column === 'listed' || sort.column === 'name' || sort.column === 'health' ? [] : [sort.column];
   const urgent = [...(areAlike ? (['address'] as const) : []), ...sorted];
-  // The last column keeps its space without a configuration folder, because that is only known after the start.
+  // The DRIFT column's space is reserved even without a configuration folder, as that is not known at start-up.
   const placed = placeNodeColumns({ ...names, columns, urgent }).filter(({ name }) => name !== 'config' || hasConfigs);
   return steady(
     placed.map((column) => {
@@ -64,7 +64,7 @@ function placedOf({ nodes }: ClusterState, columns: number, sort: Sort, hasConfi
   );
 }
 
-/** Cuts the names to the width of their column in a way that keeps them distinct. */
+/** Truncates the names to the width of their column while keeping them distinct. */
 function withFittingNames(cells: readonly NodeCells[], placed: readonly NodeColumn[]): readonly NodeCells[] {
   const width = placed.find(({ name }) => name === 'name')?.width ?? 0;
   const names = fitNames(
@@ -78,10 +78,6 @@ function withFittingNames(cells: readonly NodeCells[], placed: readonly NodeColu
   });
 }
 
-/**
- * @param columns - the table width in terminal columns
- * @param drift - how the configurations compare with the configuration folder
- */
 export function tableContent(state: ClusterState, choice: RowChoice, columns: number, drift: DriftState): TableContent {
   const { sort } = choice;
   const shown = shownNodes(state.nodes, choice);

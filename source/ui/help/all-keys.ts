@@ -8,7 +8,7 @@ import { groupOfFocus, groups, groupsOf, type KeyGroup } from './key-words.ts';
 
 const keysWidth = 16;
 
-/** One binding, with the reason if it is not available now. */
+/** Shows one binding, with the reason if it is unavailable now. */
 function bindingLines(binding: Binding, screen: Screen, columns: number): readonly Line[] {
   const keys = binding.keys.map(keyLabel).join(', ');
   const reason = binding.unavailable?.(screen) ?? null;
@@ -19,10 +19,10 @@ function bindingLines(binding: Binding, screen: Screen, columns: number): readon
   ]);
 }
 
-/** Groups that several pages share. They come after a page's own group. */
+/** Several pages share these groups, which are listed after a page's own group. */
 const common: readonly KeyGroup[] = ['node', 'upgrade', 'deploy', 'pages'];
 
-/** The groups of the open page, then all others. */
+/** Separates the groups of the open page from all others. */
 function groupsInOrder(
   bindings: readonly Binding[],
   focus: Focus,
@@ -31,7 +31,7 @@ function groupsInOrder(
   const shared = bindings
     .filter((binding) => binding.focus.includes(focus))
     .map(groupsOf)
-    // The table has this key too, so it is already listed there.
+    // A key that is also in the page's own group is already listed there.
     .filter((all) => !all.includes(own));
   const here = new Set<KeyGroup>([
     own,
@@ -41,7 +41,7 @@ function groupsInOrder(
   return { here: [...here], others: groups.filter((group) => !here.has(group)) };
 }
 
-/** Whether a binding contains all these words. A single character means a key. */
+/** The binding must contain all the search words. A single character is matched against its keys. */
 function isFound(binding: Binding, group: KeyGroup, search: string): boolean {
   const keys = binding.keys.map(keyLabel);
   if (graphemes(search).length === 1) return keys.includes(search);
@@ -52,10 +52,10 @@ function isFound(binding: Binding, group: KeyGroup, search: string): boolean {
     .every((word) => text.includes(word));
 }
 
-/** Said once, not in each line. */
+/** This is shown once, instead of in every line. */
 const aboutMarks = '  Keys act on the marked nodes, or on the selected one.';
 
-/** The keys by group, each with its heading. Groups without a match are left out. */
+/** Lists the keys by group, each group with its heading. Groups without a match are left out. */
 export function allKeyLines(screen: Screen, columns: number): readonly Line[] {
   const view = screen.view.getState();
   const search = view.helpSearch.trim();

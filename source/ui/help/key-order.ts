@@ -2,10 +2,10 @@ import type { Binding } from '../core/screen.ts';
 import type { Focus } from '../core/view-state.ts';
 import { groupsOf } from './key-words.ts';
 
-/** Stays the same if the user changes its keys: those of a binding without a name are fixed. */
+/** The ID does not change when the user rebinds keys, because a binding without a name has fixed keys. */
 export const handleOf = ({ name, keys }: Binding): string => name ?? keys[0] ?? '';
 
-/** The keys of the table, the most used first. A key that is not listed goes to the end of "maintain". */
+/** The most used keys come first. A key that is not listed goes to the end of "maintain". */
 const tableKeys = {
   inspect: ['enter', 'logs', 'health', 'timeline', 'etcd', 'compare', 'log-pane', 'contexts'],
   maintain: [
@@ -21,7 +21,7 @@ const moves: readonly string[] = ['down', 'up', 'page-down', 'page-up', 'top', '
 /** Everybody tries the arrow keys, so the first page of the help omits these. */
 export const isMoveKey = (binding: Binding): boolean => moves.includes(handleOf(binding)) && binding.footer === null;
 
-/** Keys that people guess, or rarely need. They are only shown if there is room. */
+/** People guess these keys or rarely need them, so they are only shown if there is space. */
 const minor: readonly string[] = [
   ...['refresh', 'mark-all', 'reverse', 'escape', 'more-nodes', 'fewer-nodes', 'backtab'],
   ...['help', 'ctrl+c', 'ctrl+z', 'redraw', ...'1234567890', ...moves],
@@ -32,7 +32,6 @@ export const isMinorKey = (binding: Binding): boolean =>
 
 export type KeySection = keyof typeof tableKeys | 'own';
 
-/** Where the help lists the key in this place. */
 export function sectionOfKey(binding: Binding, place: Focus): KeySection {
   const isShared = groupsOf(binding).some((group) => ['everywhere', 'pages', 'practice'].includes(group));
   if (place !== 'table') return isShared && !groupsOf(binding).includes('practice') ? 'general' : 'own';
@@ -41,7 +40,7 @@ export function sectionOfKey(binding: Binding, place: Focus): KeySection {
   return isShared || isMinorKey(binding) || tableKeys.general.includes(handle) ? 'general' : 'maintain';
 }
 
-/** Lower is used more. Away from the table, the footer tells: it has the keys that people need most. */
+/** A lower rank means more use. Outside the table, keys with a footer label count as the most needed. */
 function rankIn(place: Focus, binding: Binding): number {
   const handle = handleOf(binding);
   if (isMinorKey(binding)) return 1000 + minor.indexOf(handle);
@@ -51,6 +50,6 @@ function rankIn(place: Focus, binding: Binding): number {
   return shared + (binding.footer === null ? 2 : handle === 'enter' ? 0 : 1);
 }
 
-/** The keys that work in this place, the most used first. */
+/** Returns the bindings that work in this focus, most used first. */
 export const keysByUse = (bindings: readonly Binding[], place: Focus): readonly Binding[] =>
   bindings.filter(({ focus }) => focus.includes(place)).sort((one, other) => rankIn(place, one) - rankIn(place, other));

@@ -6,10 +6,10 @@ import type { Focus } from '../core/view-state.ts';
 
 type DeployGroup = DeployPage extends `deploy-${infer Page}` ? `deploy: ${Page}` : never;
 
-/** E.g. "deploy: machines". */
+/** Returns a name such as "deploy: machines". */
 const deployGroup = (page: DeployPage): DeployGroup => page.replace('-', ': ') as DeployGroup;
 
-/** Sections of the help and the README, in order. */
+/** These are the sections of the help and the README, in order. */
 export const groups = [
   'nodes',
   'services',
@@ -45,7 +45,6 @@ export const groups = [
 ] as const;
 export type KeyGroup = (typeof groups)[number];
 
-/** The help group with the keys of each focus. */
 export const groupOfFocus: Readonly<Record<Focus, KeyGroup>> = {
   table: 'nodes',
   services: 'services',
@@ -83,17 +82,16 @@ export const groupOfFocus: Readonly<Record<Focus, KeyGroup>> = {
   >),
 };
 
-/** The help groups of a binding: one per place where it works, or `everywhere` if all places but one share it. */
+/** Returns one help group for each focus of the binding, or a single shared group if it works on many pages. */
 export function groupsOf({ focus, practice }: Binding): readonly KeyGroup[] {
   if (practice) return ['practice'];
   const isElsewhere = focus.includes('log') || focus.includes('dialog');
   if (focus.includes('table') && focus.includes('services') && isElsewhere) return ['everywhere'];
-  // Keys of all daily work pages.
+  // The key works on all general pages.
   if (focus.includes('etcd') && focus.includes('kubeconfig')) return ['pages'];
   if (focus.includes('deploy-machines') && focus.includes('deploy-run')) return ['deploy'];
-  // Keys of several wizard pages.
+  // The key works on several wizard pages.
   if (focus.includes('target') && focus.includes('preflight')) return ['upgrade'];
-  // Keys of all node tabs.
   const isOfTabs = focus.includes('node-overview') && focus.includes('node-security');
   const groupOf = (owner: Focus): KeyGroup => (isOfTabs && owner.startsWith('node-') ? 'node' : groupOfFocus[owner]);
   return [...new Set(focus.map(groupOf))];

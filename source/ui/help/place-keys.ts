@@ -8,12 +8,12 @@ import { blank, type Line, lineOf, piece, textOf } from '../text/lines.ts';
 import { isMinorKey, isMoveKey, type KeySection, keysByUse, sectionOfKey } from './key-order.ts';
 import { groupOfFocus } from './key-words.ts';
 
-/** A key, a heading, or the gap between two sections. */
+/** An entry is a binding, a section heading, or null for the gap between two sections. */
 type Cell = Binding | string | null;
 
 const sections: readonly KeySection[] = ['own', 'inspect', 'general', 'maintain'];
 
-/** From this width on, two columns have room for whole descriptions. */
+/** From this width on, two columns have space for full descriptions. */
 const wide = 160;
 
 const legend: Line = [
@@ -34,7 +34,7 @@ function cellsOf(keys: readonly Binding[], place: Focus): readonly Cell[] {
     .slice(1);
 }
 
-/** Splits between two sections if both halves fit, otherwise in the middle; null if the cells do not fit. */
+/** Splits between two sections if possible, or else in the middle. Returns null if the entries do not fit. */
 function inColumns(cells: readonly Cell[], count: 1 | 2, rows: number): readonly (readonly Cell[])[] | null {
   if (count === 1) return cells.length <= rows ? [cells] : null;
   const gap = cells.lastIndexOf(null);
@@ -75,7 +75,7 @@ function columnLines(screen: Screen, cells: readonly Cell[], columns: number): r
   });
 }
 
-/** The keys of the place below the help, the most used first, in at most this many rows. */
+/** Lists the keys of the page underneath the help, most used first, in at most `rows` rows. */
 export function placeKeyLines(screen: Screen, columns: number, rows: number): readonly Line[] {
   const place = focusOf({ ...screen.view.getState(), dialog: 'none' });
   const keys = keysByUse(screen.bindings, place).filter(

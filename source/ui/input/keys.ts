@@ -15,9 +15,9 @@ import { graphemes } from '../../text/width.ts';
 export type Key = string;
 
 /**
- * Splits one call of Ink's `useInput` into separate keys. Ink reports everything that arrived in one read as a single
- * event, e.g. `jj`, or `intel\r` with `key.return` false. Responses of the terminal give no keys: Ink drops the CSI
- * ones, or reports them without text and name.
+ * Splits one call of Ink's `useInput` into separate keys, because Ink reports everything from one read as a single
+ * event, e.g. `jj`, or `intel\r` with `key.return` false. Terminal responses yield no keys, since Ink drops the CSI
+ * ones or reports them without text or name.
  */
 export function splitInput(input: string, key: InkKey): Key[] {
   if (key.eventType === 'release' || key.super || key.hyper || isAnswer.test(input)) return [];
@@ -30,13 +30,12 @@ export function splitInput(input: string, key: InkKey): Key[] {
 }
 
 /**
- * The text of an OSC or DCS response, which Ink reports as typed text after Alt+] or Alt+P: a colour report, a version
- * (XTVERSION), a setting (DECRQSS) or a capability (XTGETTCAP). We request none of them, but responses to an earlier
- * program may arrive late, and their letters must not act as keys.
+ * Ink reports an OSC or DCS response (a colour, XTVERSION, DECRQSS or XTGETTCAP) as typed text after Alt+] or Alt+P. We
+ * request none of these, but responses to an earlier program may arrive late, and their letters must not act as keys.
  */
 const isAnswer = /^(?:\d+;(?:\d+;)?rgba?:[\da-f/]+|>\|.+|[01][$+]r.*)\x07?$/i;
 
-/** Whether the key is typed text: a single character, even if it has several code points. */
+/** A text key is a single character, which may have several code points. */
 export function isText(key: Key): boolean {
   return key.length === 1 || graphemes(key).length === 1;
 }
@@ -78,7 +77,7 @@ function controlKey(code: number): Key[] {
   if (code === 0x09) return ['tab'];
   if (code === 0x7f || code === 0x08) return ['backspace'];
   if (code === 0x1b) return ['escape'];
-  // Users cannot type C1 controls: they start an 8-bit response of the terminal.
+  // Users cannot type C1 controls. They start an 8-bit response from the terminal.
   if (code >= 0x80) return [];
   if (code === 0) return ['ctrl+ '];
   return [`ctrl+${String.fromCharCode(code + (code <= 26 ? 0x60 : 0x40))}`];

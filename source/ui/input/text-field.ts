@@ -5,17 +5,14 @@ import { isText } from './keys.ts';
 
 export interface TextFieldState {
   readonly text: string;
-  /** Number of graphemes before the cursor: 0 … the number of graphemes in `text`. */
+  /** The number of graphemes before the cursor. */
   readonly cursor: number;
 }
 
-/** Maximum length of a field, in graphemes: longer than any name, path or filter, but short enough to stay fast. */
+/** This counts graphemes. It is longer than any name, path or filter, but short enough to keep editing fast. */
 const maximumLength = 512;
 
-/**
- * Handles a key in a text field. `submit` for Enter, `cancel` for Escape. Keys without a meaning here return the same
- * state object.
- */
+/** Returns `submit` for Enter, `cancel` for Escape, and the same state object for a key that has no effect. */
 export function editText(state: TextFieldState, key: Key): TextFieldState | 'submit' | 'cancel' {
   if (key === 'enter') return 'submit';
   if (key === 'escape') return 'cancel';
@@ -26,7 +23,7 @@ export function editText(state: TextFieldState, key: Key): TextFieldState | 'sub
   return same(state, result) ? state : result;
 }
 
-/** Whether the key has a meaning in a text field. */
+/** Returns whether the key has a meaning in a text field. */
 export function isFieldKey(key: Key): boolean {
   return key === 'enter' || key === 'escape' || isText(key) || Object.hasOwn(edits, key);
 }
@@ -36,7 +33,7 @@ export function pasteText(state: TextFieldState, pasted: string): TextFieldState
   return insert(state, sanitizeLine(pasted));
 }
 
-/** A field with this text and the cursor at its end. */
+/** The cursor is placed at the end of the text. */
 export function textField(text: string): TextFieldState {
   return { text, cursor: graphemes(text).length };
 }
@@ -125,7 +122,7 @@ function insert(state: TextFieldState, inserted: string): TextFieldState {
   return settle(before, characters.slice(state.cursor).join(''));
 }
 
-/** Joins both sides. A combining mark or a flag may merge with the other side, so count the cursor position again. */
+/** A combining mark or a flag may merge across the join, so the cursor position is counted again. */
 function settle(before: string, after: string): TextFieldState {
   const text = before + after;
   return { text, cursor: Math.min(graphemes(before).length, graphemes(text).length) };

@@ -29,7 +29,7 @@ import { closePage } from '../pages/commands.ts';
 const isCordoned = (node: NodeRecord | undefined): boolean =>
   node !== undefined && lastValue(node.facts.kubernetes)?.cordoned === true;
 
-/** Does this to the node, one at a time. */
+/** Builds the key behaviour of an action that applies to only one node at a time. */
 const toOneNode = (kind: 'cordon' | 'drain', requestFor: (node: NodeRecord) => ActionRequest) =>
   planned((screen) => {
     const reason = whyNotAllowed(screen.cluster(), kind) ?? whyBusy(screen) ?? noNodes(screen);
@@ -38,17 +38,17 @@ const toOneNode = (kind: 'cordon' | 'drain', requestFor: (node: NodeRecord) => A
     return node ? () => beginAction(screen, requestFor(node)) : `several nodes are marked; ${kind} one at a time`;
   });
 
-/** Uncordons a cordoned node, whoever has cordoned it. */
+/** A cordoned node is uncordoned, no matter who cordoned it. */
 const cordonRequest = (node: NodeRecord): ActionRequest =>
   isCordoned(node)
     ? { kind: 'uncordon', addresses: [node.address], isAnyones: true }
     : { kind: 'cordon', address: node.address };
 
-/** Deletes the Node object of a machine that is gone. */
+/** This deletes the Node object of a machine that is gone. */
 const deleteNode = planned((screen) => {
   const reason = whyNotAllowed(screen.cluster(), 'delete node') ?? whyBusy(screen);
   if (reason !== null) return reason;
-  // Without a view of the cluster, nobody knows which node is gone.
+  // If the cluster cannot be read, it is impossible to know which node is gone.
   if (screen.cluster().trouble !== null) return 'the cluster cannot be read now';
   const node = onlyTarget(screen);
   if (!node)
@@ -142,7 +142,7 @@ const servicesKeys: readonly Binding[] = [
     unavailable: whyNoServices,
     run: toggleServiceMark,
   },
-  // `T` is its key in the list of actions, because `R` is the reboot there.
+  // The list of actions uses `T` for this, because `R` means reboot there.
   onServices(['R', 'T'], 'restart'),
   onServices(['U'], 'start'),
   onServices(['x'], 'stop'),

@@ -7,7 +7,6 @@ import { readOnly } from '../pages/upgrade-view.ts';
 import { openPowerFor, whyNotOpen } from '../power/commands.ts';
 import { applyTask } from '../power/tasks.ts';
 
-/** Plans to apply a valid new configuration. */
 function afterEdit(screen: Screen, address: string, file: string): void {
   const why = whyNotOpen(screen, 'apply');
   if (why === null) openPowerFor(screen, { ...applyTask, source: 'edit' }, [address]);
@@ -16,7 +15,7 @@ function afterEdit(screen: Screen, address: string, file: string): void {
 
 const isKept = '; your edit is kept';
 
-/** Says in any case that the edit is kept, also without the path, because the next edit finds the file itself. */
+/** The message always says that the edit is kept. The path can be dropped, as the next edit finds the file. */
 export function fitting(why: string, keptIn: string, columns: number): string {
   const whole = `${why}${isKept} in ${keptIn}`;
   return displayWidth(whole) <= columns ? whole : clip(why, columns - displayWidth(isKept)) + isKept;
@@ -25,7 +24,6 @@ export function fitting(why: string, keptIn: string, columns: number): string {
 const tellWhole = (screen: Screen, why: string, keptIn: string | undefined): void =>
   screen.tell(keptIn === undefined ? why : fitting(why, keptIn, screen.layout().needs.columns - 2));
 
-/** Opens the node's configuration in the user's editor. */
 async function editOf(screen: Screen, address: string): Promise<void> {
   const name = screen.nodeName(address);
   screen.tell(`reading the configuration of ${name} …`);

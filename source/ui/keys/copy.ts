@@ -22,10 +22,10 @@ import { plannedNode } from '../upgrade/nodes-page.ts';
 import { checkAtCursor } from '../upgrade/preflight-page.ts';
 import { targetCursor, targetRows, targetText } from '../upgrade/target-page.ts';
 
-/** In these tabs, the first column is what one needs elsewhere, e.g. the name of an image. */
+/** In these tabs, only the first column is useful elsewhere, e.g. the name of an image. */
 const named: readonly TabName[] = ['services', 'disks', 'containers', 'network', 'images', 'resources'];
 
-/** The name of the row, or the whole row. */
+/** Returns the row's name or the whole row, depending on the tab. */
 function ofTab(screen: Screen): string {
   const { tab } = screen.view.getState().node;
   if (tab === 'files') return pathAtCursor(screen) ?? '';
@@ -56,17 +56,17 @@ function ofFault({ view }: Screen): string {
   return faults[faultIndex]?.name ?? '';
 }
 
-/** The clipboard, and the file with the copied text, must never have secrets. */
+/** Secrets must never reach the clipboard or the file that holds the copied text. */
 function whySecret({ view }: Screen, text: string): string | null {
   const { configuration, resources } = view.getState().node.choices;
   if (configuration.showsSecrets || resources.showsSecrets) {
     return `press ${userKey('secrets', 'v')} to hide the secrets first`;
   }
-  // E.g. in the arguments of a process.
+  // The arguments of a process, for example, may contain a secret.
   return isSecretText(text) ? 'this may contain a secret, so it is not copied' : null;
 }
 
-/** In terminal columns: what was copied, in the line that says so. */
+/** The confirmation message quotes at most this many columns of the copied text. */
 const widestName = 40;
 
 async function copy(screen: Screen, text: string): Promise<void> {
@@ -74,7 +74,7 @@ async function copy(screen: Screen, text: string): Promise<void> {
   screen.tell(await screen.takeAway.copy(text, what));
 }
 
-/** @param textOf - what the cursor is on; empty if there is nothing */
+/** @param getText - returns the text under the cursor, or an empty string if there is none */
 function copying(focus: readonly Focus[], description: string, textOf: (screen: Screen) => string): Binding {
   return {
     name: 'copy',
@@ -90,7 +90,7 @@ function copying(focus: readonly Focus[], description: string, textOf: (screen: 
   };
 }
 
-/** `y` on the pages with a cursor that have no other use for it. */
+/** These bind `y` on the pages that have a cursor and no other use for the key. */
 export const copyBindings: readonly Binding[] = [
   copying(['table'], 'copy the node’s name, or those of all marked nodes', (screen) =>
     targetNodes(screen).map(screen.nodeName).join('\n'),
@@ -102,7 +102,7 @@ export const copyBindings: readonly Binding[] = [
   copying(['actions'], 'copy the action’s talosctl commands', (screen) => commandsAtCursor(screen).join('\n')),
   {
     ...copying(['certificate'], 'copy the talosctl commands', (screen) => commandsShown(screen).join('\n')),
-    // They only name files.
+    // These commands only name files, so the check for secrets is skipped.
     unavailable: (screen) => (commandsShown(screen).length === 0 ? 'nothing to copy here' : null),
   },
   copying(['kubeconfig'], 'copy the value of the row', kubeconfigValue),

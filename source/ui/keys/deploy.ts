@@ -27,7 +27,7 @@ import { openPageField } from '../pages/commands.ts';
 import { movePage } from '../router/content.ts';
 import { everything } from './move.ts';
 
-/** A key of one page. It waits until what is being done is over. */
+/** The key is unavailable while the deployment is busy. */
 const on = (page: DeployPage, binding: Omit<Binding, 'focus'>): Binding => ({
   ...binding,
   focus: [page],
@@ -119,7 +119,7 @@ export const deployBindings: readonly Binding[] = [
     unavailable: (screen) => (isFinished(screen) ? 'the cluster runs' : null),
     run: (screen) => openPageField(screen, 'deploy-run', 'give up'),
   }),
-  // `g` is taken there.
+  // Only Home is bound here, because `g` gives up the deployment on this page.
   {
     keys: ['home'],
     focus: ['deploy-run'],

@@ -24,10 +24,10 @@ import { openAnew } from '../upgrade/commands.ts';
 const doctorRow = (screen: Screen) => viewRowAtCursor(screen, 'doctor') as DoctorRow | undefined;
 const findingAtCursor = (screen: Screen) => doctorRow(screen)?.finding;
 
-/** The node of the finding; of one about the whole cluster, the selected one. */
+/** For a finding about the whole cluster, this is the node selected in the table. */
 const nodeOf = (screen: Screen): string | null => nodeAtCursor(screen, 'doctor') ?? screen.selectedId();
 
-/** Opens the tab, the log or the resource that shows more. */
+/** Opens the tab, log or resource that shows more about the finding. */
 function openPlace(screen: Screen): void {
   const opens = findingAtCursor(screen)?.opens;
   const address = nodeOf(screen);
@@ -48,7 +48,7 @@ function openPlace(screen: Screen): void {
 const whyNothing = (screen: Screen): string | null =>
   findingAtCursor(screen) === undefined ? 'nothing is wrong' : null;
 
-/** Opens the wizard for these nodes alone, where the image is chosen. */
+/** Opens the upgrade wizard for only these nodes, on the page where the image is chosen. */
 function openUpgradeOf(screen: Screen, addresses: readonly string[]): void {
   const leftOut = screen.cluster().nodes.ids.filter((address) => !addresses.includes(address));
   closeAllPages(screen);
@@ -57,7 +57,7 @@ function openUpgradeOf(screen: Screen, addresses: readonly string[]): void {
   openAnew(screen);
 }
 
-/** The short command that does it, and what the role must allow; null if it has a page of its own. */
+/** Returns the command that the role must allow and the request for the fix, or null if the fix has its own page. */
 function requestOf(fix: Fix, addresses: readonly string[]): readonly [GuardedCommand, ActionRequest] | null {
   if (fix.does === 'restart') {
     const targets = addresses.map((address) => ({ address, service: fix.service }));
@@ -67,7 +67,7 @@ function requestOf(fix: Fix, addresses: readonly string[]): readonly [GuardedCom
   return fix.does === 'defragment' ? ['etcd defragment', { kind: 'defragment', addresses }] : null;
 }
 
-/** What helps, through the page that always does it, with its checks and its confirmation. */
+/** The fix goes through the regular page for that operation, with its checks and its confirmation. */
 const fixAtCursor = planned((screen) => {
   const row = doctorRow(screen);
   const fix = row?.finding.fix;
@@ -93,7 +93,7 @@ async function saveMuted(screen: Screen, id: string | null, done: string): Promi
   }
 }
 
-/** A finding that several nodes have is muted on one of them at a time, the selected one first. */
+/** A finding on several nodes is muted one node at a time, starting with the selected one. */
 const muteAtCursor = planned((screen) => {
   const row = doctorRow(screen);
   if (!row) return 'nothing is wrong';

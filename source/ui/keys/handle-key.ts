@@ -13,22 +13,22 @@ import type { FieldDefinition } from '../pages/page.ts';
 import { movePage, openPageFieldOf } from '../router/content.ts';
 import { bindingFor } from './keymap.ts';
 
-/** The text field at the bottom. At most one is open, whichever page it belongs to. */
+/** The text field at the bottom of the screen. At most one is open at a time, across all pages. */
 export interface OpenField extends Field {
   readonly label: string;
-  /** How to use it, shown while it is empty. */
+  /** A usage hint that is shown while the field is empty. */
   readonly hint: string;
-  /** @param isAlone - false if it arrived together with other keys, like a paste that the terminal does not mark */
+  /** @param isAlone - false if the key arrived together with others, as in a paste that the terminal does not mark */
   readonly press: (key: Key, isAlone: boolean) => void;
   readonly paste: (text: string) => void;
   /**
-   * True if it opened automatically for a question. Letters then never act as other keys, and keys without a meaning in
-   * a text field still scroll the page.
+   * This is true if the field opened automatically for a question. Letters then never act as other keys, but keys that
+   * have no meaning in a text field still scroll the page.
    */
   readonly isQuestion: boolean;
 }
 
-/** A field that applies its text while typing; Escape clears it. */
+/** The field applies its text while the user types, and Escape clears it. */
 function searchField(state: TextFieldState, change: (field: TextFieldState | null, text: string) => void): OpenField {
   return {
     label: ' /',
@@ -49,7 +49,7 @@ function searchField(state: TextFieldState, change: (field: TextFieldState | nul
   };
 }
 
-/** A field as its definition says. `change` takes its new state; null closes it. */
+/** `change` receives the field's new state, or null to close the field. */
 function definedField<F extends Field>(
   screen: Screen,
   field: F,
@@ -85,14 +85,13 @@ function definedField<F extends Field>(
       else change({ ...field, problem: 'press Enter again to confirm' });
     },
     paste(text) {
-      // A pasted word proves nothing, so all of it must be typed.
+      // A pasted word proves nothing, so the whole confirmation must be typed.
       if (confirms) change({ ...field, state: textField(''), problem: 'pasting does not work; type it' });
       else setText(pasteText(field.state, text));
     },
   };
 }
 
-/** The open field; null if there is none. */
 export function openFieldOf(screen: Screen): OpenField | null {
   const { view } = screen;
   const { dialog, helpField, filterField, log } = view.getState();
@@ -115,11 +114,9 @@ export function openFieldOf(screen: Screen): OpenField | null {
 /** These keys work everywhere, even while typing. */
 const leaving: readonly Key[] = ['ctrl+c', 'ctrl+z'];
 
-/** Whether the open field handles this key. */
 const takesKey = ({ isQuestion }: OpenField, key: Key): boolean =>
   !leaving.includes(key) && (!isQuestion || isFieldKey(key));
 
-/** A key that has no binding here. */
 function handleOther(key: Key, focus: Focus, screen: Screen): void {
   if (focus === 'sources') typeQuery(screen, key);
   else if (focus === 'actions' && pressAction(screen, key)) return;
@@ -128,10 +125,9 @@ function handleOther(key: Key, focus: Focus, screen: Screen): void {
 }
 
 /**
- * Sends a key to its one receiver: text field, then dialog, then the focused pane. Drops keys typed before the user
- * could have read a question.
- *
- * @param isAlone - false if it arrived together with other keys
+ * Sends a key to a single receiver: the text field, or else the dialog, or else the focused pane. Keys typed before the
+ * user could have read a question are dropped.
+ * @param isAlone - false if the key arrived together with others
  */
 export function handleKey(key: Key, screen: Screen, isAlone = true): void {
   if (!leaving.includes(key) && screen.dropsKey()) return;
@@ -149,7 +145,7 @@ export function handleKey(key: Key, screen: Screen, isAlone = true): void {
   }
   const reason = binding.unavailable?.(screen) ?? null;
   if (reason === null) binding.run(screen);
-  // People press Escape to be safe, so it needs no message.
+  // People press Escape just to be safe, so it needs no message.
   else if (key !== 'escape') screen.tell(`${keyLabel(key)}: ${reason}`);
 }
 

@@ -9,7 +9,7 @@ import type { Press } from '../text/lines.ts';
 import { handleKey, openFieldOf } from './handle-key.ts';
 import { move, moveIn } from './move.ts';
 
-/** While text is typed, a click neither adds to it nor submits it. */
+/** While a text field is open, a click neither adds to the text nor submits it. */
 function press(screen: Screen, what: Press | ((screen: Screen) => void)): void {
   if (openFieldOf(screen) !== null) return;
   if (typeof what === 'string') handleKey(what, screen);
@@ -17,10 +17,10 @@ function press(screen: Screen, what: Press | ((screen: Screen) => void)): void {
   else what(screen);
 }
 
-/** Selects the row. If it is selected already, opens it. */
+/** Selects the row, or opens it if it is already selected. */
 function clickRow(screen: Screen, steps: number, hadKeys: boolean): void {
   if (steps !== 0 || !hadKeys) move(screen, steps);
-  // In this list, Enter is for the row and not for the text.
+  // In this list, Enter applies to the row and not to the text field.
   else if (openPageFieldOf(screen)?.definition.movesRows) handleKey('enter', screen);
   else press(screen, 'enter');
 }
@@ -39,26 +39,25 @@ function click(screen: Screen, { column, row }: MouseEvent): void {
 function turnWheel(screen: Screen, { column, row }: MouseEvent, direction: 1 | -1): void {
   const area = hitAt(column, row)?.area;
   const steps = area?.notch(direction) ?? 0;
-  // No step would still stop a log from following.
+  // Even a move by zero steps would pause a followed log.
   if (!area || steps === 0) return;
   if (area.pane === null) move(screen, steps);
   else moveIn(area.pane, screen, steps);
 }
 
-/** The first row of the panes below the table; null if there is no such line. */
+/** Returns the first screen row of the panes below the table, or null if there is no divider. */
 function lineBelowTable(screen: Screen): number | null {
   const { table, card, log } = screen.layout();
   const isPane = panes.some((pane) => pane === focusOf(screen.view.getState()));
   return isPane && table > 0 && card + log > 0 ? 1 + table : null;
 }
 
-/** How far the grabbed place is above that line: the table ends with a line without a row. null: elsewhere. */
+/** Returns how far above the divider the mouse is, or null if it missed. The table's blank last line counts too. */
 function grabbedAt(screen: Screen, { column, row }: MouseEvent): number | null {
   const above = (lineBelowTable(screen) ?? Number.NaN) - row;
   return above === 0 || (above === 1 && hitAt(column, row) === null) ? above : null;
 }
 
-/** Handles the events of the mouse. */
 export function createMouseHandler(screen: Screen): (event: MouseEvent) => void {
   let grabbed: number | null = null;
 

@@ -1,7 +1,6 @@
 import type { Binding } from '../core/screen.ts';
 import { textField } from '../input/text-field.ts';
 
-/** Keys on the help page. */
 export const helpBindings: readonly Binding[] = [
   {
     name: 'all-keys',

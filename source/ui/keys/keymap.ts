@@ -35,10 +35,10 @@ import { viewBindings } from './views.ts';
 
 const panes: readonly Focus[] = ['table', 'services', 'log'];
 const everywhere: readonly Focus[] = [...panes, 'logs', 'line', 'dialog', 'faults', 'rehearsal', ...pageNames];
-/** Letters are text here, so only other keys act. */
+/** In the log picker, letters are typed as text, so only other keys can be bound there. */
 const alsoTyping: readonly Focus[] = [...everywhere, 'sources'];
 
-/** Shows the faults of this node, else of the selected one. */
+/** Opens the faults of the node that `getNode` returns, or else of the selected node. */
 const faultsOf = (nodeOf: (screen: Screen) => string | null | undefined) =>
   planned((screen) => {
     const address = nodeOf(screen) ?? screen.selectedId();
@@ -274,7 +274,7 @@ const ownBindings: readonly Binding[] = [
     keys: [':', 'ctrl+p'],
     focus: everywhere.filter((focus) => !['palette', 'faults', 'rehearsal', 'node-files'].includes(focus)),
     footer: null,
-    // In a narrow footer, it would take the place of Enter.
+    // In a narrow footer, this key would displace Enter.
     footerNow: (screen) => (focusOf(screen.view.getState()) === 'table' && screen.layout().side > 0 ? 'find' : null),
     description: 'find any action or page',
     run: openPalette,
@@ -296,7 +296,7 @@ const ownBindings: readonly Binding[] = [
       })),
   },
   {
-    // No name, because `:` goes to a path there.
+    // This binding has no name, because `:` goes to a path in the files tab.
     keys: ['ctrl+p'],
     focus: ['node-files'],
     yields: true,
@@ -364,7 +364,7 @@ export const bindings: readonly Binding[] = [
   ...withoutDetails,
   {
     keys: ['enter'],
-    // On pages that change something, Enter is no key to try out.
+    // Pages that change something are excluded, because users should not learn to try Enter there.
     focus: [...tabPages, ...viewNames].filter((page) => !hasOwnEnter(page)),
     footer: null,
     description: 'toggle the selected row’s details',
@@ -373,9 +373,9 @@ export const bindings: readonly Binding[] = [
   },
 ];
 
-/** @param among - the table with the user's own keys */
+/** Pass `candidates` to search the bindings that include the user's own keys. */
 export function bindingFor(key: Key, focus: Focus, among: readonly Binding[] = bindings): Binding | undefined {
-  // Letters are typed there.
+  // In the log picker, letters are typed as text.
   if (focus === 'sources' && isText(key)) return undefined;
   return among.find((binding) => binding.focus.includes(focus) && binding.keys.includes(key));
 }

@@ -47,19 +47,18 @@ const notPaused = (screen: Screen): string | null => (viewOf(screen).pause === n
 
 const isPaused = (screen: Screen): boolean => viewOf(screen).pause !== null;
 
-/** Names a key for a line only while one is selected: before, other keys matter more. */
+/** Keys for a line appear in the footer only while one is selected, because other keys matter more before that. */
 const whilePaused =
   (footer: string) =>
   (screen: Screen): string | null =>
     isPaused(screen) ? footer : null;
 
-/** Names a key only while the pane has a log. */
 const withLog =
   (footer: string) =>
   (screen: Screen): string | null =>
     screen.log().sources.length > 0 ? footer : null;
 
-/** For a key that acts on the selected line, or on the newest one. */
+/** The action applies to the selected line, or to the newest one if none is selected. */
 const ofLine = (act: (screen: Screen) => void): Pick<Binding, 'unavailable' | 'run'> => ({
   unavailable: whyNoLine,
   run(screen) {
@@ -75,7 +74,7 @@ const noSearch = (screen: Screen): string | null =>
 
 const wraps = (screen: Screen): string | null => (viewOf(screen).wrap ? 'long lines are wrapped' : null);
 
-/** Keys for reading, searching and copying, for the log as a pane and full screen. */
+/** These keys work both in the log pane and in full screen. */
 const reading: readonly Binding[] = [
   {
     name: 'search',
@@ -324,7 +323,6 @@ const leaving: readonly Binding[] = [
   },
 ];
 
-/** Keys on the page of a single line. */
 const lineKeys: readonly Binding[] = [
   {
     name: 'back',
@@ -360,7 +358,7 @@ const lineKeys: readonly Binding[] = [
   },
 ];
 
-/** Keys on the page for choosing logs. Typed text goes into its field. */
+/** Only non-text keys and Space are bound here, because typed text goes into the picker's search field. */
 const choosing: readonly Binding[] = [
   {
     keys: ['enter'],

@@ -21,7 +21,7 @@ function moveService(screen: Screen, steps: number): void {
   if (next) screen.view.setState({ service: next.id });
 }
 
-/** More steps than any list has rows: moves to the first or last one. */
+/** This is more steps than any list has rows, so it moves to the first or last row. */
 export const everything = 100_000;
 
 function moveLog(screen: Screen, steps: number): void {
@@ -32,7 +32,7 @@ function moveLog(screen: Screen, steps: number): void {
   }
   const size = screen.logSize();
   const pause = screen.reader.moved(log, size, steps);
-  // At the end of the log it follows again, unless lines are selected.
+  // At the end of the log, following resumes unless lines are selected.
   changeLog(screen, { pause: pause ?? (log.rangeFrom ? screen.reader.atEnd(log, size) : null) });
 }
 
@@ -64,20 +64,19 @@ const moves: Readonly<Record<Focus, (screen: Screen, steps: number) => void>> = 
   ...movePages,
 };
 
-/** Moves the cursor or scrolls the text of this place, whether it has the focus or not. */
+/** Moves the cursor or scrolls the text in the given pane or page, whether or not it has the focus. */
 export function moveIn(focus: Focus, screen: Screen, steps: number): void {
   moves[focus](screen, steps);
 }
 
-/** Moves in the place that has the focus. */
 export function move(screen: Screen, steps: number): void {
   moveIn(focusOf(screen.view.getState()), screen, steps);
 }
 
-/** Lines that do not scroll with a page: headings, titles, rules, and one line of overlap. */
+/** Paging leaves out these lines: headings, titles, rules and one line of overlap. */
 const keptLines: Readonly<Record<Pane, number>> = { table: 3, services: 2, log: 2 };
 
-/** Number of rows for a page key. */
+/** Returns the number of rows that Page Up and Page Down move. */
 export function pageSize(screen: Screen): number {
   const focus = focusOf(screen.view.getState());
   const { page, table, card, log: logRows } = screen.layout();

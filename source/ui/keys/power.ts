@@ -26,7 +26,7 @@ import {
 import type { PowerKind } from '../power/tasks.ts';
 import { chooseTarget } from '../upgrade/commands.ts';
 
-/** Opens the page, which changes nothing yet. */
+/** The key only opens the plan page and changes nothing on the nodes. */
 function opening(key: Key, kind: PowerKind, description: string): Binding {
   return {
     name: kind,
@@ -45,7 +45,7 @@ export function whyNoUpgrade(screen: Screen): string | null {
   return reason === null || targetOfUpgrade(screen) ? null : reason;
 }
 
-/** Opens the run in progress; without one, the wizard with the image that the folder names. */
+/** Opens the run in progress or, if there is none, the wizard with the image that the config folder names. */
 export function openNeededUpgrade(screen: Screen): void {
   if (whyNoRun(screen) === null) {
     showRun(screen);

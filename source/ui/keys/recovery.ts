@@ -22,7 +22,7 @@ import {
 } from '../recovery/commands.ts';
 import { draftOf, draftRowAt } from '../recovery/plan-page.ts';
 
-/** The task that the footer of the etcd page names. */
+/** Returns the task that the footer of the etcd page suggests. */
 function offeredTask(screen: Screen): RecoveryTask | null {
   if (topPage(screen) !== 'etcd' || sessionOf(screen) !== null) return null;
   if (selectEtcd(screen.cluster()).quorum?.held === false) return 'restore';
@@ -30,7 +30,7 @@ function offeredTask(screen: Screen): RecoveryTask | null {
   return typeof node !== 'string' && node.contact.state === 'failing' ? 'replace' : 'backup';
 }
 
-/** The key of a task stays in the footer while its session waits behind another page. */
+/** A task's key stays in the footer while its session waits behind another page. */
 function taskKey(task: RecoveryTask, start: (screen: Screen) => string | (() => void)) {
   const isOpen = (screen: Screen): boolean => sessionOf(screen)?.request.task === task;
   return {
@@ -43,7 +43,7 @@ function taskKey(task: RecoveryTask, start: (screen: Screen) => string | (() => 
   };
 }
 
-/** Says at once what the live view knows against it. The session checks everything again. */
+/** Reports at once any blocker that the live view knows of. The session checks everything again. */
 function planReplacement(screen: Screen, node: NodeRecord | string): string | (() => void) {
   const cluster = screen.cluster();
   const reason = whyBusy(screen) ?? (cluster.trouble === null ? null : 'the cluster cannot be read now');
@@ -75,7 +75,7 @@ const openers: readonly Binding[] = [
     description: 'back up etcd: save a verified copy, encrypt it and delete old ones',
     ...taskKey('backup', (screen) => () => openDraft(screen, 'backup')),
   },
-  // It needs nothing from the cluster: it is wanted when little responds.
+  // A restore has no preconditions on the cluster, because it is needed when little responds.
   {
     keys: ['V'],
     focus: ['table', 'etcd'],
@@ -96,7 +96,7 @@ const openers: readonly Binding[] = [
     yields: true,
     description: 'replace this member’s dead machine; asks first',
     ...taskKey('replace', (screen) => planReplacement(screen, selectedMember(screen))),
-    // The user's own key for `replace` may mean something else on this page.
+    // This has its own name because the user's custom key for `replace` may mean something else on this page.
     name: 'replace-member',
   },
 ];

@@ -25,7 +25,7 @@ import {
 import { outdatedFolder } from '../run/end-lines.ts';
 import { openView } from '../views/commands.ts';
 
-/** A choice that takes effect at once explains the result and needs a typed confirmation. For the others, the key is enough. */
+/** A choice that takes effect at once explains the result and needs a typed confirmation. Others need only the key. */
 function chosen(choice: Choice, footer: string, description: string): Binding {
   const isOffered = (screen: Screen): boolean => whyNoRunChoice(screen, choice) === null;
   return {

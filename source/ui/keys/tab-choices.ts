@@ -13,7 +13,7 @@ function toggleSecrets(screen: Screen): void {
   chooseInTab(screen, 'configuration', { showsSecrets: !showsSecrets });
 }
 
-/** The visible lines, without hidden values. */
+/** Values that are hidden on the screen are hidden in these lines too. */
 const shownLines = (screen: Screen): readonly string[] =>
   (sheetOf(screen, 'configuration')?.sections ?? []).flatMap(({ rows }) => rows.map(({ cells }) => cells[0] ?? ''));
 
@@ -32,7 +32,7 @@ async function openPager(screen: Screen): Promise<void> {
   if (problem !== null) screen.tell(problem);
 }
 
-/** A pager needs a file, and secrets must never go into one. */
+/** A pager needs a file, and secrets must never be written to one. */
 function whyNoPager(screen: Screen): string | null {
   if (screen.view.getState().node.choices.configuration.showsSecrets)
     return `press ${userKey('secrets', 'v')} to hide the secrets first, because a pager reads a file`;
@@ -109,11 +109,11 @@ const connectionRows = (screen: Screen): readonly SheetRow[] =>
 
 const nextConnections = { port: 'machine', machine: 'each', each: 'port' } as const;
 
-/** Jumps to the connections at the end of the page. From there on, switches to the next view of them. */
+/** Jumps to the connections at the end of the page or, if the cursor is there, switches to their next grouping. */
 function showConnections(screen: Screen): void {
   const { cursor } = pageView(screen, 'node-network');
   const rows = connectionRows(screen);
-  // The filter may hide all connections, or only some in a different view.
+  // The filter may hide all connections in this grouping but only some in another.
   if (rows.length === 0 || rows.some(({ key }) => key === cursor)) {
     chooseInTab(screen, 'network', { connections: nextConnections[networkChoices(screen).connections] });
   }
@@ -180,13 +180,13 @@ type Resources = TabChoices['resources'];
 
 const resourceChoices = (screen: Screen): Resources => screen.view.getState().node.choices.resources;
 
-/** Shows something else, with the cursor on the first row or the given one. Hides secrets again. */
+/** Shows another type or resource, with the cursor on the first or the given row. Hides secrets again. */
 function showResources(screen: Screen, change: Partial<Resources>, cursor: string | null = null): void {
   chooseInTab(screen, 'resources', { ...change, showsSecrets: false });
   changePage(screen, 'node-resources', { cursor, filter: '', top: 0, isWhole: false });
 }
 
-/** What Enter opens. */
+/** Returns the type or resource that Enter opens, or the reason why nothing can be opened. */
 function resourceUnderCursor(screen: Screen): Partial<Resources> | string {
   const { type, id } = resourceChoices(screen);
   if (id !== null) return 'already shown in full';
@@ -209,7 +209,7 @@ function whyNotWatched(screen: Screen): string | null {
   return id === null ? null : `only a type can be watched; press ${userKey('parent', '-')} to go back to it`;
 }
 
-/** A note above the rows says whether secrets are hidden or shown. */
+/** The sheet has secrets if a note above its rows says that they are hidden or shown. */
 const hasSecrets = (screen: Screen): boolean =>
   (sheetOf(screen, 'resources')?.notes ?? []).some((note) => note === secretsShown || note === secretsHidden);
 

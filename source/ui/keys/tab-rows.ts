@@ -11,13 +11,12 @@ import { sheetOf, sheetRowAtCursor } from '../tabs/tab-state.ts';
 
 const serviceOf = (screen: Screen): string | null => sheetRowAtCursor(screen, 'services')?.key ?? null;
 
-/** Reads all events of a service and shows them full page. */
+/** Reads all events of a service and shows them on the full page. */
 function openEvents(screen: Screen, opened: string): void {
   chooseInTab(screen, 'services', { opened });
   changePage(screen, 'node-services', { cursor: opened, isWhole: true, top: 0 });
 }
 
-/** Does this to the selected service. */
 const toService = (act: (screen: Screen, service: string) => void) =>
   planned((screen) => {
     const service = serviceOf(screen);
@@ -80,7 +79,7 @@ export const disksBindings: readonly Binding[] = [
   },
 ];
 
-/** The selected row; for a pod, its first container that is running, or else its first one. */
+/** For a pod, returns its first running container, or else its first container. Otherwise returns the selected row. */
 function containerAtCursor(screen: Screen): SheetRow | null {
   const row = sheetRowAtCursor(screen, 'containers');
   const rows = sheetOf(screen, 'containers')?.sections.flatMap((section) => section.rows) ?? [];
@@ -88,7 +87,7 @@ function containerAtCursor(screen: Screen): SheetRow | null {
   return own.find(({ tone }) => tone !== 'dim') ?? own[0] ?? row;
 }
 
-/** The log for the selected row: of a Kubernetes container or a Talos service. */
+/** The log belongs to either a Kubernetes container or a Talos service. */
 function logAtCursor(screen: Screen) {
   const row = containerAtCursor(screen);
   const [kind, ...rest] = row?.key.split(':') ?? [];

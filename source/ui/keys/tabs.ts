@@ -65,7 +65,7 @@ export const nodeBindings: readonly Binding[] = [
     run: (screen) => stepTab(screen, -1),
   },
   ...tabKeys,
-  // A narrow footer keeps the earlier keys, and nobody can guess those of a single tab.
+  // Tab-specific keys come first, because nobody can guess them and a narrow footer drops the later keys.
   ...servicesBindings,
   ...disksBindings,
   ...podBindings,

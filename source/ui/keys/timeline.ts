@@ -6,7 +6,7 @@ import { viewRowAtCursor } from '../pages/view-table.ts';
 
 const entryAtCursor = (screen: Screen) => viewRowAtCursor(screen, 'timeline') as TimelineEntry | undefined;
 
-/** A narrow footer has room for the key only if something went wrong since the user last looked. */
+/** A narrow footer shows the key only if something went wrong since the user last opened the timeline. */
 export function isTimelineOffered(screen: Screen): boolean {
   const { entries, lastLookedAt } = screen.everyday.timeline.getState();
   const isNews = (entry: TimelineEntry) => entry.gravity !== 'calm' && reachesInto(entry, lastLookedAt ?? 0);

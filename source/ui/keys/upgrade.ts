@@ -58,7 +58,7 @@ const pageWords: Readonly<Record<WizardPage, string>> = {
 
 const next = (screen: Screen): string | null => whyNoPage(screen, 1);
 
-/** The upgrade of Kubernetes that comes before Talos; null if none does. */
+/** Returns the Kubernetes upgrade that must come before the Talos upgrade, or null if there is none. */
 function kubernetesFirst(screen: Screen): KubernetesStep | null {
   const [first] = screen.plan().path.steps;
   return first?.kind === 'kubernetes' ? first : null;
@@ -79,13 +79,12 @@ function start(screen: Screen): void {
   else startPlannedRun(screen);
 }
 
-/** For a key that changes which nodes are upgraded, or their order. */
+/** Disables a key that changes the nodes or their order while a Kubernetes upgrade is being planned. */
 const ofTalos =
   (whyNot: (screen: Screen) => string | null) =>
   (screen: Screen): string | null =>
     chosenKubernetes(screen) ? 'Kubernetes is upgraded on all nodes, in a fixed order' : whyNot(screen);
 
-/** Keys of the individual pages. */
 const ownBindings: readonly Binding[] = [
   {
     keys: ['enter'],
@@ -303,7 +302,6 @@ const ownBindings: readonly Binding[] = [
   },
 ];
 
-/** Navigation keys, the same on every page of the wizard. */
 const ways: readonly Binding[] = [
   {
     name: 'details',

@@ -13,7 +13,6 @@ import { doctorBindings } from './doctor.ts';
 import { driftBindings } from './drift.ts';
 import { isTimelineOffered, timelineBindings } from './timeline.ts';
 
-/** Keys that only one view has. */
 const ownBindings: Readonly<Partial<Record<ViewName, readonly Binding[]>>> = {
   doctor: doctorBindings,
   timeline: timelineBindings,
@@ -23,13 +22,12 @@ const ownBindings: Readonly<Partial<Record<ViewName, readonly Binding[]>>> = {
   contexts: contextsBindings,
 };
 
-/** When the footer offers the key of a view although it is not urgent. */
+/** The footer offers a view's key while this condition holds, even if the view is not urgent. */
 const offered: Readonly<Partial<Record<ViewName, (screen: Screen) => boolean>>> = {
   doctor: () => true,
   timeline: isTimelineOffered,
 };
 
-/** Opens the page. */
 function opener(name: ViewName): Binding {
   const { title, key, keyName, description, isOfAll, isWanted, yields } = viewOf(name);
   const isUrgent = (screen: Screen): boolean => isWanted?.(screen.cluster()) ?? false;
@@ -47,7 +45,7 @@ function opener(name: ViewName): Binding {
   };
 }
 
-/** The keys that its declaration asks for. */
+/** Creates the keys for the actions, log and filter that the view declares. */
 function declaredBindings(name: ViewName): readonly Binding[] {
   const { actions, log, tab, filter } = viewOf(name);
   const places: readonly Focus[] = tab ? [name, pageOfTab(tab)] : [name];
@@ -96,7 +94,7 @@ function declaredBindings(name: ViewName): readonly Binding[] {
   ];
 }
 
-/** The keys of every view, unless one has something better for them. */
+/** Every view has these keys, unless it binds them to something else. */
 const commonBindings = (name: ViewName): readonly Binding[] => [
   {
     name: 'copy',

@@ -14,7 +14,7 @@ const wantedOf = ({ paths, wishes }: KubeconfigView): KubeconfigWanted => ({
   typed: paths[wishes.way],
 });
 
-/** Takes these settings, and plans what they change. */
+/** Applies the settings, and plans their effect on the file again. */
 export function changeKubeconfigView(screen: Screen, change: Partial<KubeconfigView>): void {
   const view = { ...screen.view.getState().kubeconfig, written: null, problem: null, ...change };
   screen.view.setState({ kubeconfig: view });
@@ -30,7 +30,7 @@ function currentText(screen: Screen): string {
   return currentAfter === currentBefore ? `${currentAfter}, unchanged` : `changes to ${currentAfter}`;
 }
 
-/** Why it stays the current context; null if that can be changed. */
+/** Returns the reason why this context must be the current one, or null if the user can choose. */
 function whyNoOther(screen: Screen): string | null {
   const plan = screen.everyday.files.kubeconfig.getState().look?.plan;
   const isForced = plan?.currentBefore === null && plan.currentAfter !== null;
@@ -38,7 +38,7 @@ function whyNoOther(screen: Screen): string | null {
   return isForced && !makesCurrent ? 'the only context in a file is always the current one' : null;
 }
 
-/** Its name in the file, and the one that the field starts with. */
+/** Returns the context name to display, and the initial text of its edit field. */
 function contextNames(screen: Screen): { readonly value: string; readonly text: string } {
   const { contextName, overwrites } = screen.view.getState().kubeconfig.wishes;
   const { offered, look: found } = screen.everyday.files.kubeconfig.getState();
@@ -71,7 +71,7 @@ export function settingsOf(screen: Screen): readonly ChoiceRow<Partial<Kubeconfi
       typed: {
         text: paths[way],
         refuses: (text) => (text === '' ? 'type a path' : null),
-        // A different file needs a new decision.
+        // The decision to overwrite does not carry over to a different file.
         take: (text) => ({ paths: { ...paths, [way]: text }, ...wish({ overwrites: false }) }),
       },
     },
@@ -110,7 +110,6 @@ export function settingAtCursor(screen: Screen): ChoiceRow<Partial<KubeconfigVie
   return settings.find(({ key }) => key === cursor) ?? settings[0];
 }
 
-/** Why the kubeconfig is not available; null if it is. */
 export function whyNoKubeconfig(screen: Screen): string | null {
   const state = screen.cluster();
   return state.nodes.ids.length === 0 ? 'no nodes found yet' : whyNotAllowed(state, 'kubeconfig');
@@ -124,7 +123,6 @@ export function openKubeconfigPage(screen: Screen): void {
   kubeconfig.open(wantedOf(view));
 }
 
-/** Why the kubeconfig cannot be written; null if it can. */
 export function whyNoWrite(screen: Screen): string | null {
   const { isReading, failure, look: found } = screen.everyday.files.kubeconfig.getState();
   if (isReading) return 'still loading';
@@ -137,7 +135,7 @@ export async function writeKubeconfigNow(screen: Screen): Promise<void> {
   const { kubeconfig } = screen.everyday.files;
   const { offered } = kubeconfig.getState();
   const result = await kubeconfig.write();
-  // If the page was closed in the meantime, still report the result.
+  // The result is reported even if the page was closed in the meantime.
   const isOpen = screen.view.getState().pages.includes('kubeconfig');
   if ('problem' in result) {
     if (isOpen) changeKubeconfigView(screen, { problem: result.problem });
@@ -152,7 +150,7 @@ export async function writeKubeconfigNow(screen: Screen): Promise<void> {
   } else screen.tell(sanitizeLine(written[0] ?? ''));
 }
 
-/** Writes the kubeconfig, after a confirmation if it replaces something. */
+/** Asks for confirmation only if an entry would be replaced. */
 export function writeKubeconfig(screen: Screen): void {
   const { look: found } = screen.everyday.files.kubeconfig.getState();
   if (found?.plan?.replaces) openPageField(screen, 'kubeconfig', 'confirm');

@@ -25,7 +25,6 @@ import {
 
 export const valueAtCursor = (screen: Screen): string => settingAtCursor(screen)?.value ?? '';
 
-/** The state in one or two words, with its style. */
 function standing(
   { isReading, failure, look }: KubeconfigState,
   isWritten: boolean,
@@ -130,7 +129,7 @@ const replaceField = confirmField('kubeconfig', {
   confirmed: (screen) => void writeKubeconfigNow(screen),
 });
 
-/** The cluster's kubeconfig: where to write it, and what that changes. */
+/** This page chooses where to write the cluster's kubeconfig, and shows what that changes. */
 export const kubeconfigPage: PageDefinition = {
   content,
   field: fieldByKind(

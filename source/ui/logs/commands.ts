@@ -16,27 +16,26 @@ export function changeLog(screen: Screen, change: Partial<LogView>): void {
 
 const logOf = (screen: Screen): LogView => screen.view.getState().log;
 
-/** Pauses with the cursor on this line. */
+/** Pauses the log with the cursor on this line. */
 export function goTo(screen: Screen, place: LinePlace): void {
   const log = logOf(screen);
   changeLog(screen, { pause: screen.reader.pausedAt(log, screen.logSize(), place) });
 }
 
-/** While the log follows, keys for a line act on the newest one: it is paused with the cursor there. */
+/** While the log is following, keys for a line act on the newest one, so the log is paused there first. */
 export function pauseAtNewest(screen: Screen): void {
   const log = logOf(screen);
   if (!log.pause) changeLog(screen, { pause: screen.reader.atEnd(log, screen.logSize()) });
 }
 
-/** Why there is no line that keys could act on; null if there is one. */
 export function whyNoLine(screen: Screen): string | null {
   return screen.reader.lines(logOf(screen)).before(null, 1).length > 0 ? null : 'no lines here yet';
 }
 
-/** Jumps to the next match below or above. Lines that are not scanned yet may contain more. */
+/** Jumps to the next match below or above. Lines that have not been scanned yet may contain more. */
 export function goToHit(screen: Screen, direction: 1 | -1): void {
   const log = logOf(screen);
-  // There is nothing below the newest line.
+  // While following, the search goes up, because there is nothing below the newest line.
   const way = log.pause ? direction : -1;
   const hit = screen.reader.nextHit(log, screen.reader.cursor(log), way);
   if (hit) {
@@ -46,7 +45,6 @@ export function goToHit(screen: Screen, direction: 1 | -1): void {
   screen.tell(whyNoHit(screen, way));
 }
 
-/** Why there is no further match in this direction. */
 export function whyNoHit(screen: Screen, way: 1 | -1): string {
   const log = logOf(screen);
   const { count, progress } = screen.reader.hits(log) ?? { count: 0, progress: 1 };
@@ -57,7 +55,7 @@ export function whyNoHit(screen: Screen, way: 1 | -1): string {
   return `${where} matches ${log.search}`;
 }
 
-/** The next minimum level. After the last one, all lines are shown again. */
+/** After the highest minimum level, the cycle returns to showing all lines. */
 const nextLevels: Readonly<Record<Level, Level>> = { 0: 2, 1: 2, 2: 3, 3: 4, 4: 0, 5: 0 };
 
 export function cycleLevel(screen: Screen): void {
@@ -82,7 +80,6 @@ export function toggleWrap(screen: Screen): void {
 
 const shiftStep = 20;
 
-/** Why the lines cannot scroll further right; null if they can. */
 export function whyNoShift(screen: Screen): string | null {
   const log = logOf(screen);
   const { places } = screen.reader.page(log, screen.logSize());
@@ -100,12 +97,11 @@ export function shiftLines(screen: Screen, direction: 1 | -1): void {
   changeLog(screen, { shift: Math.max(0, shift + direction * shiftStep) });
 }
 
-/** Follows the log again. For different logs, the old position is dropped. */
 export function followAgain(screen: Screen): void {
   changeLog(screen, { pause: null, rangeFrom: null });
 }
 
-/** Shows all parts of the selected line, and keeps showing that line. */
+/** The cursor is pinned, so that the details page keeps showing the same line. */
 export function openLine(screen: Screen): void {
   const log = logOf(screen);
   const cursor = screen.reader.cursor(log);
@@ -120,7 +116,6 @@ export function toggleMark(screen: Screen): void {
   if (cursor) changeLog(screen, { marks: toggled(keptMarks(screen.reader.archive, log), cursor) });
 }
 
-/** Why there is no mark to jump to; null if there is one. */
 export function whyNoMark(screen: Screen): string | null {
   return keptMarks(screen.reader.archive, logOf(screen)).length > 0
     ? null
@@ -137,7 +132,7 @@ export function toggleRange(screen: Screen): void {
   changeLog(screen, { rangeFrom: log.rangeFrom ? null : screen.reader.cursor(log) });
 }
 
-/** Clears one thing: selection, search, filter or marks. False if there is nothing to clear. */
+/** Clears the first of selection, search, filter and marks that is set. Returns false if none is set. */
 export function stepBack(screen: Screen): boolean {
   const { rangeFrom, search, filter, level } = logOf(screen);
   if (rangeFrom) changeLog(screen, { rangeFrom: null });
@@ -148,7 +143,7 @@ export function stepBack(screen: Screen): boolean {
   return true;
 }
 
-/** The original text of a line for copying and saving, with the log's name if there are several logs. */
+/** The exporter returns a line's original text, prefixed with the log's name if several logs are shown. */
 function createTaker(screen: Screen): (place: LinePlace) => string {
   const { sources } = screen.log();
   const prefixes = new Map(
@@ -169,12 +164,15 @@ function* textsOf(screen: Screen, places: Iterable<LinePlace>): Generator<string
   for (const place of places) yield take(place);
 }
 
-/** True if lines are selected or marked: then only these are copied or saved. */
+/** If this is true, only the selected or marked lines are copied or saved. */
 export function hasChosen(screen: Screen): boolean {
   return logOf(screen).rangeFrom !== null || whyNoMark(screen) === null;
 }
 
-/** The selected lines, otherwise the marked ones, otherwise all that pass the filter; or every line that is kept. */
+/**
+ * Yields all retained lines if `shouldSaveAll` is set. Otherwise it yields the selected lines, or else the marked ones,
+ * or else all that pass the filter.
+ */
 export async function* linesToTake(screen: Screen, everything: boolean): AsyncGenerator<string> {
   const { reader } = screen;
   const log = logOf(screen);
@@ -183,12 +181,11 @@ export async function* linesToTake(screen: Screen, everything: boolean): AsyncGe
   else yield* textsOf(screen, linePlacesIn(await reader.allLines(log)));
 }
 
-/** Why nothing can be copied; null if something can. */
 export function whyNoCopy(screen: Screen): string | null {
   return whyNoMark(screen) === null ? null : whyNoLine(screen);
 }
 
-/** All lines are in memory at once, and clipboards have a limit. */
+/** Copying holds all lines in memory at once, and clipboards have a size limit. */
 const mostCopied = 100_000;
 
 export async function copyLines(screen: Screen): Promise<void> {
@@ -211,7 +208,7 @@ export async function copyCursorLine(screen: Screen): Promise<void> {
   if (cursor) screen.tell(await screen.takeAway.copy(`${createTaker(screen)(cursor)}\n`));
 }
 
-/** On the page of a single line, shows the next or previous line. */
+/** Shows the next or previous line on the line details page. */
 export function stepLine(screen: Screen, direction: 1 | -1): void {
   const log = logOf(screen);
   const cursor = screen.reader.cursor(log);
@@ -226,7 +223,7 @@ export function stepLine(screen: Screen, direction: 1 | -1): void {
   screen.view.setState({ dialogTop: 0 });
 }
 
-/** E.g. "ryzen kubelet" or "3 logs", for file names. */
+/** Returns a title for file names, such as "ryzen kubelet" or "3 logs". */
 export function takenTitle(screen: Screen): string {
   const sources = screen.log().sources.map(({ source }) => source);
   const [first] = sources;
@@ -234,7 +231,7 @@ export function takenTitle(screen: Screen): string {
   return `${sources.length} logs`;
 }
 
-/** Opens the lines that pass the filter in a program, at the selected line, or at the last one while following. */
+/** Opens the filtered lines in a pager or editor, at the selected line or, while following, at the last one. */
 export async function openLines(screen: Screen, program: 'pager' | 'editor'): Promise<void> {
   const { reader } = screen;
   const log = logOf(screen);

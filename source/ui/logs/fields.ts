@@ -15,20 +15,19 @@ function firstText(screen: Screen, kind: LogFieldKind): string {
 }
 
 export function openField(screen: Screen, kind: LogFieldKind): void {
-  // Every search and filter is typed here.
+  // Every search and filter pattern is typed into this field, so this runs before any is compiled.
   limitBacktracking();
   const { search, filter, pause } = screen.view.getState().log;
   const state = textField(firstText(screen, kind));
   changeLog(screen, { field: { kind, state, before: { search, filter, pause }, problem: null } });
 }
 
-/** What is wrong with the text so far; null if nothing is. */
 function problemOf(kind: LogFieldKind, text: string): string | null {
   const read = kind === 'search' ? readPattern(text) : kind === 'filter' ? readFilter(text) : null;
   return read !== null && 'problem' in read ? read.problem : null;
 }
 
-/** Search and filter apply while typing. Invalid text changes nothing. */
+/** A search or filter applies while the user types. Invalid text changes nothing. */
 function applyText(screen: Screen, field: LogField): void {
   const { state } = field;
   const problem = problemOf(field.kind, state.text);
@@ -42,8 +41,8 @@ function applyText(screen: Screen, field: LogField): void {
 }
 
 /**
- * Jumps to the nearest match above the starting point, or to the newest one if the log was following. With many lines it may
- * be found only after Enter.
+ * Jumps to the nearest match above the starting point, or to the newest one if the log was following. In a long log,
+ * the match may only be found after the user has pressed Enter.
  */
 export function seekTyped(screen: Screen): void {
   const { log } = screen.view.getState();
@@ -51,14 +50,14 @@ export function seekTyped(screen: Screen): void {
   if (!seeking || pause !== seeking.pause) return;
   const hit = screen.reader.nextHit(log, pause?.cursor ?? null, -1);
   if (hit) goTo(screen, hit);
-  // While it is typed, a new line may still match.
+  // The search stays pending while the field is open, because a new line may still match.
   else if (field === null && screen.reader.hits(log)?.progress === 1) {
     changeLog(screen, { seeking: null });
     screen.tell(whyNoHit(screen, -1));
   }
 }
 
-/** Returns the error, or null on success. */
+/** Returns the error message, or null on success. */
 async function save(screen: Screen, path: string, everything: boolean): Promise<string | null> {
   const result = await screen.takeAway.save(path, linesToTake(screen, everything));
   if ('problem' in result) return result.problem;
@@ -66,7 +65,7 @@ async function save(screen: Screen, path: string, everything: boolean): Promise<
   return null;
 }
 
-/** E.g. "2026-11-23 04:20:31" in local time. */
+/** Returns a text such as "2026-11-23 04:20:31". */
 function momentText(time: number): string {
   return dateTimeText(time, 'local').slice(0, 'YYYY-MM-DD HH:MM:SS'.length);
 }
@@ -76,7 +75,7 @@ function goToTime(screen: Screen, text: string): string | null {
   return typeof time === 'number' ? goToMoment(screen, time) : time.problem;
 }
 
-/** Pauses at the first line at or after this time. Returns why it cannot, or null. */
+/** Pauses at the first line at or after this time. Returns an error message, or null on success. */
 export function goToMoment(screen: Screen, time: number): string | null {
   const place = screen.reader.lineAt(screen.view.getState().log, time);
   if (!place) return `no lines since ${momentText(time)}`;
@@ -115,10 +114,10 @@ const fieldLabels: Readonly<Record<LogFieldKind, string>> = {
   'save everything': ' save all lines',
 };
 
-/** Longer folders are shown by their end. */
+/** Only the end of a longer folder path is shown. */
 const mostFolder = 14;
 
-/** Says where the file will be, unless the typed path says so itself, or the room is for what went wrong. */
+/** A save label names the folder, unless the typed path has its own or an error message needs the space. */
 function label({ takeAway }: Screen, { kind, state, problem }: LogField): string {
   const words = fieldLabels[kind];
   if (!kind.startsWith('save')) return words;
@@ -137,7 +136,6 @@ const fieldHints: Readonly<Record<LogFieldKind, string>> = {
   'save everything': '',
 };
 
-/** The text field of the logs. */
 export const logField: FieldDefinition<LogField> = {
   label,
   hint: ({ kind }) => fieldHints[kind],

@@ -9,20 +9,20 @@ import type { LogView } from '../core/log-view.ts';
 import { type Body, bodyOf, wrappedHeight } from './line-rows.ts';
 import { mostOfSource, type SourceName } from './source-names.ts';
 
-/** The layout of log lines, in columns. */
+/** Widths are in terminal columns. */
 export interface LogFormat {
   readonly rows: number;
   readonly columns: number;
-  /** Width of the time; 0 if there is no space for it. */
+  /** This is 0 if there is no space for the time. */
   readonly timeWidth: number;
-  /** Width of the log's name; 0 if there is only one log. */
+  /** The width of the log's name, or 0 if only one log is shown. */
   readonly sourceWidth: number;
   readonly bodyWidth: number;
   readonly names: ReadonlyMap<string, SourceName>;
   readonly view: LogView;
-  /** The time to calculate ages from, in ms since the epoch. */
+  /** The time from which ages are calculated, in ms since the epoch. */
   readonly clock: number;
-  /** Changes whenever the number of rows per line may change. */
+  /** This changes whenever the number of rows per line may change. */
   readonly key: string;
 }
 
@@ -30,7 +30,7 @@ const signWidth = 1;
 const levelWidth = 2;
 const gap = 1;
 const narrow = { withoutTime: 50, withoutMilliseconds: 110 };
-/** "04:58:06" and "04:58:06.551". */
+/** These fit "04:58:06" and "04:58:06.551". */
 const timeWidths = { short: 8, long: 12 };
 /** A line of 64 KiB must not fill more than the screen. */
 export const mostWrapped = 200;
@@ -41,8 +41,8 @@ function timeWidthOf(columns: number): number {
 }
 
 /**
- * @param names - names of the visible logs by `sourceKey`
- * @param size - space for log lines, without title and error
+ * @param names - the names of the visible logs, by `sourceKey`
+ * @param size - the space for log lines, without the title and the error line
  */
 export function formatOf(
   view: LogView,
@@ -74,14 +74,14 @@ export function bodyAt(place: LinePlace, { view }: LogFormat): Body {
   return bodyOf(line.text, line, view.raw);
 }
 
-/** Number of rows per line, valid as long as the format does not change. */
+/** The returned function gives a line's height in rows, and is valid until the layout changes. */
 export function heightsOf(format: LogFormat): (place: LinePlace) => number {
   if (!format.view.wrap) return () => 1;
   const most = Math.min(mostWrapped, format.rows);
   return (place) => (place.ring.mark(place.line) ? 1 : wrappedHeight(bodyAt(place, format), format.bodyWidth, most));
 }
 
-/** Time, level and log name before the text of a line, each in its own column. */
+/** The time, level and log name that precede a line's text, each padded to its column. */
 export interface LineHead {
   readonly time: string;
   readonly level: string;
@@ -114,12 +114,12 @@ export function headOf({ ring }: LinePlace, line: LogLine, format: LogFormat): L
   };
 }
 
-/** E.g. "04:20:31" in local time. */
+/** Returns the local time, such as "04:20:31". */
 function secondText(time: number): string {
   return new Date(time).toLocaleTimeString('en-GB');
 }
 
-/** The text of a mark in one line, most important part first, because the end may be cut off. */
+/** The most important part comes first, because the end of the line may be cut off. */
 export function markText(mark: LogMark, nodeName: string): string {
   const span = `${secondText(mark.from)} to ${secondText(mark.to)}`;
   switch (mark.kind) {

@@ -2,7 +2,7 @@ import type { LogLine } from '../../domain/logs/line.ts';
 import { graphemes, sliceColumns } from '../../text/width.ts';
 import type { Range } from '../core/log-view.ts';
 
-/** The kind of a piece decides its style. */
+/** A span's kind determines its style. */
 export type PieceKind = 'message' | 'rest' | 'hit' | 'sign';
 
 export interface LogPiece {
@@ -10,19 +10,19 @@ export interface LogPiece {
   readonly kind: PieceKind;
 }
 
-/** One row on the screen, as pieces of a line. */
+/** The spans of one screen row. */
 export type PieceRow = readonly LogPiece[];
 
-/** The text of a line after time, level and log name. */
+/** The text of a line after its time, level and log name. */
 export interface Body {
   readonly text: string;
-  /** Where the message ends and the dimmed part starts. */
+  /** The offset at which the message ends and the dimmed part starts. */
   readonly messageEnd: number;
 }
 
 const betweenParts = '  ';
 
-/** Message and rest; `raw`: the original line. */
+/** Joins the message and the remaining fields. With `raw`, the original line is used instead. */
 export function bodyOf(text: string, { message, rest }: LogLine, raw: boolean): Body {
   if (raw) return { text, messageEnd: text.length };
   if (rest === '') return { text: message, messageEnd: message.length };
@@ -30,7 +30,6 @@ export function bodyOf(text: string, { message, rest }: LogLine, raw: boolean): 
   return { text: first + rest, messageEnd: first.length };
 }
 
-/** Grapheme boundaries in [from, to). */
 function boundsOf(text: string, { from, to }: Range): readonly number[] {
   const bounds = [from];
   for (const character of graphemes(text.slice(from, to))) bounds.push((bounds.at(-1) ?? from) + character.length);
@@ -38,8 +37,8 @@ function boundsOf(text: string, { from, to }: Range): readonly number[] {
 }
 
 /**
- * The matches within [from, to). Never splits a letter from its combining mark, because a terminal would show two
- * characters.
+ * Matches are widened to whole graphemes, because a terminal would draw a letter that is split from its combining mark
+ * as two characters.
  */
 function hitsWithin(text: string, row: Range, hits: readonly Range[]): readonly Range[] {
   const own = hits.filter(({ from, to }) => from < row.to && to > row.from);
@@ -52,7 +51,7 @@ function hitsWithin(text: string, row: Range, hits: readonly Range[]): readonly 
   }));
 }
 
-/** Splits [from, to) of the body where its kind changes. */
+/** Splits this range of the body wherever the span kind changes. */
 function piecesOf({ text, messageEnd }: Body, { from, to }: Range, hits: readonly Range[]): LogPiece[] {
   const pieces: LogPiece[] = [];
   const push = (start: number, end: number, isHit: boolean): void => {
@@ -80,9 +79,7 @@ function piecesOf({ text, messageEnd }: Body, { from, to }: Range, hits: readonl
 
 const cutSign: LogPiece = { text: '…', kind: 'sign' };
 
-/**
- * One row with the visible part of the body, and a sign where text is cut off. With a width of one, only the sign fits.
- */
+/** Returns the visible part of the body, with `…` where text is cut off. At width 1, only the `…` fits. */
 export function cutRow(body: Body, hits: readonly Range[], shift: number, columns: number): PieceRow {
   if (columns <= 1) return columns === 1 && body.text !== '' ? [cutSign] : [];
   const signLeft = shift > 0 && body.text !== '';
@@ -100,20 +97,20 @@ export function cutRow(body: Body, hits: readonly Range[], shift: number, column
   ];
 }
 
-/** Where a row of at most `fits` characters ends: after a blank in its last third, if there is one. */
+/** A row of at most `fits` characters ends after a blank in its last third, if there is one. */
 function rowEnd(text: string, fits: number): number {
   if (text[fits] === ' ') return fits;
   const blank = text.lastIndexOf(' ', fits - 1);
   return blank >= (fits * 2) / 3 ? blank + 1 : fits;
 }
 
-/** Wraps the body into at most `most` rows. A sign shows if there is more. */
+/** Wraps the body into at most `maxRows` rows, and ends it with `…` if there is more. */
 export function wrapRows(body: Body, hits: readonly Range[], columns: number, most: number): readonly PieceRow[] {
   const width = Math.max(2, columns);
   const rows: PieceRow[] = [];
   let from = 0;
   while (rows.length < most && (from < body.text.length || rows.length === 0)) {
-    // Only measure text that can fit into a row. Graphemes are rarely longer than this.
+    // Only text that could fit into a row is measured. Graphemes are rarely longer than 16 code units.
     const ahead = body.text.slice(from, from + width * 16);
     const { to } = sliceColumns(ahead, 0, width);
     const fits = Math.max(to, Math.min(1, ahead.length));
@@ -127,7 +124,6 @@ export function wrapRows(body: Body, hits: readonly Range[], columns: number, mo
   return [...rows.slice(0, -1), [...piecesOf(body, { from: start, to: start + to }, hits), cutSign]];
 }
 
-/** The number of rows that `wrapRows` returns. */
 export function wrappedHeight({ text }: Body, columns: number, most: number): number {
   if (text.length <= columns && !/[^\x20-\x7e]/.test(text)) return 1;
   return wrapRows({ text, messageEnd: text.length }, [], columns, most).length;

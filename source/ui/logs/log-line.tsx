@@ -12,7 +12,7 @@ import { logLineAt, markText } from './format.ts';
 
 const labelWidth = 10;
 
-/** E.g. "2026-11-23 05:58:06.551 local time (2026-11-23T04:58:06.551Z)". */
+/** Returns a text such as "2026-11-23 05:58:06.551 local time (2026-11-23T04:58:06.551Z)". */
 function fullTime(time: number): string {
   return `${dateTimeText(time, 'local')} local time (${new Date(time).toISOString()})`;
 }
@@ -35,7 +35,7 @@ const block = (heading: string, text: string, columns: number, split = (all: str
           .map((line) => lineOf(`   ${line}`)),
       ];
 
-/** Splits before each `key=` that is not in quotes, and before the caller. */
+/** Splits before each `key=` that is not in quotes, and before the Go caller (`file.go:123`). */
 export function eachField(text: string): string[] {
   const fields: string[] = [];
   for (const [word] of text.matchAll(/\s*(?:"(?:\\.|[^"\\])*"?|[^\s"])+|\s+/g)) {
@@ -65,7 +65,7 @@ function linesOf(place: LinePlace, nodeName: string, columns: number): readonly 
   ];
 }
 
-/** The full selected line, as lines that fit the terminal; empty without a cursor. */
+/** Returns no lines if no log line is selected. */
 export function logLineLines(screen: Screen, columns: number): readonly Line[] {
   const { pause } = screen.view.getState().log;
   if (!pause) return [];

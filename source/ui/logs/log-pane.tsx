@@ -24,7 +24,6 @@ interface LinesProps {
   readonly focused: boolean;
 }
 
-/** The visible rows of the visible lines. */
 function Lines({ page, format, view, focused }: LinesProps): ReactElement {
   const reader = useReader();
   const nodeNames = useCluster(selectNodeNames);
@@ -48,17 +47,17 @@ function Lines({ page, format, view, focused }: LinesProps): ReactElement {
     pane: 'log',
     spotAt(line) {
       const at = rows[line];
-      // The first click only gives the log the keys, because a selected line stops it from following.
+      // The first click only focuses the log, because selecting a line would stop it from following.
       if (!at || !focused) return null;
       return { press: at.isCursor ? 'enter' : (screen) => goTo(screen, at.place) };
     },
-    // Scrolls at once, wherever the cursor is.
+    // The view scrolls immediately, wherever the cursor is.
     notch: (direction) => notchOfText(direction) + (direction === 1 ? last - cursor : -cursor),
   });
   return (
     <Box ref={area} flexDirection="column" flexGrow={1} overflow="hidden">
       {rows.slice(0, format.rows).map(({ place: _place, ...row }, index) => (
-        // By place: a new line then changes texts, instead of taking every line down and putting it up again.
+        // Rows are keyed by position, so that a new line only changes texts instead of remounting every row.
         // biome-ignore lint/suspicious/noArrayIndexKey: see above.
         <LogRow key={index} {...row} columns={format.columns} focused={focused} />
       ))}
@@ -66,7 +65,7 @@ function Lines({ page, format, view, focused }: LinesProps): ReactElement {
   );
 }
 
-/** A component of its own, so that a log with lines is not drawn again when its node changes. */
+/** This is a separate component, so that a log with lines does not re-render when its node changes. */
 function NoLog({ columns, rows }: Omit<PaneProps, 'focused'>): ReactElement {
   const node = useSelectedNode();
   const texts = [noLogText(node), node && stepOfSilence(node)].filter((text) => typeof text === 'string');
@@ -74,15 +73,15 @@ function NoLog({ columns, rows }: Omit<PaneProps, 'focused'>): ReactElement {
   return <PaneLines lines={lines.slice(0, rows)} columns={columns} />;
 }
 
-/** Minimum number of rows for the title and for the error line. */
+/** The pane needs this many rows to show its title, and its error line. */
 const least = { withTitle: 2, withTrouble: 3 };
 
 interface LogPaneProps extends PaneProps {
-  /** The column of the line between the two panes above it. */
+  /** The column of the divider between the two panes above this one. */
   readonly joint?: number | undefined;
 }
 
-/** The chosen logs: the newest lines, unless scrolled up. */
+/** Shows the newest lines of the chosen logs, unless the user has scrolled up. */
 export const LogPane = memo(function LogPane({ columns, rows, focused, joint }: LogPaneProps): ReactElement {
   const reader = useReader();
   const log = useLog();

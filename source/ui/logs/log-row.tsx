@@ -12,12 +12,11 @@ import type { Tone } from '../text/lines.ts';
 import { headOf, type LineHead, type LogFormat, logLineAt, markText, mostWrapped } from './format.ts';
 import { bodyOf, cutRow, type LogPiece, type PieceRow, wrapRows } from './line-rows.ts';
 
-/** A line prepared for the screen. */
 interface DrawnLine {
   readonly head: LineHead;
   readonly level: Level;
   readonly rows: readonly PieceRow[];
-  /** True if it matches the search. */
+  /** This is true if the line matches the search. */
   readonly isHit: boolean;
 }
 
@@ -28,21 +27,21 @@ interface DrawnMark {
 
 export type Drawn = DrawnLine | DrawnMark;
 
-/** Draws the lines of a page. Returns the same object for an unchanged line, so that it does not re-render. */
+/** Renders a page's lines. An unchanged line gives the same object, so that React does not re-render it. */
 type Drawer = (places: readonly LinePlace[], format: LogFormat) => readonly Drawn[];
 
-/** A drawn line with its mark, because the mark can change later. */
+/** The mark is stored with the rendered line, because a line's mark can change later. */
 interface Kept {
   readonly mark: LogMark | null;
   readonly drawn: Drawn;
 }
 
-/** By ring, not by log: a reopened log gets a new ring with new line numbers. */
+/** This is keyed by ring rather than by log, because a reopened log gets a new ring with new line numbers. */
 type Page = Map<LogRing, Map<number, Kept>>;
 
-/** @param nodeNames - returns the name of a node for its address */
+/** `nodeNames` returns the name of the node at an address. */
 export function createDrawer(reader: LogReader, nodeNames: (address: string) => string): Drawer {
-  /** Only for the last page, because lines can be long. */
+  /** Only the last page is cached, because lines can be long. */
   let kept: Page = new Map();
   let keptFor = '';
 
@@ -52,7 +51,7 @@ export function createDrawer(reader: LogReader, nodeNames: (address: string) => 
       const { source } = place.ring;
       const text = markText(mark, nodeNames(source.address));
       const whose = sourceWidth === 0 ? '' : (names.get(sourceKey(source))?.text ?? '');
-      // Do not repeat the node's name if the text already starts with it.
+      // The node's name is not repeated if the text already starts with it.
       return { mark: whose === '' || text.startsWith(whose) ? text : `${whose}: ${text}` };
     }
     const line = logLineAt(place);
@@ -70,7 +69,7 @@ export function createDrawer(reader: LogReader, nodeNames: (address: string) => 
 
   return (places, format) => {
     const { view, key, timeWidth, sourceWidth, clock } = format;
-    // Ages change with the clock. Times only change at the end of a day, and may then update a little later.
+    // Ages change with the clock. Absolute times only change at the end of a day, and may then update a bit late.
     const times = view.times === 'relative' ? clock : view.times;
     const names = [...format.names.values()].map(({ text }) => text).join(' ');
     const all = [key, timeWidth, sourceWidth, times, view.shift, view.search, names].join('\n');
@@ -89,7 +88,7 @@ export function createDrawer(reader: LogReader, nodeNames: (address: string) => 
   };
 }
 
-/** States of a line. One sign before it shows them, also without colours. */
+/** One glyph before the line shows these states, so they are visible even without colours. */
 interface LineSigns {
   readonly isCursor: boolean;
   readonly isChosen: boolean;
@@ -98,10 +97,10 @@ interface LineSigns {
 
 interface LogRowProps extends LineSigns {
   readonly drawn: Drawn;
-  /** Which of the line's rows this is. */
+  /** The index of this row within its wrapped line. */
   readonly row: number;
   readonly columns: number;
-  /** Whether the log has the keys. */
+  /** Whether the log has the focus. */
   readonly focused: boolean;
 }
 
@@ -142,7 +141,7 @@ function pieceKey(row: PieceRow, index: number): string {
   return `${index} ${row[index]?.kind}`;
 }
 
-/** One screen row of a line. Only re-renders if something in it changes. */
+/** Shows one screen row of a log line, and re-renders only if that row changes. */
 export const LogRow = memo(function LogRow({ drawn, row, columns, focused, ...signs }: LogRowProps): ReactElement {
   const sign = row === 0 ? signOf(signs, drawn) : signs.isChosen ? '┃' : ' ';
   if ('mark' in drawn) {

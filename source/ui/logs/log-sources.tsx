@@ -22,10 +22,10 @@ export interface LogSourcesProps {
 const leastName = 24;
 const usualName = 33;
 const widestName = 64;
-/** Fits "control-plane-1, not running". */
+/** This fits "control-plane-1, not running". */
 const placeWidth = 30;
 
-/** The nodes start in one column, which moves to the right for the long names of containers. */
+/** Node names are aligned in one column, which moves right to make space for long container names. */
 function nameWidthOf(choices: readonly LogChoice[], columns: number): number {
   const longest = choices.reduce((most, { name }) => Math.max(most, name.length), 0);
   return Math.max(usualName, Math.min(longest, widestName, columns - placeWidth));
@@ -38,16 +38,16 @@ function boxOf(one: LogChoice, chosen: ReadonlySet<string>): string {
   return boxes[chosenPart(one, chosen)];
 }
 
-/** E.g. "all logs   ryzen (14 logs)". A long name is cut in the middle, so that its node stays visible. */
+/** Shows e.g. "all logs ryzen (14 logs)". A long name is cut in the middle, so that its node stays visible. */
 function labelOf({ name, place, sources }: LogChoice, nameWidth: number, columns: number): Line {
-  // "12 nodes" needs no "12 logs".
+  // The count is omitted if it would only repeat the number in a label like "12 nodes".
   const count = sources.length > 1 && Number.parseInt(place, 10) !== sources.length ? ` (${sources.length} logs)` : '';
   const rest = place === '' ? '' : `  ${place}${count}`;
   const room = Math.min(nameWidth, Math.max(leastName, columns - displayWidth(rest)));
   return [piece(clipMiddle(name, room).padEnd(room)), piece(rest, 'dim')];
 }
 
-/** The parts that fit on a page with this many lines. The field and one line of the list come first. */
+/** Decides what fits into this many rows. The field and one line of the list take priority. */
 function partsOf(rows: number): {
   readonly hasTitle: boolean;
   readonly hasPart: boolean;
@@ -58,10 +58,10 @@ function partsOf(rows: number): {
   return { hasTitle, hasPart, list: Math.max(1, rows - 1 - Number(hasTitle) - Number(hasPart)) };
 }
 
-/** The page for choosing logs: type to search, Space or Tab to mark several, Enter to show them. */
+/** On this page the user types to search the logs, marks several with Space or Tab, and shows them with Enter. */
 export function LogSources({ screen, columns, rows, colours }: LogSourcesProps): ReactElement {
   const picker = useView((view) => view.picker);
-  // Subscribing to the nodes covers the choices, too.
+  // The choices are derived from the nodes, so this subscription covers them too.
   useCluster((state) => state.nodes);
   const choices = screen.choices();
   const previousTop = useRef(0);

@@ -4,15 +4,15 @@ import { type Selection, select } from '../../domain/logs/selection.ts';
 import { hasRequests } from '../../domain/logs/source.ts';
 import type { LogView } from '../core/log-view.ts';
 
-/** Scans lines for the filter and the search, one time slice after another. */
+/** Scans lines for the filter and the search, one time slice at a time. */
 export interface Looker {
-  /** Lines that pass filter and level; null if neither is set, and no request is hidden. */
+  /** Returns the lines that pass the filter and level, or null if neither is set and no requests are hidden. */
   passed(view: LogView): Selection | null;
-  /** Whether requests that machined has served are hidden. */
+  /** Returns whether the log lines about requests served by machined are hidden. */
   hidesRequests(view: LogView): boolean;
-  /** Those of them that match the search; null without a search. */
+  /** Returns the filtered lines that match the search, or null if there is no search. */
   hits(view: LogView): Selection | null;
-  /** Updates both as far as possible within a frame, then continues later. */
+  /** Advances the filter and search scans as far as possible within a frame, and schedules the rest. */
   look(view: LogView): void;
   /** Finishes scanning for the filter, in slices. */
   finish(view: LogView): Promise<void>;
@@ -21,21 +21,20 @@ export interface Looker {
 
 export interface LookerOptions {
   readonly archive: LogArchive;
-  /** In ms; only for measuring durations. */
+  /** Returns a time in ms, which is only used to measure durations. */
   readonly now: () => number;
-  /** Calls back soon, after pending keys and timers; returns a function to cancel that. */
+  /** Calls back soon, after pending keys and timers. Returns a function that cancels the call. */
   readonly later: (callback: () => void) => () => void;
-  /** Called when a search or filter has found more, or is done. */
+  /** This is called when a search or filter has made progress or finished. */
   readonly onLooked: () => void;
 }
 
-/** Short enough to respond to a key within a frame, however many lines there are. In ms. */
+/** A slice is short enough to handle a key within a frame, however many lines there are. */
 const sliceMs = 8;
 
-/** New results are drawn at most this often, in ms. */
 const drawnEveryMs = 60;
 
-/** Caches the last result by key. A rebuilt one replaces it. */
+/** The result is cached until the key changes. */
 function remembering<T>(make: (view: LogView) => T) {
   let known: { readonly key: string; readonly value: T } | null = null;
   return (key: string, view: LogView): T => {
@@ -44,7 +43,7 @@ function remembering<T>(make: (view: LogView) => T) {
   };
 }
 
-/** The pattern typed so far; null if it is empty or invalid. */
+/** Returns null if the search text is empty or invalid. */
 export function patternOf(search: string): Pattern | null {
   const pattern = readPattern(search);
   return pattern === null || 'problem' in pattern ? null : pattern;
@@ -55,7 +54,7 @@ function filterOf(view: LogView): LogFilter {
   const { filter, level, raw, search } = view;
   const read = readFilter(filter);
   const patterns = 'problem' in read ? { include: [], exclude: [] } : read;
-  // Who searches for something may search for a request.
+  // Requests are not hidden during a search or an including filter, as the user may be looking for one.
   const hidesRequests = !raw && search.trim() === '' && patterns.include.length === 0;
   return { ...patterns, level, hidesRequests };
 }
@@ -79,7 +78,7 @@ export function createLooker({ archive, now, later, onLooked }: LookerOptions): 
   const passed = (view: LogView) => filtered(`${hidesRequests(view)} ${view.level} ${view.filter}`, view);
   const hits = (view: LogView) => searched(`${view.level} ${view.filter}\n${view.search}`, view);
 
-  /** Scans for one time slice; true if lines are left. */
+  /** Returns true if lines remain to be scanned. */
   function lookOn(): boolean {
     const end = now() + sliceMs;
     return looking.some((selection) => selection.advance(Math.max(1, end - now()), now));

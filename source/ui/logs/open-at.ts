@@ -15,7 +15,7 @@ import { goToMoment } from './fields.ts';
 export const isEarlierBootShown = (screen: Screen): boolean =>
   screen.log().sources.some(({ source }) => source.kind === 'earlier-boot');
 
-/** Switches between the kernel log of the previous boot and that of the current one, for the nodes whose logs are shown. */
+/** Switches the shown nodes between the kernel log of the previous boot and that of the current one. */
 export function togglePreviousBoot(screen: Screen): void {
   const addresses = new Set(screen.log().sources.map(({ source }) => source.address));
   const logOf = isEarlierBootShown(screen) ? kernelLog : earlierBootLog;
@@ -25,14 +25,14 @@ export function togglePreviousBoot(screen: Screen): void {
 function sourceAt(screen: Screen, address: string, id: string, moment: LogMoment): LogSource {
   const node = screen.cluster().nodes.byId[address];
   const booted = node ? bootedAt(node) : null;
-  // Of earlier boots, only the kernel's log is read.
+  // Only the kernel log is read from earlier boots.
   if (moment.isBeforeBoot || (booted !== null && moment.at < booted)) return earlierBootLog(address, moment);
   const source = id === 'kernel' ? kernelLog(address) : id === 'events' ? eventLog(address) : serviceLog(address, id);
   return { ...source, moment };
 }
 
 const seekMs = 200;
-/** Once lines arrive, those of the past are there after this many looks. */
+/** Attempts count once lines are arriving. All past lines have arrived after this many. */
 const mostLooks = 15;
 
 /** Jumps to the time as soon as its line has arrived, unless the user has moved on. */
@@ -49,10 +49,9 @@ function seek(screen: Screen, source: LogSource, at: number, looks = 0): void {
 }
 
 /**
- * Opens a log of a node on the whole page: at a moment, or at the last lines before the boot that began then. Leaving it
- * returns to the timeline.
- *
- * @param log - `id` is "kernel", "events" or a service
+ * Opens a node's log full screen, either at a given time or at the last lines before the boot that started then.
+ * Leaving the log returns to the timeline.
+ * @param log - its `id` is "kernel", "events" or a service
  */
 export function openLogAt(screen: Screen, address: string, log: LogMoment & { readonly id: string }): void {
   const { id, at, isBeforeBoot } = log;
@@ -64,7 +63,7 @@ export function openLogAt(screen: Screen, address: string, log: LogMoment & { re
     node: { ...node, behindLog: { page: 'timeline' } },
   }));
   followAgain(screen);
-  // A filter from before could hide the lines that matter.
+  // An earlier filter could hide the lines that matter.
   changeLog(screen, { picked: [source], isFull: true, filter: '', level: 0 });
   if (!isBeforeBoot) seek(screen, source, at);
 }

@@ -26,7 +26,7 @@ function servicesOf({ address, facts }: NodeRecord): readonly LogSource[] {
   return services.map(({ id }) => serviceLog(address, id));
 }
 
-/** Each service across several nodes, then kernel and events of all. */
+/** Offers each service across several nodes, followed by the kernel logs and events of all of them. */
 function acrossNodes(nodes: readonly NodeRecord[], all = 'all nodes'): readonly LogChoice[] {
   if (nodes.length < 2) return [];
   const controlPlanes = nodes.filter((node) => roleOfNode(node) === 'controlplane').length;
@@ -69,7 +69,7 @@ function containerChoices(node: NodeRecord, containers: Containers | undefined):
     case 'read':
       if (containers.found.length === 0) return waiting(': none');
       return containers.found.map(({ id, isRunning }) =>
-        // Only a container that has ended needs its hash to be told from the others of that name.
+        // Only a stopped container needs its hash to distinguish it from others with the same name.
         isRunning
           ? choice(`container ${id.replace(/:[0-9a-f]{12}$/, '')}`, name, [containerLog(address, id)])
           : choice(`container ${id}`, `${name}, not running`, [containerLog(address, id)]),
@@ -77,7 +77,7 @@ function containerChoices(node: NodeRecord, containers: Containers | undefined):
   }
 }
 
-/** Containers with the same name, if there are several of them. */
+/** Offers running containers that share a name as one choice. */
 function containersByName(containers: Picker['containers']): readonly LogChoice[] {
   const running = Object.entries(containers).flatMap(([address, one]) =>
     one.state === 'read'
@@ -103,7 +103,7 @@ function ofNode(node: NodeRecord, containers: Containers | undefined): readonly 
 
 export const underCursor = choice('the service under the cursor', '', []);
 
-/** All choices: first those of the marked nodes, then those across all nodes, then node by node, starting with the selected one. */
+/** Lists the marked nodes' choices, then those across all nodes, then each node's, the selected node first. */
 export function logChoicesOf(
   nodes: readonly NodeRecord[],
   selected: string | null,
@@ -125,13 +125,13 @@ export function logChoicesOf(
 
 const searchText = memoize(({ name, place }: LogChoice): string => `${name} · ${place}`.toLowerCase());
 
-/** Choices that contain every typed word. */
+/** Returns the choices that contain every typed word. */
 export function matching(choices: readonly LogChoice[], query: string): readonly LogChoice[] {
   const words = query.toLowerCase().split(/\s+/).filter(Boolean);
   return choices.filter((one) => words.every((word) => searchText(one).includes(word)));
 }
 
-/** Whether all, some or none of the choice's logs are selected. */
+/** Returns whether all, some or none of the choice's logs are selected. */
 export function chosenPart({ sources }: LogChoice, chosen: ReadonlySet<string>): 'all' | 'some' | 'none' {
   const count = sources.filter((source) => chosen.has(sourceKey(source))).length;
   if (count === 0) return 'none';

@@ -2,17 +2,17 @@ import type { LogArchive } from '../../domain/logs/archive.ts';
 import type { LinePlace, LogOrder } from '../../domain/logs/order.ts';
 import { type LogReader, type LogView, samePlace } from '../core/log-view.ts';
 
-/** Negative if `a` comes before `b`: by time, then by log order, then by line number. */
+/** Orders lines by time, then by the order of their logs, then by line number. */
 function comparePlaces({ rings }: LogArchive, a: LinePlace, b: LinePlace): number {
   if (a.ring === b.ring) return a.line - b.line;
   const byTime = a.ring.time(a.line) - b.ring.time(b.line);
   return byTime === 0 ? rings.indexOf(a.ring) - rings.indexOf(b.ring) : byTime;
 }
 
-/** Both ends of the selection, earlier one first. */
+/** The earlier line comes first. */
 export type RangeEnds = readonly [LinePlace, LinePlace];
 
-/** null without a selection. */
+/** Returns null if there is no selection. */
 export function rangeEnds({ archive, cursor }: LogReader, view: LogView): RangeEnds | null {
   const { rangeFrom } = view;
   const to = rangeFrom && cursor(view);
@@ -20,14 +20,13 @@ export function rangeEnds({ archive, cursor }: LogReader, view: LogView): RangeE
   return comparePlaces(archive, rangeFrom, to) <= 0 ? [rangeFrom, to] : [to, rangeFrom];
 }
 
-/** Whether the line is selected. */
 export function isBetween(archive: LogArchive, ends: RangeEnds, place: LinePlace): boolean {
   return comparePlaces(archive, ends[0], place) <= 0 && comparePlaces(archive, place, ends[1]) <= 0;
 }
 
 const step = 1000;
 
-/** Lines of an order, optionally after a given one, a thousand at a time, because there may be a million. */
+/** Lines are fetched in batches, because there may be a million. Iteration starts after `after`, if given. */
 export function* linePlacesIn(order: LogOrder, after: LinePlace | null = null): Generator<LinePlace> {
   let last = after;
   for (;;) {
@@ -38,7 +37,7 @@ export function* linePlacesIn(order: LogOrder, after: LinePlace | null = null): 
   }
 }
 
-/** The lines to copy or save: the selection, otherwise the marked lines, otherwise the one under the cursor. */
+/** Yields the lines to copy or save: the selection, or else the marked lines, or else the cursor's line. */
 export function* takenPlaces(reader: LogReader, view: LogView): Generator<LinePlace> {
   const { archive, lines, cursor } = reader;
   const ends = rangeEnds(reader, view);
@@ -55,14 +54,14 @@ export function* takenPlaces(reader: LogReader, view: LogView): Generator<LinePl
   yield* marks.length === 0 && under ? [under] : marks;
 }
 
-/** Marked lines that are still kept, in order. */
+/** Returns the marked lines that the archive still holds, in order. */
 export function keptMarks(archive: LogArchive, { marks }: LogView): readonly LinePlace[] {
   return marks
     .filter(({ ring, line }) => archive.rings.includes(ring) && line >= ring.first)
     .toSorted((a, b) => comparePlaces(archive, a, b));
 }
 
-/** The next mark after the cursor, wrapping around. null without marks. */
+/** Returns the first mark after the cursor, wrapping around, or null if there are no marks. */
 export function nextMark({ archive, cursor: cursorOf }: LogReader, view: LogView): LinePlace | null {
   const sorted = keptMarks(archive, view);
   const cursor = cursorOf(view);
@@ -70,7 +69,6 @@ export function nextMark({ archive, cursor: cursorOf }: LogReader, view: LogView
   return next ?? sorted[0] ?? null;
 }
 
-/** Adds the line to the marks, or removes it. */
 export function toggled(marks: readonly LinePlace[], place: LinePlace): readonly LinePlace[] {
   const others = marks.filter((mark) => !samePlace(mark, place));
   return others.length === marks.length ? [...marks, place] : others;

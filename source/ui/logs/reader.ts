@@ -14,10 +14,10 @@ import {
 import { createLooker, hasFilter, type LookerOptions, patternOf } from './looker.ts';
 import { createFollowWindow, fillDown, followCursor, isWholeIn, nearest, topOf } from './window.ts';
 
-/** Beyond this, lines are not counted one by one. */
+/** Beyond this number, new lines are not checked one by one. */
 const mostCounted = 1000;
 
-/** This many steps always lead to the first line. */
+/** Moving up by at least this many lines always goes to the first line. */
 const toTheFirst = 100_000;
 
 function unseenOf(order: LogOrder, arrived: number, last: LinePlace | undefined): number {
@@ -28,7 +28,7 @@ function unseenOf(order: LogOrder, arrived: number, last: LinePlace | undefined)
 const found = (selection: Selection | null): SearchHit | null =>
   selection && { count: selection.count, progress: selection.progress };
 
-/** The place after this many steps; undefined after the last one. Steps up stop at the first. */
+/** Returns undefined if the steps go past the last line. Steps up stop at the first line. */
 function stepped(order: LogOrder, from: LinePlace, steps: number): LinePlace | undefined {
   if (steps > 0) return order.after(from, steps)[steps - 1];
   const [first] = order.after(null, 1);
@@ -42,8 +42,8 @@ interface Standing {
 }
 
 /**
- * The current position of a paused log. If a filter, other row heights or another size moved the cursor off the screen,
- * it is centred again. If they left free space, lines above fill it. null in an empty order.
+ * Computes what a paused log shows, or null if it has no lines. If a filter, new row heights or a resize moved the
+ * cursor off the screen, it is centred again. If they left free space, earlier lines fill it.
  */
 function standingOf(
   order: LogOrder,
@@ -67,7 +67,7 @@ function standingOf(
   return at(topOf(order, null, rows, heightOf));
 }
 
-/** Gives each order a number. Storing the order itself would keep dropped lines in memory. */
+/** Each order gets a number, because storing the order itself would keep dropped lines in memory. */
 function numbering(): (order: LogOrder) => number {
   const numbers = new WeakMap<LogOrder, number>();
   let last = 0;
@@ -84,7 +84,7 @@ export function createLogReader(options: LookerOptions): LogReader {
   const looker = createLooker(options);
   const followed = createFollowWindow(archive);
 
-  /** As far as scanned. */
+  /** This only covers the lines scanned so far. */
   const passing = (view: LogView): LogOrder => looker.passed(view) ?? everything;
 
   const numberOf = numbering();
@@ -92,7 +92,7 @@ export function createLogReader(options: LookerOptions): LogReader {
   const standing = (order: LogOrder, pause: LogPause, size: WindowSize): Standing | null =>
     standingOf(order, pause, size, numberOf(order) === pause.seen.order);
 
-  /** Number of lines since the pause. A filter that was set later only counts from then on. */
+  /** Counts the lines since the pause. A filter that was set later only counts from then on. */
   function arrivedSince(order: LogOrder, seen: SeenLog): number {
     const all = archive.arrived - seen.all;
     if (order === everything) return all;
@@ -110,7 +110,6 @@ export function createLogReader(options: LookerOptions): LogReader {
     return { places, cursor, unseen: unseenOf(order, arrived, places.at(-1)) };
   }
 
-  /** The current first line of the page. */
   function topNow({ pause }: LogView, order: LogOrder, size: WindowSize): LinePlace | undefined {
     return pause ? standing(order, pause, size)?.top : followed.places(order, size)[0];
   }

@@ -9,11 +9,11 @@ export interface RetargetOptions {
   readonly isLogShown: () => boolean;
   readonly selectedNode: () => NodeRecord | undefined;
   readonly shownServices: () => readonly Service[];
-  /** A log that matters more than that of the selected service; null if there is none. */
+  /** Returns a log that takes priority over the selected service's log, or null. */
   readonly otherLog: () => LogSource | null;
-  /** The node whose kernel log is shown next to its upgrade, by address; null if no run is shown. */
+  /** Returns the address of the node whose kernel log accompanies the run, or null if no run is shown. */
   readonly runNode: () => string | null;
-  /** Called when the screen needs different logs. */
+  /** This is called when the screen needs different logs. */
   readonly showLogs: (sources: readonly LogSource[]) => void;
 }
 
@@ -22,11 +22,10 @@ function withoutDoubles(sources: readonly LogSource[]): readonly LogSource[] {
   return sources.filter((_, index) => keys.indexOf(keys[index] ?? '') === index);
 }
 
-/** Follows the logs that the screen needs. Call it whenever that may have changed. */
+/** Returns a function that follows the logs the screen needs. Call it whenever those may have changed. */
 export function createRetarget(options: RetargetOptions): () => void {
   const { view, isLogShown, selectedNode, shownServices, otherLog, runNode, showLogs } = options;
 
-  /** The log of the selected service; null if there is none. */
   function logUnderCursor(): LogSource | null {
     const node = selectedNode();
     const services = shownServices();
@@ -34,7 +33,7 @@ export function createRetarget(options: RetargetOptions): () => void {
     return node && service ? serviceLog(node.address, service.id) : null;
   }
 
-  /** Do not follow a hidden log unless it was chosen: then its lines would be lost. */
+  /** A hidden log is followed only if the user picked it, because its lines would otherwise be lost. */
   function wantedLogs(): readonly LogSource[] {
     const { picked } = view.getState().log;
     const address = runNode();

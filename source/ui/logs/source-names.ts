@@ -1,18 +1,17 @@
 import { hash } from '../../domain/hash.ts';
 import { containerParts, type LogSource, sourceKey } from '../../domain/logs/source.ts';
 
-/** The name and colour that distinguish a log on the screen. */
 export interface SourceName {
   readonly text: string;
-  /** One of the sixteen colours. The same set of logs always gets the same colours. */
+  /** This is one of the 16 terminal colours. The same set of logs always gets the same colours. */
   readonly colour: string;
 }
 
-/** Maximum width of a name when aligning them; longer ones are ignored. */
+/** Longer labels are ignored when the labels are aligned. */
 export const mostOfSource = 24;
 
 /**
- * Without red and yellow, which show severity. Bright colours come last, because they are hard to read on a light
+ * Red and yellow are reserved for severity. Bright colours come last because they are hard to read on a light
  * background.
  */
 const colours = [
@@ -27,11 +26,11 @@ const colours = [
 ] as const;
 const darkColours = 4;
 
-/** Each log's own colour, or the next free one if it is taken, as long as there is one. */
+/** Gives each log the colour that its key hashes to or, if that is taken, the next free one. */
 function coloursOf(keys: readonly string[]): ReadonlyMap<string, string> {
   const taken = new Set<number>();
   return new Map(
-    // Sorted, so that the result does not depend on the order of selection.
+    // The keys are sorted so that the result does not depend on the order of selection.
     keys.toSorted().map((key) => {
       const own = hash(key) % darkColours;
       const round = Array.from({ length: darkColours }, (_, step) => (own + step) % darkColours);
@@ -43,14 +42,14 @@ function coloursOf(keys: readonly string[]): ReadonlyMap<string, string> {
   );
 }
 
-/** Names of a container: alone, with its pod, and in full. */
+/** Returns the container's name alone, with its pod, and in full. */
 function containerNames(id: string): readonly string[] {
   const { pod, container } = containerParts(id);
   const short = pod.slice(pod.indexOf('/') + 1);
   return [container ?? short, container ? `${short}:${container}` : short, id];
 }
 
-/** Possible names of a log on its node, shortest first. */
+/** Returns the possible labels of a log within its node, shortest first. */
 function ownNames({ kind, name }: LogSource): readonly string[] {
   return kind === 'container' ? containerNames(name) : [name];
 }
@@ -58,10 +57,8 @@ function ownNames({ kind, name }: LogSource): readonly string[] {
 const allDiffer = (names: readonly string[]): boolean => new Set(names).size === names.length;
 
 /**
- * The shortest names that distinguish these logs: the node if only nodes differ, the service if only services do,
- * otherwise both.
- *
- * @param nodeNames - by address
+ * Returns the shortest labels that tell the logs apart: the node if only the nodes differ, the service if only the
+ * services differ, and otherwise both.
  */
 export function nameSources(
   sources: readonly LogSource[],
@@ -86,13 +83,12 @@ export function nameSources(
   );
 }
 
-/** Beyond this, only the number is shown. */
 const mostListed = 4;
 
 const listed = (names: readonly string[], what: string): string =>
   names.length > mostListed ? `${names.length} ${what}` : names.join(', ');
 
-/** E.g. "ryzen · kubelet log"; for several "3 logs: etcd of ryzen, intel, m1mac", "14 logs: 14 kinds of ryzen". */
+/** Returns e.g. "ryzen · kubelet log", "3 logs: etcd of ryzen, intel, m1mac" or "14 logs: 14 kinds of ryzen". */
 export function describeSources(sources: readonly LogSource[], nodeNames: (address: string) => string): string {
   const [first] = sources;
   if (!first) return 'log';

@@ -10,7 +10,7 @@ function changePicker(screen: Screen, change: Partial<Picker>): void {
   screen.view.setState(({ picker }) => ({ picker: { ...picker, ...change } }));
 }
 
-/** Opens the page for choosing logs, with the previous selection. */
+/** The picker opens with the previous selection. */
 export function openSources(screen: Screen): void {
   const chosen = screen.view.getState().log.picked ?? [];
   screen.view.setState({ dialog: 'sources' });
@@ -29,7 +29,7 @@ export function moveChoice(screen: Screen, steps: number): void {
   changePicker(screen, { cursor: Math.min(last, Math.max(0, cursor + steps)) });
 }
 
-/** Keeps the cursor on its entry when lines are added. */
+/** Keeps the cursor on the same entry when rows are added. */
 function setContainers(screen: Screen, address: string, containers: Containers): void {
   const { containers: known, cursor } = screen.view.getState().picker;
   const under = screen.choices()[cursor];
@@ -39,10 +39,9 @@ function setContainers(screen: Screen, address: string, containers: Containers):
   if (now >= 0) changePicker(screen, { cursor: now });
 }
 
-/** The containers of at most this many nodes are read automatically. */
 const mostAskedAtOnce = 8;
 
-/** Search needs the container names, so those of a few nodes are read when the page opens. */
+/** The search needs container names, so they are read when the picker opens, unless there are many nodes. */
 function readAllContainers(screen: Screen): void {
   const unread = screen.choices().flatMap(({ containersOf }) => containersOf ?? []);
   if (unread.length <= mostAskedAtOnce) for (const address of unread) void readContainers(screen, address);
@@ -78,7 +77,7 @@ export function showChosen(screen: Screen): void {
   const one = screen.choices()[cursor];
   const before = screen.view.getState().log.picked ?? [];
   const isUntouched = chosen.map(sourceKey).join('\n') === before.map(sourceKey).join('\n');
-  // Enter without changes keeps the selection. Enter after typing a name selects only that.
+  // Enter without changes keeps the selection. Enter after typing a name selects only that entry.
   const isAsItWas = isUntouched && chosen.length > 0 && cursor === 0 && query.text === '';
   const wantsOne = isUntouched && !isAsItWas;
   if (wantsOne && !one) return;
@@ -91,7 +90,7 @@ export function showChosen(screen: Screen): void {
   changeLog(screen, { picked: picked.length > 0 ? picked : null, isFull: true });
 }
 
-/** Space marks, as in other lists, except right after a typed word: there it separates words. */
+/** Space marks an entry, as in other lists, except right after a typed word, where it separates words. */
 export function isTypingWord({ view }: Screen): boolean {
   const { query, cursor } = view.getState().picker;
   return cursor === 0 && /\S$/.test(query.text);

@@ -14,7 +14,7 @@ import { describeSources, nameSources } from './source-names.ts';
 
 type NodeNames = (address: string) => string;
 
-/** E.g. "following", or "following, opening m1mac": while some logs are read, only the missing ones are named. */
+/** Returns e.g. "following" or "following, opening m1mac". If only some logs are open, it names the others. */
 function statusOf(sources: readonly FollowedLog[], nodeNames: NodeNames): string {
   const names = nameSources(
     sources.map(({ source }) => source),
@@ -34,8 +34,8 @@ function statusOf(sources: readonly FollowedLog[], nodeNames: NodeNames): string
 }
 
 /**
- * Which nodes of these logs have gone, or null. Their streams stay open for many minutes, so nothing else says that
- * nothing new can come.
+ * Names the nodes of these logs that stopped responding, or returns null. Their streams stay open for many minutes, so
+ * nothing else shows that no new lines can arrive.
  */
 export function silenceText(sources: readonly FollowedLog[], { byId }: Nodes): string | null {
   const silent = new Set(
@@ -52,18 +52,18 @@ export function silenceText(sources: readonly FollowedLog[], { byId }: Nodes): s
 
 const count = (value: number): string => value.toLocaleString('en-US');
 
-/** E.g. "12 hits", or "12 hits, 40 % looked at" while scanning. */
+/** Returns e.g. "12 lines", or "12 lines, 40 % searched" during a search. */
 function foundText({ count: number, progress }: SearchHit, one: string, several: string): string {
   const words = `${count(number)} ${number === 1 ? one : several}`;
   return progress < 1 ? `${words}, ${Math.floor(progress * 100)} % searched` : words;
 }
 
-/** E.g. "warning and worse". */
+/** Returns e.g. "warning and worse". */
 export function levelWords(level: Level): string {
   return level >= 4 ? 'errors' : `${levelNames[level]} and worse`;
 }
 
-/** Widths for the typed text: the widest that leaves space for the number of matches. */
+/** The query is clipped to the first of these widths that leaves space for the number of matches. */
 const typedWidths = [24, 8] as const;
 
 function filterText(view: LogView, passed: SearchHit | null, typedWidth: number): string | null {
@@ -77,33 +77,29 @@ function searchText(view: LogView, hits: SearchHit | null, typedWidth: number): 
   return hits && `/ ${clip(view.search, typedWidth)}: ${foundText(hits, 'line', 'lines')}`;
 }
 
-/** Lines are counted up to this number. */
 const mostChosen = 1000;
 
-/** E.g. "3 lines". */
 export function chosenText(reader: LogReader, view: LogView): string {
   let chosen = 0;
   for (const _ of takenPlaces(reader, view)) if (++chosen > mostChosen) return `over ${count(mostChosen)} lines`;
   return chosen === 1 ? '1 line' : `${count(chosen)} lines`;
 }
 
-/** Minimum width for the names of the logs. */
 const leastName = 16;
 const between = ' · ';
 
 interface TitleOptions {
-  /** Returns the name of a node for its address. */
   readonly nodeNames: NodeNames;
   readonly columns: number;
-  /** From `silenceText`. */
+  /** This is the result of `silenceText`. */
   readonly silence?: string | null;
   /** Replaces the text of a filter that the user has not set. */
   readonly filterLabel?: string | null;
 }
 
 /**
- * E.g. "ryzen · kubelet log · following"; "…, paused, 12 new" while scrolled up; plus filter and search results. If
- * space is short, the log names are cut first.
+ * Returns e.g. "ryzen · kubelet log · following", or "… paused, 12 new" while scrolled up, plus the filter and search
+ * results. If space is short, the log names are cut first.
  */
 export function logTitle(
   { sources }: LogState,
@@ -136,11 +132,7 @@ export function logTitle(
   return [clip(name, Math.max(leastName, roomBeside(others))), others].filter(Boolean).join(between);
 }
 
-/**
- * The error of the logs as one line, or null.
- *
- * @param nodeNames - returns the name of a node for its address
- */
+/** Returns the first error and the number of other failing logs as one line, or null. */
 export function troubleText(sources: readonly FollowedLog[], nodeNames: NodeNames): string | null {
   const failing = sources.filter(({ error }) => error !== null);
   const [first] = failing;
@@ -150,10 +142,9 @@ export function troubleText(sources: readonly FollowedLog[], nodeNames: NodeName
   return `${sources.length === 1 ? '' : `${nodeNames(address)} ${name}: `}${first.error}${others}`;
 }
 
-/** Shows every line as it was written. */
+/** Raw mode shows every line as it was written. */
 const rawKey = (): string => userKey('raw', 'o');
 
-/** Why the pane follows no log while this node is selected. */
 export function noLogText(node: NodeRecord | undefined): string {
   if (!node) return 'No node is selected.';
   const name = nodeName(node);

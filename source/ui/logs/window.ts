@@ -9,20 +9,19 @@ import { formatOf, heightsOf, type LogFormat } from './format.ts';
 import { nameSources } from './source-names.ts';
 import { troubleText } from './title.ts';
 
-/** The visible lines. The last one may be cut at the bottom. */
+/** The window holds the visible lines. The last line may be cut off at the bottom. */
 interface LogWindow {
   readonly places: readonly LinePlace[];
-  /** True if the lines fill all rows. */
+  /** This is true if the lines fill all rows. */
   readonly isFull: boolean;
 }
 
-/** The place itself if it is in the order, otherwise the next one, otherwise the last one before it. */
+/** Returns the given line if `order` contains it, otherwise the next line, otherwise the previous one. */
 export function nearest(order: LogOrder, place: LinePlace): LinePlace | null {
   const [before] = order.before(place, 1);
   return order.after(before ?? null, 1)[0] ?? before ?? null;
 }
 
-/** The lines from `top` on that fit. */
 export function fillDown(order: LogOrder, top: LinePlace | null, rows: number, heightOf: HeightOf): LogWindow {
   const first = top === null ? null : nearest(order, top);
   if (!first) return { places: [], isFull: false };
@@ -36,7 +35,7 @@ export function fillDown(order: LogOrder, top: LinePlace | null, rows: number, h
   return { places, isFull: used > rows };
 }
 
-/** The first of the lines that fill this many rows up to `last` (null: the end); null in an empty log. */
+/** Returns the top line of a window that ends at `last` (null for the log's end), or null if the log is empty. */
 export function topOf(order: LogOrder, last: LinePlace | null, rows: number, heightOf: HeightOf): LinePlace | null {
   const before = order.before(last, rows);
   let top: LinePlace | null = null;
@@ -49,7 +48,7 @@ export function topOf(order: LogOrder, last: LinePlace | null, rows: number, hei
   return top;
 }
 
-/** Whether the line is fully visible. If it is the only one, it may be cut at the bottom. */
+/** A line that is alone in the window counts as fully visible, even if it is cut off at the bottom. */
 export function isWholeIn(places: readonly LinePlace[], place: LinePlace, rows: number, heightOf: HeightOf): boolean {
   const at = places.findIndex((one) => samePlace(one, place));
   if (at < places.length - 1 || at <= 0) return at >= 0;
@@ -61,7 +60,7 @@ interface Position {
   readonly cursor: LinePlace;
 }
 
-/** The window position for a cursor: unchanged if the cursor is visible, otherwise scrolled as little as possible. */
+/** Scrolls as little as possible to make the cursor visible. */
 export function followCursor(
   order: LogOrder,
   { top, cursor }: Position,
@@ -74,20 +73,19 @@ export function followCursor(
   return { top: topOf(order, cursor, rows, heightOf) ?? cursor, cursor };
 }
 
-/** Free rows at the bottom after scrolling. */
 const mostFree = 8;
 
 /**
- * The window of a followed log. New lines go into the free space at the bottom. When that is full, the log scrolls by
- * several rows at once: a slow terminal then redraws less often, and the text stays still for reading. If more lines
- * arrive than that makes space for, the page is filled.
+ * Creates the window of a followed log. New lines fill the free rows at the bottom, and then the log scrolls by several
+ * rows at once, so a slow terminal redraws less often and the text stays still for reading. A burst of lines that would
+ * use up the free rows fills the whole page.
  */
 export function createFollowWindow(archive: LogArchive) {
   let before: {
     readonly key: string;
     readonly order: LogOrder;
     readonly top: LinePlace;
-    /** The last visible line. */
+    /** This is the last visible line. */
     readonly last: LinePlace;
   } | null = null;
 
@@ -116,7 +114,7 @@ export function createFollowWindow(archive: LogArchive) {
 
   return {
     places,
-    /** Starts again with a full page after the user was somewhere else. */
+    /** Resets the window, so that it starts with a full page when the user returns. */
     leave: (): void => {
       before = null;
     },
@@ -124,13 +122,12 @@ export function createFollowWindow(archive: LogArchive) {
 }
 
 interface LogNames {
-  /** Returns the name of a node for its address. */
   readonly nodeNames: (address: string) => string;
-  /** The time to calculate ages from, in ms since the epoch. */
+  /** Ages are calculated from this time, in ms since the epoch. */
   readonly clock: number;
 }
 
-/** Called for each key and each new line, but only changes if other logs are shown or their state changes. */
+/** This runs for every key press and new line, but the result changes only with the logs or their status. */
 const namesOf = memoize((logs: readonly FollowedLog[]) =>
   memoize((nodeNames: LogNames['nodeNames']) =>
     nameSources(
@@ -140,7 +137,7 @@ const namesOf = memoize((logs: readonly FollowedLog[]) =>
   ),
 );
 
-/** The layout of lines in a pane of this size, including its title. */
+/** The size of the pane includes its title. */
 export function logFormat(
   { sources }: LogState,
   view: LogView,

@@ -21,19 +21,17 @@ export interface CardInput {
   readonly cells: NodeCells;
   readonly meters: Meters;
   readonly planned: PlannedOutage | null;
-  /** Without the margins and the title. */
+  /** The size excludes the margins and the title. */
   readonly columns: number;
   readonly rows: number;
-  /** The graphs stand above the card. */
+  /** This is true if the graphs are drawn in a strip above the card. */
   readonly hasStrip?: boolean;
 }
 
-/** Between the two graphs. */
 const gap = 3;
-/** With fewer rows, the card has no blank lines. */
 const leastRoomy = 9;
 
-/** What the table has no column for at every width. */
+/** Lists the facts whose table columns are dropped at some widths. */
 function factsLine({ node, cells, columns }: CardInput): Line {
   const known = (before: string, text: string): string[] => (text === unknownCell ? [] : [`${before}${text}`]);
   const parts = [
@@ -52,7 +50,7 @@ function factsLine({ node, cells, columns }: CardInput): Line {
 
 const graphWidth = ({ columns }: CardInput): number => Math.floor((columns - gap) / 2);
 
-/** CPU and memory side by side, below their figures. */
+/** Draws the CPU and memory graphs side by side, below their current values. */
 function bothGraphs(input: CardInput, height: number): readonly Line[] {
   const graph = { ...input, width: graphWidth(input), height };
   const right = graphLines({ ...graph, name: 'memory' });
@@ -66,7 +64,7 @@ interface Gauge {
   readonly tone: Tone;
 }
 
-/** Network rates, /var and the temperature: those that are known. */
+/** Returns the network rates, the /var usage and the temperature, as far as they are known. */
 function gaugesOf({ node, meters }: CardInput): readonly Gauge[] {
   const { traffic, disk, temperature } = metersOf(meters, node.address);
   const gauge = (name: string, value: string, trouble?: keyof typeof gaugeTones | null): Gauge => ({
@@ -86,7 +84,7 @@ function gaugesOf({ node, meters }: CardInput): readonly Gauge[] {
   ].filter((one) => one !== null);
 }
 
-/** As many of them as fit on one line. */
+/** Shows as many gauges as fit on one line. */
 function gaugesLine(input: CardInput): Line {
   const gauges = gaugesOf(input);
   const first = (count: number): Line =>
@@ -99,11 +97,11 @@ function gaugesLine(input: CardInput): Line {
   return [3, 2, 1].map(first).find((line) => displayWidth(textOf(line)) <= input.columns) ?? blank;
 }
 
-/** A card of this many lines, with its title, lists the busiest pods. */
+/** The count includes the title line. */
 export const leastWithPods = 15;
 const shownPods = 3;
 
-/** Always the same number of lines, so that the graphs keep their height while the pods are read. */
+/** The number of lines is constant, so that the graphs keep their height while the pods are read. */
 function podLines({ node, meters, columns }: CardInput): readonly Line[] {
   const { pods } = metersOf(meters, node.address);
   const figures = (cpu: string, memory: string): string => `${toWidth(cpu, 9, 'right')}${toWidth(memory, 9, 'right')}`;
@@ -117,11 +115,11 @@ function podLines({ node, meters, columns }: CardInput): readonly Line[] {
   return [lineOf(`${toWidth('busiest pods', width)}${figures('CPU', 'MEMORY')}`, 'dim'), ...rows];
 }
 
-/** From this width on, half of the card has room for the names of pods. */
+/** From this width on, half of the card is wide enough for pod names. */
 const leastSideBySide = 100;
 const gaugeNameWidth = 10;
 
-/** What stands below the graphs. In a wide card, the pods are below the first graph and the gauges below the second. */
+/** In a wide card, the pods go below the first graph and the gauges below the second. */
 function belowGraphs(input: CardInput, hasPods: boolean): readonly Line[] {
   if (!hasPods) return [gaugesLine(input), blank];
   if (input.columns < leastSideBySide) return [gaugesLine(input), blank, ...podLines(input)];
@@ -137,28 +135,28 @@ function belowGraphs(input: CardInput, hasPods: boolean): readonly Line[] {
   return [blank, ...beside];
 }
 
-/** A text that needs two lines breaks between its parts, if one line holds the first of them. */
+/** Breaks a long text at its first " · " if the first part fits on one line, and otherwise between words. */
 function wrapParts(text: string, columns: number): readonly string[] {
   const [head = '', ...rest] = text.split(' · ');
   const isBetter = rest.length > 0 && displayWidth(text) > columns && displayWidth(head) <= columns;
   return isBetter ? [head, ...wrapWords(rest.join(' · '), columns)] : wrapWords(text, columns);
 }
 
-/** Talos names each static pod that is not ready with its namespace and its node, which fills three lines. */
+/** Talos names each unready static pod with its namespace and node, which would fill three lines. */
 function reasonText({ key, text }: HealthReason): string {
   if (key !== 'condition staticPods') return text;
   const pods = text.split(', ').map((part) => staticPods.find((name) => part.includes(`/${name}-`)));
   return pods.includes(undefined) ? text : `not ready: ${pods.join(', ')}`;
 }
 
-/** Why the node is not healthy, in at most `rows` lines. Each service that is not up has its own. */
+/** Explains why the node is unhealthy in at most `rows` lines. Each service that is not up gets its own line. */
 function problemLines({ node, planned, columns }: CardInput, rows: number): readonly Line[] {
   if (planned?.address === node.address) return [lineOf(`${plannedGlyph} ${planned.words}`, 'accent')];
   const verdict = nodeAssessment(node);
   const own = verdict.reasons.map(reasonText);
   const contact = contactText(node);
   const reasons = contact === null ? own : [contact, ...(verdict.health === 'degraded' ? own : [])];
-  // A slow answer does not change the health yet.
+  // A slow response does not change the health yet.
   const health = verdict.health === 'healthy' ? 'unknown' : verdict.health;
   const lineFor = (text: string, at = 0): Line =>
     lineOf(`${at === 0 ? glyphs[health] : ' '} ${text}`, healthTones[health]);
@@ -169,12 +167,11 @@ function problemLines({ node, planned, columns }: CardInput, rows: number): read
   return [...cut.slice(0, rows - 1), lineOf(andMore(cut.length - rows + 1, '  '), 'dim')];
 }
 
-/** The services that are up, folded into one line. */
 function servicesLine({ node, planned, columns }: CardInput): Line {
   const label = piece('services  ', 'dim');
   const services = lastValue(node.facts.services);
   const up = (services ?? []).filter((service) => serviceStanding(service) === 'up');
-  // The line above says why, and since when.
+  // The line above already gives the reason and the start time.
   if (contactText(node) !== null && (node.contact.state !== 'waiting' || services === null)) {
     return [label, piece(services ? `last known: ${up.length} healthy` : 'unknown', 'dim')];
   }
@@ -184,12 +181,11 @@ function servicesLine({ node, planned, columns }: CardInput): Line {
   if (up.length === 0) return [label, piece('none is up', 'dim')];
   const head = [label, piece(`${glyphs.healthy} ${up.length} healthy`, 'passed')];
   const names = `: ${up.map(({ id }) => id).join(', ')}`;
-  // Ends after a whole name.
+  // The list is cut after a whole name.
   const shown = clip(names, columns - displayWidth(textOf(head))).replace(/(?:, [^,]*|,)…$/, ' …');
   return [...head, piece(shown, 'dim')];
 }
 
-/** The facts, the graphs and the gauges, in `rows` lines. */
 function linesWithGraphs(input: CardInput, rows: number): readonly Line[] {
   const isRoomy = rows + 1 >= leastRoomy;
   const above = isRoomy ? [factsLine(input), blank] : [factsLine(input)];
@@ -199,7 +195,7 @@ function linesWithGraphs(input: CardInput, rows: number): readonly Line[] {
   return height < 1 ? [...above, gaugesLine(input)] : [...above, ...bothGraphs(input, height), ...below];
 }
 
-/** The card of a node: exactly `rows` lines. Problems take their space from the graphs, so nothing else moves. */
+/** Returns exactly `rows` lines. Problems take their space from the graphs, so nothing else moves. */
 export function cardLines(input: CardInput): readonly Line[] {
   const { rows } = input;
   const problems = problemLines(input, Math.max(1, rows - 1));

@@ -13,13 +13,13 @@ import type { PlannedOutage } from './planned.ts';
 
 interface CardProps {
   readonly columns: number;
-  /** Lines including the title. */
+  /** The height includes the title line. */
   readonly rows: number;
   readonly planned: PlannedOutage | null;
   readonly hasStrip: boolean;
 }
 
-/** The selected node. A click unfolds its services. */
+/** Shows the selected node. A click expands its services. */
 export const NodeCard = memo(function NodeCard({ columns, rows, planned, hasStrip }: CardProps): ReactElement {
   const node = useSelectedNode();
   const meters = useCluster(selectMeters);

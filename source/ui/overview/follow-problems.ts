@@ -8,17 +8,17 @@ import { cursorIndex, focusOf, type ViewState, type ViewStore } from '../core/vi
 import { addressesOf, shownNodes } from '../format/rows.ts';
 import { isBrokenService } from '../logs/warnings-view.ts';
 
-/** 0 unless something is known to be wrong. */
+/** Returns 0 unless the node is known to have a problem. */
 const badness = (node: NodeRecord): number => Math.max(0, gravityOf(selectVerdict(node).health) - gravityOf('unknown'));
 
-/** The selected node, unless another one is worse; null if none has a problem. */
+/** Returns the selected node unless another one is worse, or null if no node has a problem. */
 function worstOf(shown: readonly NodeRecord[], selected: string | null): NodeRecord | null {
   const current = shown[cursorIndex(addressesOf(shown), selected)];
   const worst = current && shown.reduce((a, b) => (badness(b) > badness(a) ? b : a), current);
   return worst && badness(worst) > 0 ? worst : null;
 }
 
-/** The log to switch to; null if the one that is shown matters too, or the user has chosen or paused it. */
+/** Returns null if a broken service's log is already shown, or if the user has chosen or paused the log. */
 function logThatMatters(node: NodeRecord, { service, shownLog, log }: ViewState): LogSource | null {
   const broken = (lastValue(node.facts.services) ?? []).filter(isBrokenService);
   const [first] = broken;
@@ -27,26 +27,26 @@ function logThatMatters(node: NodeRecord, { service, shownLog, log }: ViewState)
   return isShown ? null : serviceLog(node.address, first.id);
 }
 
-/** A control plane that is away has no log to show, but the etcd log of another one tells when it went. */
+/** An unreachable control plane has no log to show, but a peer's etcd log records when it went down. */
 function witnessOf(node: NodeRecord, nodes: readonly NodeRecord[]): LogSource | null {
   const isMember = (one: NodeRecord): boolean => roleOfNode(one) === 'controlplane';
   const other = nodes.find((one) => isMember(one) && !isSilent(one));
   return isSilent(node) && isMember(node) && other ? serviceLog(other.address, 'etcd') : null;
 }
 
-/** The user is at work with the selected node, or is looking for one. */
+/** Returns true if the user is working with the selected node or searching for a node. */
 const isBusy = (view: ViewState): boolean =>
   focusOf(view) !== 'table' || view.marked.length > 0 || view.filterField !== null;
 
 interface ProblemFollower {
-  /** Call it after each change of the cluster. */
+  /** Call this after every change to the cluster state. */
   follow(): void;
-  /** The log to show instead of one of the selected node; null if there is none. */
+  /** Returns the log to show instead of the selected node's log, or null. */
   otherLog(): LogSource | null;
 }
 
 /**
- * Selects the node with the worst problem and shows the log that matters, until the user selects a node. The selection
+ * Selects the node with the worst problem and shows the relevant log, until the user selects a node. The selection
  * stays there when the problem is over.
  */
 export function createProblemFollower(view: ViewStore, cluster: () => ClusterState): ProblemFollower {
@@ -64,7 +64,7 @@ export function createProblemFollower(view: ViewStore, cluster: () => ClusterSta
     const worst = worstOf(shown, now.selected);
     witness = null;
     if (!worst) return;
-    // If its own log is open, the last lines before it went matter more.
+    // If the node's own log is open, its last lines before the outage are more useful.
     const hasOwnLog = now.shownLog?.address === worst.address;
     if (!hasOwnLog) witness = witnessOf(worst, shown);
     const shownLog = witness ? null : logThatMatters(worst, now);

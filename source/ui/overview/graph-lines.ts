@@ -9,20 +9,19 @@ import { percent, unknownCell } from '../format/cells.ts';
 import { graphRows, graphTop, meterBar } from '../format/graph.ts';
 import { type Line, piece } from '../text/lines.ts';
 
-/** Which graph to draw, and how large. */
 interface GraphInput {
   readonly node: NodeRecord;
   readonly meters: Meters;
   readonly name: 'cpu' | 'memory';
   readonly width: number;
-  /** Without the label. */
+  /** The height excludes the label. */
   readonly height: number;
 }
 
 /** Until this many columns have a value, a gauge stands in for the graph. */
 const minCurveColumns = 8;
 
-/** A label on the left and a note on the right, if that fits. */
+/** Puts the label on the left and, if it fits, the note on the right. */
 function labelOf(name: string, value: string, note: string, width: number): Line {
   const room = width - displayWidth(`${name} ${value}`);
   return [
@@ -44,7 +43,7 @@ function currentValue({ node, name }: GraphInput): { label: string; text: string
   return { label: 'memory', text, share: memoryPercent(used) };
 }
 
-/** The label with the current value, and below it the graph. Every line has the full width. */
+/** Returns a label with the current value, followed by the graph. Every line has the full width. */
 export function graphLines(input: GraphInput): readonly Line[] {
   const { node, meters, name, width, height } = input;
   const { label, text, share } = currentValue(input);

@@ -9,7 +9,7 @@ import { graphLines } from './graph-lines.ts';
 
 const nodesSideBySide = 3;
 
-/** The nodes whose graphs are shown: the group of three in the table that has the selected node. */
+/** Returns the group of three table rows that contains the selected node. */
 export function stripNodes(addresses: readonly string[], selected: string | null): readonly string[] {
   const at = Math.max(0, selected === null ? 0 : addresses.indexOf(selected));
   const start = Math.max(0, Math.min(at - (at % nodesSideBySide), addresses.length - nodesSideBySide));
@@ -18,7 +18,7 @@ export function stripNodes(addresses: readonly string[], selected: string | null
 
 interface Size {
   readonly columns: number;
-  /** Lines including the titles. */
+  /** The height includes the title line. */
   readonly rows: number;
 }
 
@@ -41,7 +41,7 @@ const NodeGraphs = memo(function NodeGraphs({ address, columns, rows }: Size & {
   );
 });
 
-/** The graphs of up to three nodes side by side, on a large terminal. */
+/** Shows the graphs of up to three nodes side by side on a large terminal. */
 export function GraphStrip(props: Size & { readonly addresses: readonly string[] }): ReactElement {
   const { addresses, columns, rows } = props;
   const edge = (at: number): number => Math.round((at * columns) / addresses.length);

@@ -21,22 +21,22 @@ import type { PlannedOutage } from './planned.ts';
 import { rowLine } from './row-line.ts';
 
 interface NodeRowProps {
-  /** As wide as its column. */
+  /** The name is already padded to the width of its column. */
   readonly name: string;
-  /** The other cells. */
+  /** This holds the remaining cells. */
   readonly line: Line;
   readonly selected: boolean;
-  /** True if it is selected, and the table has the keys. */
+  /** This is true if the row is selected and the table has the focus. */
   readonly focused: boolean;
-  /** True if keys act on it together with other marked nodes. */
+  /** This is true if the node is marked, so keys act on it together with the other marked nodes. */
   readonly marked: boolean;
-  /** True if its name is from the last time. */
+  /** This is true if the name is remembered from an earlier session. */
   readonly remembered: boolean;
 }
 
 const isSame = (before: NodeRowProps, now: NodeRowProps): boolean => JSON.stringify(before) === JSON.stringify(now);
 
-/** One node. Only re-renders if its texts change. Selection and mark are also visible without colours. */
+/** A row re-renders only if its props change. Selection and mark are visible even without colours. */
 const NodeRow = memo(function NodeRow(props: NodeRowProps): ReactElement {
   const { name, line, selected, focused, marked, remembered } = props;
   const row = (
@@ -55,16 +55,16 @@ const NodeRow = memo(function NodeRow(props: NodeRowProps): ReactElement {
 
 interface NodeTableProps {
   readonly columns: number;
-  /** Lines for heading, rows and notice. */
+  /** The height in lines, including the heading and the notice. */
   readonly rows: number;
   readonly notice: { readonly lines: readonly string[]; readonly rows: number };
   readonly planned: PlannedOutage | null;
   readonly everyday: Pick<EverydaySources, 'drift' | 'meters'>;
   /** Whether the card of the selected node is on the screen. */
   readonly hasCard: boolean;
-  /** Whether that card lists the busiest pods. */
+  /** Whether the selected node's card lists the busiest pods. */
   readonly hasPods?: boolean;
-  /** The height of the graphs below the table; 0 if the card has them. */
+  /** The height of the graphs below the table, or 0 if the card shows them. */
   readonly graphRows?: number;
 }
 
@@ -79,7 +79,7 @@ interface Place {
   readonly all: number;
 }
 
-/** E.g. "by health · 1–20 of 50". */
+/** Returns a text such as "by health · 1–20 of 50". */
 function placeText({ top, end, shown, all }: Place, sort: Sort): string {
   const part = end - top < shown ? `${top + 1}–${end} of ${shown}` : '';
   const count = shown < all ? `${part || shown} shown, ${all} total` : part;
@@ -91,7 +91,7 @@ interface StatusProps extends Pick<NodeTableProps, 'columns' | 'notice'> {
   readonly place: string;
 }
 
-/** The line below the table. It is always there, so that a notice pushes nothing away. */
+/** This line is always rendered, so that a notice does not shift the layout when it appears. */
 function Status({ columns, notice, configs, place }: StatusProps): ReactElement {
   const needed = displayWidth(notice.lines[0] ?? '') + 2;
   const all = [configs, place].filter(Boolean).join(' · ');
@@ -110,13 +110,13 @@ function Status({ columns, notice, configs, place }: StatusProps): ReactElement 
   );
 }
 
-/** Has only those values read that are on the screen. */
+/** Requests only the meter values that are on the screen. */
 function useWantedMeters(meters: EverydaySources['meters'], wanted: WantedMeters): void {
   useEffect(() => meters.want(wanted));
   useEffect(() => () => meters.want({ rows: [], card: null }), [meters]);
 }
 
-/** The live table. Only creates visible rows, and only re-renders changed ones. */
+/** Renders only the visible rows, and re-renders only those that changed. */
 export function NodeTable({
   columns,
   rows,

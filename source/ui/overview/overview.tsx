@@ -13,7 +13,7 @@ interface OverviewProps {
   readonly notice: readonly string[];
 }
 
-/** The first screen: the table, the card of the selected node, and its log. */
+/** The main screen shows the node table, the card of the selected node and its log. */
 export function Overview({ screen, columns, layout, notice }: OverviewProps): ReactElement {
   const planned = usePlannedOutage(screen.upgrade.run);
   return (

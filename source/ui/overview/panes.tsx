@@ -11,7 +11,7 @@ import { ServicesPane } from './services-pane.tsx';
 import { SidePane } from './side-pane.tsx';
 
 interface Props {
-  /** The name for the error message, e.g. "the node table". */
+  /** The pane's name in the error message, e.g. "the node table". */
   readonly pane: string;
   readonly children: ReactNode;
 }
@@ -41,12 +41,11 @@ interface PanesProps {
   readonly timeline: TimelineSource;
 }
 
-/** The line between two panes. */
 function Divider({ rows }: { readonly rows: number }): ReactElement {
   return <Text dimColor>{['┬', ...Array.from({ length: rows - 1 }, () => '│')].join('\n')}</Text>;
 }
 
-/** The card of the selected node and the pane beside it; below them the log, over the whole width. */
+/** Shows the selected node's card and the side pane, with the full-width log below them. */
 export function Panes({ layout, columns, planned, timeline }: PanesProps): ReactElement {
   const { graphs, card, side, log } = layout;
   const pane = useView((view) => view.pane);

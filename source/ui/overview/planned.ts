@@ -7,16 +7,16 @@ import { memoizeSteady, selectEtcd, selectNodes, selectVerdict } from '../../sta
 import type { RunSource } from '../core/screen.ts';
 import { runOf } from '../pages/run-view.ts';
 
-/** A node that a run is taking down right now. That is no reason for an alarm. */
+/** Describes a node that a run is taking down on purpose, which is no reason for an alarm. */
 export interface PlannedOutage {
   readonly address: string;
-  /** E.g. "upgrading". */
+  /** This is the activity, e.g. "upgrading". */
   readonly doing: string;
-  /** E.g. "upgrading intel, 1 of 3". */
+  /** This is the full description, e.g. "upgrading intel, 1 of 3". */
   readonly words: string;
 }
 
-/** Shown instead of the sign of a health. */
+/** This glyph replaces the node's health glyph. */
 export const plannedGlyph = '◆';
 
 const doings: Readonly<Partial<Record<Action, string>>> = {
@@ -26,7 +26,7 @@ const doings: Readonly<Partial<Record<Action, string>>> = {
   reset: 'resetting',
 };
 
-/** null as soon as the step has failed: then the node's health counts again. */
+/** Returns null as soon as the step has failed, so that the node's health counts again. */
 export const plannedOutageOf = memoizeSteady((view: RunView): PlannedOutage | null => {
   const state = runOf(view)?.state;
   if (state?.phase !== 'working') return null;
@@ -42,7 +42,7 @@ export function usePlannedOutage({ subscribe, getState }: RunSource): PlannedOut
   return useSyncExternalStore(subscribe, () => plannedOutageOf(getState()));
 }
 
-/** Whether the outage explains everything that is wrong with the cluster. */
+/** Returns true if the planned outage explains everything that is wrong with the cluster. */
 export function isAsPlanned(state: ClusterState, planned: PlannedOutage | null): boolean {
   if (planned === null) return false;
   const { quorum, alarms, members, healthyVoters } = selectEtcd(state);

@@ -27,7 +27,6 @@ export interface RowInput {
   readonly planned: PlannedOutage | null;
 }
 
-/** The most that a graph in a row covers. */
 const graphMinutes = 120;
 
 function healthCell({ node, cells, placed, planned }: RowInput, width: number): Piece {
@@ -45,14 +44,14 @@ function healthCell({ node, cells, placed, planned }: RowInput, width: number): 
   return cell(isShortened ? `${glyphs[health]} NotReady` : cells.health, healthTones[health]);
 }
 
-/** "12 %", but "100%". */
+/** The space is dropped if it does not fit: "12 %", but "100%". */
 const figure = (text: string): string =>
   toWidth(text.length > figureWidth ? text.replace(' ', '') : text, figureWidth, 'right');
 
 /** Until this many columns have a value, a gauge stands in for the graph. */
 const minSparkColumns = 3;
 
-/** The figure comes first, so that it stands below its heading. */
+/** The number comes first, so that it sits below its heading. */
 function loadCell({ node, cells, meters }: RowInput, name: 'cpu' | 'memory', width: number, tone: Tone): Line {
   const cpu = name === 'cpu' ? cpuFigure(node) : null;
   const text = name === 'cpu' ? percent(cpu?.percent ?? null) : cells.memory;
@@ -65,7 +64,7 @@ function loadCell({ node, cells, meters }: RowInput, name: 'cpu' | 'memory', wid
     const { filled, rest } = meterBar(share, values.length);
     return [value, piece(` ${filled}`, name), piece(rest, 'dim')];
   }
-  // Not 100 %, or the CPU of a quiet machine would be a flat line; not less, or it would look busy.
+  // A CPU scale of 100 % would flatten a quiet machine's graph, and one below 50 % would make it look busy.
   const top = name === 'cpu' ? Math.max(50, graphTop(values)) : 100;
   // An eighth stays free, so that a peak does not touch the row above.
   const lower = values.map((one) => one && (one * 7) / 8);
@@ -82,7 +81,6 @@ function diskCell({ node, meters }: RowInput, width: number): Line {
   return [value, piece(` ${filled}`, disk.fullness ? tone : 'dim'), piece(rest, 'dim')];
 }
 
-/** Shorter texts for cells of a fixed width. */
 const briefly = (text: string, width: number): string =>
   text.length <= width ? text : text === 'not allowed' ? 'denied' : (text.split(/,? /).at(-1) ?? text);
 
@@ -101,7 +99,7 @@ function cellOf(input: RowInput, { name, width, align }: NodeColumn, tone: Tone)
   return cell(name === 'address' ? cells[name] : briefly(cells[name], width), isAside ? 'dim' : tone);
 }
 
-/** The cells of a row after the name. Neighbours of one colour are one piece, because many make scrolling slow. */
+/** Returns the cells after the name. Adjacent spans of one colour are merged, as many spans slow down scrolling. */
 export function rowLine(input: RowInput): Line {
   const isOld = isSilent(input.node) || input.cells.age !== '';
   const line: Piece[] = [];

@@ -16,7 +16,6 @@ const markWidth = 3;
 const gap = '  ';
 const widestName = 20;
 
-/** The lines of all services, aligned in columns. */
 function rowsOf(services: readonly Service[], columns: number, clock: number): readonly Line[] {
   const ages = services.map(({ changedAt }) => timeSince(changedAt, clock));
   const nameWidth = Math.min(widestName, Math.max(0, ...services.map(({ id }) => displayWidth(id))));
@@ -29,7 +28,7 @@ function rowsOf(services: readonly Service[], columns: number, clock: number): r
   ]);
 }
 
-/** E.g. " · 2 marked · on 3 nodes". */
+/** Returns a text such as " · 2 marked · on 3 nodes". */
 function marksText(services: number, nodes: number): string {
   const own = services === 0 ? '' : ` · ${services} marked`;
   return nodes < 2 ? own : `${own} · on ${nodes} nodes`;

@@ -8,11 +8,11 @@ import { timelineLines } from '../timeline/pane-lines.ts';
 interface SidePaneProps {
   readonly timeline: TimelineSource;
   readonly columns: number;
-  /** Lines including the title. */
+  /** The height includes the title line. */
   readonly rows: number;
 }
 
-/** The timeline of the cluster, beside the card. */
+/** Shows the cluster's timeline beside the card. */
 export const SidePane = memo(function SidePane({ timeline, columns, rows }: SidePaneProps): ReactElement {
   const state = useSyncExternalStore(timeline.subscribe, timeline.getState);
   const now = useCluster(({ clock }) => clock);

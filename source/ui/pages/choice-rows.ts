@@ -5,48 +5,48 @@ import type { Screen } from '../core/screen.ts';
 import { blank, hanging, type Line, piece, type Tone } from '../text/lines.ts';
 import { closePageField, keepField, openPageField } from './commands.ts';
 
-/** One of the values that a setting can have. `T`: all settings of the page. */
+/** Describes one possible value of a setting. `T` holds all settings of the page. */
 interface ChoiceValue<T> {
-  /** E.g. "yes". */
+  /** This is the displayed value, e.g. "yes". */
   readonly value: string;
-  /** Its effect in a few words, if the value is not clear enough. */
+  /** This gives the effect in a few words, if the value alone is not clear enough. */
   readonly short?: string;
-  /** Its meaning and effects. */
+  /** This explains the value's meaning and effects in full. */
   readonly means?: string;
-  /** Why it is not available now; null if it is. */
+  /** This is the reason why the value is unavailable, or null if it is available. */
   readonly whyNot?: string | null;
-  /** What it changes of the settings. */
+  /** Choosing the value applies this change to the settings. */
   readonly change: Partial<T>;
 }
 
 /**
- * A setting that can be changed: Enter takes its next value, or opens a line to type it. `T`: all settings of the page. A
- * row without `next` and `typed` cannot be changed.
+ * Describes a setting. Enter selects its next value or opens a field to type one, and a row without `next` and `typed`
+ * is read-only. `T` holds all settings of the page.
  */
 export interface ChoiceRow<T> {
-  /** Unique on its page. */
+  /** The key is unique within the page. */
   readonly key: string;
   readonly label: string;
   readonly value: string;
-  /** Why one would change it. */
+  /** This explains why a user would change the setting. */
   readonly help: string;
-  /** Why this value cannot stay; null if it can. */
+  /** This is the reason why the current value is invalid, or null if it is valid. */
   readonly problem?: string | null;
-  /** The rows below it belong to it. */
+  /** A heading groups the rows below it. */
   readonly isHeading?: true;
-  /** Whether data is lost with this value. */
+  /** This is true if the current value causes data loss. */
   readonly isRisky?: boolean;
-  /** Why it cannot be changed now; null if it can. */
+  /** This is the reason why the setting cannot be changed now, or null if it can. */
   readonly whyNot?: string | null;
-  /** The settings with its next value, or its previous one. */
+  /** Returns the settings with this row's next or previous value applied. */
   readonly next?: (direction: 1 | -1) => T;
   readonly typed?: {
     readonly text: string;
-    /** What is wrong with a text; null if nothing is. */
+    /** Returns a validation error, or null if the text is valid. */
     refuses?(text: string): string | null;
     take(text: string): T;
   };
-  /** All its values with their meaning, if they need an explanation. */
+  /** This lists all values with their meanings, if they need an explanation. */
   readonly values?: readonly (ChoiceValue<T> & { readonly isCurrent: boolean })[];
 }
 
@@ -54,9 +54,8 @@ const withShort = ({ value, short = '' }: Pick<ChoiceValue<unknown>, 'value' | '
   short === '' ? value : `${value} · ${short}`;
 
 /**
- * A setting that lists its values. The keys take them in this order, without those that are not available.
- *
- * @param all - the present settings of the page
+ * Builds a row that cycles through `choices` in order, skipping unavailable ones.
+ * @param all - the current settings of the page
  */
 export function choiceOf<T extends object>(
   all: T,
@@ -81,12 +80,11 @@ export function choiceOf<T extends object>(
   };
 }
 
-/** Why the selected row cannot be changed; null if it can. */
 export function whyNoChoice<T>(row: ChoiceRow<T> | undefined): string | null {
   return row?.whyNot ?? (row?.next || row?.typed ? null : 'nothing to change in this row');
 }
 
-/** Takes the next or previous value, or opens the field of a row that is typed. */
+/** Selects the next or previous value, or opens the text field if the row has one. */
 export function changeChoice<T>(
   screen: Screen,
   page: PageName,
@@ -98,7 +96,7 @@ export function changeChoice<T>(
   else if (next) set(next(direction));
 }
 
-/** Takes the text that was typed for a row; a refused one stays in the field, with the reason. */
+/** Applies the text typed for a row. Invalid text stays in the field, together with the reason. */
 export function submitChoice<T>(
   screen: Screen,
   page: PageName,
@@ -117,7 +115,7 @@ export function submitChoice<T>(
   if (typed) set(typed.take(text));
 }
 
-/** The labels in one column, the values in the next. */
+/** Lays out the labels in one column and the values in the next. */
 export function choiceLines<T>(rows: readonly ChoiceRow<T>[]): readonly Line[] {
   const width = Math.max(0, ...rows.map(({ label }) => displayWidth(label)));
   return rows.map(({ label, value, problem = null, isRisky = false, isHeading }) => [
@@ -128,7 +126,7 @@ export function choiceLines<T>(rows: readonly ChoiceRow<T>[]): readonly Line[] {
 
 const marks = { current: ' ● ', other: ' ○ ' } as const;
 
-/** What is wrong with the selected row, its values, and why one would change it. */
+/** Shows the selected row's problem, its possible values and its help text. */
 export function choiceDetails<T>(
   { problem = null, help, values = [] }: ChoiceRow<T>,
   columns: number,

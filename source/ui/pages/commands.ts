@@ -4,7 +4,6 @@ import type { Binding, Screen } from '../core/screen.ts';
 import { textField } from '../input/text-field.ts';
 import type { FieldDefinition } from './page.ts';
 
-/** The top page; null if none is open. */
 export function topPage(screen: Screen): PageName | null {
   return screen.view.getState().pages.at(-1) ?? null;
 }
@@ -19,7 +18,7 @@ export function changePage(screen: Screen, name: PageName, change: Partial<PageV
   }));
 }
 
-/** Opens a page on top. If it is already open, moves it to the top. */
+/** Opens a page on top of the others, or moves it to the top if it is already open. */
 export function openPage(screen: Screen, name: PageName, view: Partial<PageView> = {}): void {
   screen.view.setState(({ pages, pageViews }) => ({
     dialog: 'none',
@@ -36,12 +35,11 @@ export function closePageField(screen: Screen, name: PageName): void {
   changePage(screen, name, { field: null });
 }
 
-/** Clears the field for the next try. */
 export function refuseField(screen: Screen, name: PageName, field: PageField, problem: string): void {
   changePage(screen, name, { field: { ...field, state: textField(''), problem } });
 }
 
-/** Keeps the typed text and shows the error. */
+/** The typed text stays in the field. */
 export function keepField(screen: Screen, name: PageName, field: PageField, problem: string): void {
   changePage(screen, name, { field: { ...field, problem } });
 }
@@ -54,18 +52,17 @@ export function closePage(screen: Screen): void {
   screen.pageClosed(name);
 }
 
-/** Returns to the nodes from any page. */
 export function closeAllPages(screen: Screen): void {
   while (topPage(screen) !== null) closePage(screen);
 }
 
-/** Toggles between the list and only the details of the selected row. */
+/** Switches between the list and the full details of the selected row. */
 export function toggleWhole(screen: Screen): void {
   const name = topPage(screen);
   if (name !== null) changePage(screen, name, { isWhole: !pageView(screen, name).isWhole, top: 0 });
 }
 
-/** One step back: from details to the list, from filtered to all rows, otherwise to the page below. */
+/** Goes from the details to the list, from filtered rows to all rows, or otherwise to the page below. */
 export function leavePage(screen: Screen): void {
   const name = topPage(screen);
   if (name !== null && pageView(screen, name).isWhole) toggleWhole(screen);
@@ -73,7 +70,7 @@ export function leavePage(screen: Screen): void {
   else closePage(screen);
 }
 
-/** The field of a page that has several, by kind; `other`: that of every other kind. */
+/** Combines a page's fields into one definition that delegates by `kind`. Other kinds go to `fallback`. */
 export function fieldByKind(
   fields: Readonly<Record<string, FieldDefinition>>,
   other: FieldDefinition,
@@ -90,7 +87,7 @@ export function fieldByKind(
   };
 }
 
-/** `/` on a page with rows: filters while typing. */
+/** This field opens with `/` and filters the page's rows while the user types. */
 export function filterField(page: PageName): FieldDefinition {
   return {
     label: () => ' filter rows by:',
@@ -107,10 +104,9 @@ export function openFilterField(screen: Screen, page: PageName): void {
   changePage(screen, page, { isWhole: false });
 }
 
-/** The wizard has its own keys for these. */
+/** The wizard binds its own keys for going back and for details. */
 const sharingKeys = pageNames.filter((name) => !isWizardPage(name));
 
-/** Keys that all pages of the daily commands share. */
 export const pageBindings: readonly Binding[] = [
   {
     name: 'back',

@@ -4,22 +4,21 @@ import type { Screen } from '../core/screen.ts';
 import { closePageField, refuseField } from './commands.ts';
 import type { FieldDefinition } from './page.ts';
 
-/** What to type, and what happens then. */
 export interface ConfirmQuestion {
-  /** The exact text; with several, any one of them. */
+  /** The user must type exactly this text, or any one of them if there are several. */
   readonly word: string | readonly string[];
-  /** Starts with a verb and names what is lost, e.g. "wipe its disk". */
+  /** The purpose starts with a verb and names what is lost, e.g. "wipe its disk". */
   readonly purpose: string;
 }
 
 interface ConfirmOptions extends Partial<Pick<FieldDefinition, 'cancelled' | 'hint' | 'isUndoable'>> {
-  /** null if there is nothing to confirm any more. */
+  /** Returns null if there is nothing left to confirm. */
   ask(screen: Screen, field: PageField): ConfirmQuestion | null;
-  /** Runs with the field closed. If it returns a text, the field opens again with that problem. */
+  /** This runs after the field has closed. If it returns a string, the field reopens with that error. */
   confirmed(screen: Screen, field: PageField): unknown;
 }
 
-/** At most this many words fit before the field. */
+/** More words than this do not fit before the field. */
 const mostNamed = 3;
 
 function whatToType({ word, purpose }: ConfirmQuestion): string {
@@ -28,7 +27,7 @@ function whatToType({ word, purpose }: ConfirmQuestion): string {
 }
 
 /**
- * The line above the field, e.g. "Confirm below. To skip, press Esc first."
+ * Returns the line above the field, e.g. "Confirm below. To skip, press Esc first."
  * @param instead - what else the user can do; the footer names those keys once the field is closed
  */
 export function confirmHint(asked: ConfirmQuestion, isOpen: boolean, instead: string): string {
@@ -37,14 +36,14 @@ export function confirmHint(asked: ConfirmQuestion, isOpen: boolean, instead: st
 
 const over = 'nothing to confirm any more';
 
-/** The field of every typed confirmation. It takes only the exact text, no paste, and Enter only on its own. */
+/** The field accepts only the exact text. It ignores pastes, and an Enter that arrives with other keys. */
 export function confirmField(page: PageName, { ask, confirmed, ...rest }: ConfirmOptions): FieldDefinition {
   return {
     label(screen, field) {
       const asked = ask(screen, field);
       return asked ? ` Type ${whatToType(asked)}:` : ` ${over}`;
     },
-    // A question that opened the field is still there after Esc.
+    // If a prompt opened the field, that prompt is still pending after Esc.
     hint: ({ ticket }) => (ticket === 0 ? 'Esc cancels' : 'Esc: other keys'),
     submit(screen, field) {
       const asked = ask(screen, field);
@@ -53,7 +52,7 @@ export function confirmField(page: PageName, { ask, confirmed, ...rest }: Confir
         refuseField(screen, page, field, text ? `${JSON.stringify(text)} does not match` : 'nothing typed');
         return;
       }
-      // Closed first, because confirming ends the question.
+      // The field is closed first because confirming ends the prompt.
       closePageField(screen, page);
       const problem = asked ? confirmed(screen, field) : screen.tell(over);
       if (typeof problem === 'string') refuseField(screen, page, field, problem);

@@ -6,10 +6,7 @@ import { isDowngrade } from '../../domain/upgrade/path.ts';
 import { counted } from '../../domain/words.ts';
 import { hanging, type Line, labelled, statusGlyphs, type Tone } from '../text/lines.ts';
 
-/**
- * A finding with its remedy.
- * @param name - the affected node, if that is not obvious; otherwise null
- */
+/** @param name - the name of the affected node, or null if the node is obvious */
 export function findingLines(finding: Finding, name: string | null, columns: number): readonly Line[] {
   const { address, reason, remedy, canOverride, isOverridden } = finding;
   const status = isOverridden ? 'warning' : finding.status;
@@ -26,8 +23,8 @@ export function findingLines(finding: Finding, name: string | null, columns: num
 }
 
 /**
- * Findings about this node, blockers first: its own, and blockers it shares with others. Shared warnings are left out, because they
- * would be the same on every node.
+ * Returns the node's own findings and the blockers that it shares with other nodes, blockers first. Shared warnings are
+ * left out, because they would be the same on every node.
  */
 export function findingsAtNode({ checks }: Plan, address: string): readonly Finding[] {
   const isAbout = (one: Finding): boolean =>
@@ -36,7 +33,7 @@ export function findingsAtNode({ checks }: Plan, address: string): readonly Find
   return checks.flatMap(({ findings }) => findings.filter(isAbout)).toSorted((a, b) => rank(a) - rank(b));
 }
 
-/** What the findings about a node amount to, e.g. "✖ 1 blocked", "▲ 2 warnings"; empty if there are none. */
+/** Returns a label such as "✖ 1 blocked" or "▲ 2 warnings", which is empty if there are no findings. */
 export function standingOf(findings: readonly Finding[]): Verdict {
   const blocked = findings.filter(({ status, isOverridden }) => status === 'blocked' && !isOverridden).length;
   if (blocked > 0) return { text: `${statusGlyphs.blocked} ${blocked} blocked`, tone: 'blocked' };
@@ -50,7 +47,7 @@ const whys: Readonly<Record<TalosStep['why'], string>> = {
   target: 'the target',
 };
 
-/** @param isOnly - the path has no other step, so its end needs no explanation */
+/** The only step of a path needs no reason for its version. */
 function stepText(step: PathStep, isOnly = false): string {
   if (step.kind === 'kubernetes') return `Kubernetes ${step.from} → ${step.to}: ${step.why}`;
   if (step.from === step.to) return `Talos ${step.to} again, with another image`;
@@ -59,7 +56,6 @@ function stepText(step: PathStep, isOnly = false): string {
   return `Talos ${step.from} → ${step.to}${why}${etcd}`;
 }
 
-/** The steps of the path, each as text. */
 export function pathLines({ steps, problems }: UpgradePath, columns: number): readonly Line[] {
   if (steps.length === 0)
     return problems.length > 0 ? [] : hanging(' ', 'nothing to do; already at the target', columns);
@@ -73,7 +69,7 @@ function short({ kind, to }: PathStep): string {
   return kind === 'kubernetes' ? `Kubernetes ${to}` : to;
 }
 
-/** The path in short form, with the planned step in brackets: "v1.6.4 → [v1.6.8] → v1.7.7". */
+/** Formats the path with the planned step in brackets, e.g. "v1.6.4 → [v1.6.8] → v1.7.7". */
 export function upgradePathText({ steps, problems }: UpgradePath, planned: TalosStep | null): string {
   const [first] = steps;
   const refused = problems.find(({ status }) => status === 'blocked');
@@ -88,7 +84,7 @@ function isPlanned(step: PathStep, planned: TalosStep | null): boolean {
   return step.kind === 'talos' && planned !== null && step.to === planned.to && step.from === planned.from;
 }
 
-/** The path and its planned step. A path of one step is only that step. */
+/** Shows the path and its planned step, or just the step if the path has no others. */
 export function stepLines(path: UpgradePath, planned: TalosStep | null, columns: number): readonly Line[] {
   const { steps } = path;
   const [first] = steps;
@@ -118,7 +114,7 @@ export function overriddenOf({ checks }: AnyPlan): readonly Finding[] {
   return checks.flatMap(({ findings }) => findings.filter(({ isOverridden }) => isOverridden));
 }
 
-/** E.g. "17 passed, 2 warnings, 1 blocked, 1 reading, 1 overridden"; without zero counts. */
+/** Returns e.g. "17 passed, 2 warnings, 1 blocked, 1 reading, 1 overridden", omitting counts of zero. */
 export function countsText(plan: AnyPlan): string {
   const warnings = countOf(plan, 'warning');
   const parts = [
@@ -135,14 +131,13 @@ export function countsText(plan: AnyPlan): string {
     .join(', ');
 }
 
-/** E.g. "step 1 of 10"; null if the path has no other steps. */
+/** Returns e.g. "step 1 of 10", or null if the path has no other steps. */
 function numberText({ path }: Plan): string | null {
   return path.steps.length > 1 ? `step 1 of ${path.steps.length}` : null;
 }
 
 const readyGlyph = statusGlyphs.passed;
 
-/** Why a run of the plan cannot start; null if it can. */
 export function whyNotReady(verdict: Plan['verdict']): string | null {
   if (verdict === 'blocked') return 'a check blocks it';
   if (verdict === 'reading') return 'still reading the cluster';
@@ -159,7 +154,6 @@ function readyText(plan: AnyPlan): string {
   return number === null ? 'ready' : `ready for ${number}`;
 }
 
-/** The result of the plan in a few words. */
 export function verdictInShort(plan: AnyPlan): Verdict {
   if (plan.verdict === 'ready') return { text: `${readyGlyph} ${readyText(plan)}`, tone: 'passed' };
   if (plan.verdict === 'nothing to do') return { text: `${readyGlyph} nothing to do`, tone: 'passed' };
@@ -171,7 +165,6 @@ export function verdictInShort(plan: AnyPlan): Verdict {
   };
 }
 
-/** The result of the plan in a sentence. */
 export function planVerdict(plan: AnyPlan): Verdict {
   const { text, tone } = verdictInShort(plan);
   if (plan.verdict === 'nothing to do') return { text: `${text}: everything is at the target`, tone };

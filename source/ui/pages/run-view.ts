@@ -5,7 +5,7 @@ import type { RunLogName, RunPageView } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
 import type { ConfirmQuestion } from './confirm-field.ts';
 
-/** Choices with a typed confirmation. */
+/** These choices need a typed confirmation. */
 export type TypedChoice = Extract<Choice, 'skip' | 'abort' | 'uncordon' | 'end talosctl' | 'override'>;
 
 type ChoiceQuestion = ConfirmQuestion & { readonly word: string };
@@ -40,41 +40,38 @@ export const choiceKeys: Readonly<Record<Choice, string>> = {
   abort: 'x',
 };
 
-/** Whether the choice needs a typed confirmation, because it ends, leaves or changes something at once. */
+/** A choice needs a typed confirmation if it ends, skips or changes something at once. */
 export const isTyped = (choice: string): choice is TypedChoice => Object.hasOwn(choiceQuestions, choice);
 
-/** The name of the choice for the user's own keys. */
+/** Users refer to the choice by this name when they assign custom keys. */
 export const choiceName = (choice: Choice): string => `run-${choice.replace(' ', '-')}`;
 
-/** Minimum width for both logs side by side. */
 export const leastColumnsForBoth = 160;
 
-/** The log on the page. Until the user chooses one, talosctl's output only appears after a failure. */
+/** Until the user chooses a log, talosctl's output appears only after a failure. */
 export const shownRunLog = ({ log }: RunPageView, view: RunView): RunLogName =>
   log ?? (runOf(view)?.state.phase === 'failed' ? 'talosctl' : 'none');
 
-/** The run to show, ours or another program's; null if there is none. */
+/** Returns the run to show, whether this or another talos-tui owns it, or null if there is none. */
 export function runOf(view: RunView): RunProgress | null {
   return view.kind === 'ours' || view.kind === 'theirs' ? view.run : null;
 }
 
-/** True if there is a run, or another program is using the cluster: then the wizard opens on its page. */
+/** Returns true if there is a run or another talos-tui is using the cluster. The wizard then opens on the run page. */
 export const isRunThere = ({ kind }: RunView): boolean => kind === 'ours' || kind === 'theirs';
 
-/** The current node; undefined if all nodes are done. */
+/** Returns undefined once all nodes are done. */
 export function nodeAtTurn(view: RunView): RunNode | undefined {
   const run = runOf(view);
   return run?.state.phase === 'ended' ? undefined : run?.state.plan.nodes[run.state.at];
 }
 
-/** The page that shows this run. */
 export const pageOfRun = (view: RunView): 'run' | 'report' => (runOf(view)?.state.phase === 'ended' ? 'report' : 'run');
 
-/** True if a run of ours is unfinished. */
 export function isRunUnderWay(view: RunView): boolean {
   return view.kind === 'ours' && view.run.state.phase !== 'ended';
 }
 
-/** Why no run may start now: talosctl sends each control plane its configuration, which would end a trial. null if one may. */
+/** A manifest update blocks runs: talosctl sends each control plane its configuration, which ends a trial. */
 export const manifestsUnderWay = ({ everyday }: Screen): string | null =>
   everyday.manifests.getState().work === null ? null : 'the update of the manifests is in progress';

@@ -5,8 +5,8 @@ import { closePageField, keepField, pageView } from './commands.ts';
 import type { FieldDefinition } from './page.ts';
 
 /**
- * Asks for a path, and writes lines there.
- * @param what - e.g. "the report"
+ * Creates a field that asks for a path and writes the lines to that file.
+ * @param contentName - e.g. "the report"
  */
 export function saveField(
   page: PageName,

@@ -1,33 +1,30 @@
 import type { SilenceQuestion } from '../core/page-states.ts';
 
-/** A question accepts keys only after this time without any key press. */
+/** A prompt accepts keys only after this long without any key press. */
 const silenceMs = 400;
 
-/** A page that asks questions. */
+/** Gives the key hold access to a page that shows prompts. */
 export interface AskingPage {
-  /** Ticket of the visible question; null if there is none or another page covers it. */
+  /** Returns the ticket of the visible prompt, or null if there is none or another page covers it. */
   question(): number | null;
-  /** The question as stored in the view. */
+  /** Returns the prompt state that is stored in the view. */
   asked(): SilenceQuestion;
-  /**
-   * True if the open field no longer has a purpose.
-   * @param question - the visible one
-   */
+  /** Returns true if the open field no longer has a purpose, given the ticket of the visible prompt. */
   isTypedForNothing(question: number | null): boolean;
-  /** Whether this page gets the keys now. */
+  /** Returns true if this page has the focus. */
   isHere(): boolean;
   change(asked: SilenceQuestion): void;
-  /** Discards the typed text and says why. */
+  /** Discards the typed text and tells the user why. */
   dropField(): void;
-  /** The question accepts keys now. Opens its field, so that no letter acts as another key. */
+  /** Opens the field as soon as the prompt accepts keys, so that typed letters do not act as shortcuts. */
   openField(): void;
 }
 
-/** Protects the questions of one page from keys that were typed before they appeared. */
+/** Protects the prompts of one page from keys that were typed before the prompt appeared. */
 interface Silence {
-  /** Call it after every change of the view or the question. */
+  /** Call this after every change to the view or the prompt. */
   settle(): void;
-  /** True if this key must be dropped. Each dropped key restarts the waiting time. */
+  /** Returns true if the current key must be dropped. Each dropped key restarts the waiting time. */
   drops(): boolean;
 }
 
@@ -42,7 +39,7 @@ export function createSilence(page: AskingPage, later: (ms: number, callback: ()
     });
   }
 
-  /** If the question of an open field is gone, discards its text and drops the next keys. */
+  /** If an open field's prompt is gone, this discards the field's text and drops the next keys. */
   function update(): void {
     const question = page.question();
     const before = page.asked();
@@ -58,7 +55,7 @@ export function createSilence(page: AskingPage, later: (ms: number, callback: ()
   let isSettling = false;
   return {
     settle() {
-      // Its own changes to the page also end up here.
+      // This function's own changes to the page also trigger it.
       if (isSettling) return;
       isSettling = true;
       try {

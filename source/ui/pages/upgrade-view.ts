@@ -22,13 +22,12 @@ export function changeChoices(screen: Screen, change: Partial<Choices>): void {
   changeUpgrade(screen, { choices: { ...upgradeViewOf(screen).choices, ...change } });
 }
 
-/** The page that shows this step. */
 export function pageOfStep(screen: Screen, step: WizardPage): PageName {
   if (step === 'run') return pageOfRun(screen.upgrade.run.getState());
   return step === 'nodes' ? 'plan' : step;
 }
 
-/** Shows this step in place of the current one, with its cursor where it was. A closed wizard will open on it. */
+/** Switches the wizard to this page, retaining that page's cursor. A closed wizard will open on it. */
 export function goToPage(screen: Screen, page: WizardPage): void {
   const name = pageOfStep(screen, page);
   screen.view.setState(({ upgrade, pages, pageViews }) => ({
@@ -38,7 +37,6 @@ export function goToPage(screen: Screen, page: WizardPage): void {
   }));
 }
 
-/** Why nothing can be changed from here; null if it can. */
 export const readOnly = (screen: Screen): string | null =>
   screen.cluster().readOnly ? 'this context is read-only' : null;
 
@@ -51,8 +49,8 @@ interface Made {
 }
 
 /**
- * The plan for these choices. Only rebuilt if the cluster, the data for the plan or a choice changes. It is not ready before
- * the nodes of the command line are known: it still has all nodes.
+ * The plan is rebuilt only if the cluster, the survey or a choice changes. It is not ready until the nodes from the
+ * command line are known, because until then it includes all nodes.
  */
 export function createPlanReader(
   cluster: ClusterSource,
@@ -76,7 +74,6 @@ export function createPlanReader(
   };
 }
 
-/** Why no run can start from the commands page; null if one can. */
 export function whyNoBegin(screen: Screen): string | null {
   const reason = readOnly(screen) ?? manifestsUnderWay(screen);
   if (reason !== null) return reason;
@@ -92,8 +89,8 @@ export function whyNoBegin(screen: Screen): string | null {
 }
 
 /**
- * Opens the wizard in place of all other pages: on its last step, or on an existing run. Starts reading the data for the plan, and looks for an
- * unfinished run.
+ * Replaces all open pages with the wizard, at the page last shown or at an existing run. It also starts reading the
+ * data for the plan and checks for an unfinished run.
  */
 export function openWizard(screen: Screen): void {
   const { run } = screen.upgrade;

@@ -5,16 +5,16 @@ import { type PageName, pageOfTab } from '../core/page-names.ts';
 import type { Screen } from '../core/screen.ts';
 import { pageView, topPage } from './commands.ts';
 
-/** The readings that only one view needs; those of the live view are refreshed for all. */
+/** Only one view needs these readings. The live view's readings are refreshed for all views. */
 interface OwnReadings {
   getState(): unknown;
-  /** Starts them when the page opens. */
+  /** Starts the readings when the page opens. */
   open?(): void;
   refresh(): void;
   close?(): void;
 }
 
-/** A view with readings of its own has a line here. */
+/** Only views with readings of their own have an entry here. */
 const readings: Readonly<Partial<Record<ViewName, (screen: Screen) => OwnReadings>>> = {
   drift: ({ everyday: { drift, conversion } }) => ({
     getState: drift.getState,
@@ -69,7 +69,7 @@ interface Made {
   readonly table: Section;
 }
 
-/** By view. Kept until something that it is made from changes: every key and each line of the footer need it. */
+/** The data is cached until one of its inputs changes, because every key and footer line needs it. */
 const made = new WeakMap<Screen, Map<ViewName, Made>>();
 
 function makeShown(screen: Screen, name: ViewName): Made {
@@ -88,17 +88,15 @@ function makeShown(screen: Screen, name: ViewName): Made {
   return shown;
 }
 
-/** The rows that match the filter. */
 export const tableOf = (screen: Screen, name: ViewName): Section => makeShown(screen, name).table;
 
-/** Where the user is looking at the rows: on the page of the view, or in the tab of a node. */
+/** Returns the node tab that shows the view's rows if it is on top, and otherwise the view's own page. */
 export function pageOfView(screen: Screen, name: ViewName): PageName {
   const { tab } = viewOf(name);
   const page = tab && pageOfTab(tab);
   return page !== undefined && topPage(screen) === page ? page : name;
 }
 
-/** The selected row; undefined if there is none. */
 export function viewRowAtCursor(screen: Screen, name: ViewName): unknown {
   const view = viewOf(name);
   const { rows } = makeShown(screen, name);
@@ -110,7 +108,7 @@ export function viewRowAtCursor(screen: Screen, name: ViewName): unknown {
   return rows.find((row) => view.keyOf(row) === cursor) ?? rows.find(isOwn) ?? rows[0];
 }
 
-/** The node of a row that is meant where only one can be: the selected one if it is among them. */
+/** If the row is about several nodes, this prefers the selected node and falls back to the first. */
 export function nodeAtCursor(screen: Screen, name: ViewName): string | null {
   const row = viewRowAtCursor(screen, name);
   const addresses = row === undefined ? [] : viewOf(name).nodesOf(row);

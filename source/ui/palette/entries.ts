@@ -16,30 +16,30 @@ import { bestFirst, type Findable } from './search.ts';
 import { shellCommands } from './shell-commands.ts';
 import { ways } from './ways.ts';
 
-/** What can be done: a key of the place below the palette, of the nodes, of the services, or of another page. */
+/** An entry runs a key binding of the current view, the node table, the services pane or another page. */
 export interface PaletteEntry extends Findable {
   readonly id: string;
-  /** Its key; missing if it has none. */
+  /** This is missing if the entry has no key. */
   readonly binding?: Binding;
-  /** The place that has its key. */
+  /** This is the pane or page on which the key works. */
   readonly place: Focus;
-  /** Why it is not available now; null if it is. */
+  /** This is the reason why the entry is unavailable, or null if it is available. */
   readonly whyNot: string | null;
-  /** The page that it only opens, and its key there; missing if it is done at once. */
+  /** This is set if the entry only opens a page, and names the page and the key to press there. */
   readonly there?: { readonly page: string; readonly key: string };
-  /** The command line that it copies, if it has no page. */
+  /** An entry without a page copies this command line. */
   readonly line?: string;
-  /** Does it; on another page, opens that page and names the key. */
+  /** Runs the action or, if it belongs to another page, opens that page and names the key. */
   readonly run: () => void;
 }
 
-/** The place that gets the keys once the palette is closed. */
+/** Returns the pane or page that gets the focus once the palette is closed. */
 export function placeBelow({ view }: Screen): Focus {
   const state = view.getState();
   return focusOf({ ...state, pages: state.pages.filter((name) => name !== 'palette') });
 }
 
-/** Closes the palette, and all other pages if the place is not the one below it. */
+/** Closes the palette. All other pages close too, unless the target is directly below the palette. */
 function goTo(screen: Screen, place: Focus): void {
   if (place === placeBelow(screen)) {
     closePage(screen);
@@ -50,10 +50,10 @@ function goTo(screen: Screen, place: Focus): void {
   focusPane(screen, place === 'services' ? 'services' : 'table');
 }
 
-/** The tabs of a node that no single key opens from here. */
+/** Lists the node tabs that no single key opens from the current view. */
 function tabEntries(screen: Screen, below: Focus): readonly PaletteEntry[] {
   const isNode = tabPages.some((page) => page === below);
-  // The filter may hide the open node from the table, where another one is selected then.
+  // The filter may hide the open node from the table, which then has another node selected.
   const address = isNode ? screen.view.getState().node.address : screen.selectedId();
   const tabs = isNode ? tabNames.filter((tab) => keyOfTab(tab) === null) : tabNames;
   return tabs.map((tab) => ({
@@ -72,7 +72,7 @@ function tabEntries(screen: Screen, below: Focus): readonly PaletteEntry[] {
   }));
 }
 
-/** What has no key, because few people need it often. */
+/** These actions have no key because few people need them often. */
 function keylessEntries(screen: Screen, below: Focus): readonly PaletteEntry[] {
   const { view, tell, nextTheme } = screen;
   const { hasMouse } = view.getState();
@@ -110,16 +110,16 @@ function keylessEntries(screen: Screen, below: Focus): readonly PaletteEntry[] {
   ];
 }
 
-/** Moving and leaving is quicker with the keys themselves. */
+/** Keys for moving and leaving are left out, because pressing them is quicker than using the palette. */
 export const isAction = ({ focus, footer, keys }: Binding): boolean =>
   (footer !== null || !focus.includes('dialog')) && !keys.includes('escape');
 
-/** Its key, or that of the list of actions, which has it too, if the user has given its key to another action. */
+/** If the user has reassigned the key, returns the key of the action list, which also offers the action. */
 const keyFor = ({ keys: [key] }: Binding): string => (key ? keyLabel(key) : userKey('actions', 'a'));
 
 const thereOf = (binding: Binding, place: Focus) => ({ page: groupOfFocus[place], key: keyFor(binding) });
 
-/** Names the key, e.g. "press f to defragment this member", or what comes before it. */
+/** Returns e.g. "press f to defragment this member", preceded by any step that must come first. */
 function hintOf(screen: Screen, binding: Binding, place: Focus): string {
   const [short = ''] = binding.description.split(/[;:,]/);
   const isThere = binding.focus.includes(placeBelow(screen));
@@ -127,18 +127,18 @@ function hintOf(screen: Screen, binding: Binding, place: Focus): string {
   return isThere ? `press ${keyFor(binding)} to ${short}` : `first ${first}, then press ${keyFor(binding)}`;
 }
 
-/** The talosctl and kubectl commands that keys stand for. */
+/** Maps each binding to the talosctl and kubectl commands that it stands for. */
 const commandsOf = (screen: Screen): ReadonlyMap<Binding | undefined, string> =>
   new Map(catalogue.map((entry) => [screen.bindingOf(entry.key, entry.focus), entry.commands(screen).join(' ')]));
 
-/** Where the keys of the table act on its nodes, too, or on the one whose screen it is. */
+/** In these views, the table's keys also act on the table's nodes, or on the node that is open. */
 const ofNodes: readonly Focus[] = ['services', 'actions', ...tabPages];
 
-/** Whether a key of this place means the same rows in the place below the palette. */
+/** Returns true if a key of `target` would act on the same rows as the view below the palette. */
 const hasItsRows = (below: Focus, place: Focus): boolean =>
   place === below || (place === 'table' && ofNodes.includes(below));
 
-/** The keys of the place below the palette, of the nodes and of the services. */
+/** Builds the entries for the keys of the view below the palette, the node table and the services pane. */
 function nearEntries(screen: Screen, below: Focus, actions: readonly Binding[]): ReadonlyMap<Binding, PaletteEntry> {
   const commands = commandsOf(screen);
   const entries = new Map<Binding, PaletteEntry>();
@@ -169,7 +169,7 @@ function nearEntries(screen: Screen, below: Focus, actions: readonly Binding[]):
   return entries;
 }
 
-/** A key of another page: opens that page, or the place where one chooses what it is about. */
+/** The entry opens the binding's page, or the view in which the user chooses that page's subject. */
 function farEntry(screen: Screen, below: Focus, binding: Binding): PaletteEntry | null {
   const place = binding.focus.find((one) => ways[one] !== null);
   const way = place && ways[place];
@@ -204,14 +204,14 @@ function farEntry(screen: Screen, below: Focus, binding: Binding): PaletteEntry 
   };
 }
 
-/** Every action of the program, and the reason if it cannot be used now. Those of the current place come first, the most used on top. */
+/** Lists every action, including unavailable ones. Those of the current view come first, the most used on top. */
 export function paletteEntries(screen: Screen): readonly PaletteEntry[] {
   const below = placeBelow(screen);
   const actions = screen.bindings.filter(
     (binding) => isAction(binding) && (!binding.practice || screen.faults !== null),
   );
   const near = nearEntries(screen, below, actions);
-  // `tabEntries` has the pages of a node, and the services pane has the keys of their tab.
+  // `listTabEntries` already lists the node's pages, and the services pane has the keys of the services tab.
   const isListed = ({ isPage, focus, name = '' }: Binding): boolean =>
     (isPage === true && focus.includes('node-overview')) || (focus[0] === 'node-services' && name.endsWith('-service'));
   const others = actions.filter((binding) => !near.has(binding) && !isListed(binding));
@@ -227,13 +227,13 @@ export function paletteEntries(screen: Screen): readonly PaletteEntry[] {
   );
 }
 
-/** Keys of other pages are only listed once something is typed: there are hundreds. */
+/** Other pages have hundreds of keys, so they are listed only once something is typed. */
 export function listedEntries(screen: Screen): readonly PaletteEntry[] {
   const isSearching = pageView(screen, 'palette').filter.trim() !== '';
   return paletteEntries(screen).filter(({ isHere }) => isHere || isSearching);
 }
 
-/** The selected entry, or the first one if it is gone. */
+/** Falls back to the first entry if the selected one is no longer listed. */
 export function entryAtCursor(screen: Screen, entries: readonly PaletteEntry[]): PaletteEntry | undefined {
   const { cursor } = pageView(screen, 'palette');
   return entries.find(({ id }) => id === cursor) ?? entries[0];

@@ -2,10 +2,10 @@ import type { TabName } from '../../views/sheet.ts';
 import type { Binding } from '../core/screen.ts';
 import { handleOf } from '../help/key-order.ts';
 
-/** The name that is shown, then what users of talosctl, kubectl, k9s and Linux type for it. */
+/** The displayed name comes first, then the synonyms that users of talosctl, kubectl, k9s and Linux type. */
 export type EntryNames = readonly [name: string, ...synonyms: string[]];
 
-/** By a binding's first place and its handle. A binding that is not listed goes by its own name. */
+/** Each key is a binding's first focus and its `handleOf` value. An unlisted binding uses its own name. */
 const ofBindings: Readonly<Record<string, EntryNames>> = {
   'table enter': ['open node', 'describe'],
   'table logs': ['logs', 'log', 'dmesg', 'kernel', 'tail'],
@@ -73,7 +73,7 @@ const ofTabs: Readonly<Partial<Record<TabName, EntryNames>>> = {
 
 export const namesOfTab = (tab: TabName): EntryNames => ofTabs[tab] ?? [tab];
 
-/** Without a row above, its word in the footer and its name in config.json find it too. */
+/** A binding that is not in the table above is also found by its footer label and its name in config.json. */
 export function namesOfBinding(binding: Binding): EntryNames {
   const { name, footer, focus, description } = binding;
   const [brief = description] = description.split(/[;:,]/);

@@ -13,7 +13,6 @@ export function openPalette(screen: Screen): void {
   openPageField(screen, 'palette', 'command');
 }
 
-/** Does what the selected row says, as its key would. */
 function runEntry(screen: Screen, field: PageField): void {
   const entry = entryAtCursor(screen, listedEntries(screen));
   if (!entry) return;
@@ -24,14 +23,14 @@ function runEntry(screen: Screen, field: PageField): void {
   entry.run();
 }
 
-/** Fixed, so that nothing moves while the user types. */
+/** The widths are fixed so that nothing moves while the user types. */
 const widths = { mark: 3, name: 26, keys: 10 };
 
 function rowOf({ names: [name], keys, description, whyNot, there, line }: PaletteEntry, columns: number): Line {
   const page = there ? `${there.page.replace(/.*: /, '')}: ` : '';
   const room = Math.max(1, columns - widths.mark - widths.name - widths.keys - 4);
   const refused = `${description.split(/[;:,]/)[0]} – ${whyNot}`;
-  // The details have the reason, too.
+  // The reason can be left out if it does not fit, because the details also show it.
   const text = whyNot !== null && displayWidth(refused) <= room ? refused : briefly(description, null, room);
   return [
     piece(` ${page}`, 'dim'),
@@ -69,7 +68,7 @@ function content(screen: Screen, columns: number): PageContent {
   };
 }
 
-/** Every action and page, found by typing. */
+/** The palette finds every action and page by typing. */
 export const palettePage: PageDefinition = {
   content,
   field: {

@@ -1,20 +1,19 @@
 import type { EntryNames } from './names.ts';
 
-/** What the search looks at. */
 export interface Findable {
   readonly keys: string;
   readonly names: EntryNames;
   readonly description: string;
-  /** Where it is, and the commands that it stands for. */
+  /** This holds the entry's page, or the commands that the entry stands for. */
   readonly context: string;
-  /** True if it is done at once; false if the user is only led to its page. */
+  /** This is true if the entry runs at once, and false if it only takes the user to its page. */
   readonly isHere: boolean;
 }
 
 const hasWordStart = (text: string, word: string): boolean =>
   ` ${text.replaceAll(/[(/]/g, ' ')}`.toLowerCase().includes(` ${word}`);
 
-/** The ways in which a text can fit, the best first. */
+/** The matchers are ordered from best to worst, so a lower index is a better match. */
 const fits: readonly ((typed: string, entry: Findable) => boolean)[] = [
   (typed, { names }) => names[0] === typed,
   (typed, { names }) => names.includes(typed),
@@ -25,7 +24,7 @@ const fits: readonly ((typed: string, entry: Findable) => boolean)[] = [
   (typed, { names, description }) => `${names.join(' ')} ${description}`.toLowerCase().includes(typed),
 ];
 
-/** From this fit on, the text is only part of a word: "top" in "stop". */
+/** At this rank, the query matches only part of a word, such as "top" in "stop". */
 const weakest = fits.length - 1;
 
 function fitOf(typed: string, entry: Findable): number {
@@ -33,14 +32,14 @@ function fitOf(typed: string, entry: Findable): number {
   return at < 0 ? Number.POSITIVE_INFINITY : at;
 }
 
-/** Several words fit as a phrase, or else like the worst of them, at best like a description. */
+/** Several words rank as a phrase, or else as their worst word, but then no better than a description match. */
 const fitOfAll = (typed: string, entry: Findable): number =>
   Math.min(fitOf(typed, entry), Math.max(4, ...typed.split(' ').map((word) => fitOf(word, entry))));
 
-/** A synonym of something here, or the start of its name, comes before the name of a key on another page. */
+/** The penalty ranks a synonym or name prefix of a direct entry above an exact name on another page. */
 const elsewhere = 2.5;
 
-/** The entries that have all the words, best first: the typed key, then names, synonyms and descriptions. */
+/** Returns the entries that match all words, best first: by key, then by name, synonym and description. */
 export function bestFirst<Entry extends Findable>(entries: readonly Entry[], filter: string): readonly Entry[] {
   const typed = filter.trim().replaceAll(/\s+/g, ' ');
   if (typed === '') return entries;

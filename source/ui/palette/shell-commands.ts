@@ -1,16 +1,16 @@
 import type { EntryNames } from './names.ts';
 
 interface ShellCommand {
-  /** The first one is the name of the command. */
+  /** The first name is the command itself. */
   readonly names: EntryNames;
   readonly description: string;
-  /** What follows the name in the line to copy. */
+  /** These arguments follow the name in the copied command line. */
   readonly words: readonly string[];
-  /** True if it needs the options that select the open cluster. */
+  /** This is set if the command needs the options that select the open cluster. */
   readonly isOfCluster?: true;
 }
 
-/** The commands that have no page here. The palette shows their command line, and copies it. */
+/** These commands have no page in the UI, so the palette shows and copies their command lines. */
 export const shellCommands: readonly ShellCommand[] = [
   {
     names: ['deploy', 'bootstrap', 'join', 'create', 'add node'],

@@ -8,15 +8,15 @@ import { goToPage } from '../pages/upgrade-view.ts';
 import { showTab } from '../tabs/commands.ts';
 import { keyOfTab } from '../tabs/tab-bar.ts';
 
-/** How to get to a place from the nodes. */
+/** Describes how to reach a pane or page from the node table. */
 interface Way {
-  /** The usual key that opens it, or the place where one chooses what it is about. */
+  /** This default key opens the target, or the view in which the user chooses the target's subject. */
   readonly key: Key;
-  /** The key after it, if the page has several parts. */
+  /** This labels the second key to press, if the page has several parts. */
   readonly label?: string;
-  /** What that one does. */
+  /** Does what the second key would do. */
   readonly goOn?: (screen: Screen) => void;
-  /** What comes before the place, if all this only leads towards it. */
+  /** This names the step that the user must still take, if the route leads only part of the way. */
   readonly first?: string;
 }
 
@@ -34,7 +34,7 @@ function inNode(page: TabPage): Way {
 const record = <Place extends Focus>(places: readonly Place[], wayOf: (place: Place) => Way | null) =>
   Object.fromEntries(places.map((place) => [place, wayOf(place)])) as Record<Place, Way | null>;
 
-/** The way to each place; null for the nodes themselves, for questions, and for the pages of a deployment. */
+/** The route is null for the node table itself, for prompts and for the deployment pages. */
 export const ways: Readonly<Record<Focus, Way | null>> = {
   table: null,
   services: null,

@@ -16,7 +16,6 @@ import { powerNow } from './plan.ts';
 import { type PowerRow, powerRowAtCursor, powerRows } from './rows.ts';
 import { defaultTasks, type PowerKind } from './tasks.ts';
 
-/** The existing run, as text; null if there is none. */
 function otherRun(screen: Screen): string | null {
   const view = screen.upgrade.run.getState();
   if (view.kind === 'broken') return view.words;
@@ -24,14 +23,13 @@ function otherRun(screen: Screen): string | null {
   return isRunUnderWay(view) ? `a run is in progress; press ${userKey('upgrade', 'u')} to see it` : null;
 }
 
-/** Why the page cannot open for the chosen nodes; null if it can. */
 export function whyNotOpen(screen: Screen, kind: PowerKind): string | null {
   const reason = whyNotAllowed(screen.cluster(), kind) ?? otherRun(screen);
   if (reason !== null) return reason;
   return targetNodes(screen).length === 0 ? 'no nodes to show' : null;
 }
 
-/** Opens the page for the chosen nodes. Starts reading the data for the plan, and looks for an unfinished run. */
+/** Opens the page for the target nodes, starts reading the plan's data and looks for an unfinished run. */
 export function openPower(screen: Screen, kind: PowerKind): void {
   openPowerFor(screen, defaultTasks[kind], targetNodes(screen));
 }
@@ -40,14 +38,14 @@ export function openPowerFor(screen: Screen, task: PowerTask, addresses: readonl
   const request = { task, addresses, overrides: [] };
   screen.everyday.power.prepare(request);
   screen.view.setState({ power: { request, isDrainChosen: false } });
-  // What matters most is what changes.
+  // For an apply, the cursor starts on the first node because its changes matter most.
   openPage(screen, 'power', task.kind === 'apply' ? { cursor: `node ${addresses[0]}` } : {});
   screen.upgrade.start();
   screen.upgrade.run.open();
   screen.refresh();
 }
 
-/** When the page closes: stops reading data for the plan, unless a run needs it or comes next. */
+/** Stops reading the plan's data, unless the wizard is open or a run still needs it. */
 export function closePower(screen: Screen): void {
   const isNeeded = isWizardOpen(screen.view.getState()) || isRunUnderWay(screen.upgrade.run.getState());
   if (!isNeeded) screen.upgrade.stop();
@@ -63,7 +61,6 @@ function currentOption(screen: Screen): PowerOption | undefined {
   return row?.kind === 'option' ? row.option : undefined;
 }
 
-/** Reads everything that the plan follows from again. */
 export function refreshPower(screen: Screen): void {
   const { power } = screen.view.getState();
   if (power) screen.everyday.power.prepare(power.request);
@@ -76,13 +73,13 @@ export function whyNoPowerChange(screen: Screen): string | null {
   return whyNoChoice(currentOption(screen));
 }
 
-/** Whether the nodes get other configurations. Only the length of a trial changes none, and making them takes a while. */
+/** Generating the configurations is slow, so it is skipped if only the length of the trial changed. */
 const needsOthers = (before: PowerTask, wanted: PowerTask): boolean =>
   before.kind === 'apply' &&
   wanted.kind === 'apply' &&
   (before.kubernetes !== wanted.kubernetes || (before.removes ?? false) !== (wanted.removes ?? false));
 
-/** An override may no longer apply. */
+/** Clears the overrides, because they may not apply to the changed task. */
 export function wantTask(screen: Screen, wanted: PowerTask, isDrainChosen = false): void {
   const { power } = screen.view.getState();
   if (!power) return;
@@ -92,21 +89,20 @@ export function wantTask(screen: Screen, wanted: PowerTask, isDrainChosen = fals
   screen.view.setState({ power: { request, isDrainChosen: power.isDrainChosen || isDrainChosen } });
 }
 
-/** Switches the selected option to its next or previous value, or opens the field of one that is typed. */
+/** Switches the selected option to its next or previous value, or opens its text field if it has one. */
 export function changeOption(screen: Screen, direction: 1 | -1): void {
   const option = currentOption(screen);
   const set = (wanted: PowerTask): void => wantTask(screen, wanted, option?.key === 'drain');
   if (option) changeChoice(screen, 'power', option, set, direction);
 }
 
-/** Takes the typed disks. */
+/** Applies the list of user disks that was typed. */
 export function submitOption(screen: Screen, field: PageField): void {
   const now = powerNow(screen);
   const options = now ? optionsOf(now.request.task, now.abilities) : [];
   submitChoice(screen, 'power', options, field, (wanted) => wantTask(screen, wanted));
 }
 
-/** Why no run can start from here; null if one can. */
 export function whyNoPowerBegin(screen: Screen): string | null {
   const now = powerNow(screen);
   if (!now) return 'nothing to start';
@@ -155,8 +151,8 @@ export async function copyPower(screen: Screen): Promise<void> {
 }
 
 /**
- * The next check after the cursor that blocks or warns, wrapping around; null if none. If the cursor is not on a check,
- * blockers come first.
+ * Returns the row key of the next check that blocks or warns, wrapping around, or null. If the cursor is not on a
+ * check, blockers come first.
  */
 function nextFinding(screen: Screen): string | null {
   const plan = powerNow(screen)?.plan;
@@ -178,7 +174,7 @@ export function goToPowerFinding(screen: Screen): void {
   changePage(screen, 'power', { cursor: nextFinding(screen), top: 0 });
 }
 
-/** The upgrade that the folder asks for, of the first of these nodes that needs one; null if none does. */
+/** Returns the upgrade that the config folder requires for the first node that needs one, or null. */
 export function targetOfUpgrade(screen: Screen): UpgradeTarget | null {
   const { power } = screen.view.getState();
   if (power?.request.task.kind !== 'apply') return null;

@@ -92,7 +92,10 @@ function gracefulOption(task: Reset, { hasControlPlane }: Abilities) {
   ]);
 }
 
-/** Talos refuses user disks and partitions at once: `Reset` in internal/app/machined/internal/server/v1alpha1/v1alpha1_server.go. */
+/**
+ * Talos rejects the user-disks mode together with partitions. See `Reset` in
+ * internal/app/machined/internal/server/v1alpha1/v1alpha1_server.go.
+ */
 const modeOption = (task: Reset) =>
   choiceOf(task, { key: 'wipeMode', label: 'wipes' }, [
     {
@@ -150,7 +153,7 @@ function partitionsOption(task: Reset) {
   ]);
 }
 
-/** A device path as listed by Talos, without characters that are special in a shell or talosctl. */
+/** Matches a device path as Talos lists it, without characters that are special to a shell or talosctl. */
 const device = /^\/dev\/[A-Za-z0-9._:@+-]+(?:\/[A-Za-z0-9._:@+-]+)*$/;
 const disksIn = (text: string): readonly string[] => [...new Set(text.split(/[\s,]+/).filter(Boolean))];
 
@@ -224,7 +227,7 @@ function upgradeOptions(task: ApplyTask, upgrade: KubernetesUpgrade): readonly P
     { value: 'confirm each', change: { workersInRow: false } },
     { value: 'confirm once', short: 'the run stops if one fails', change: { workersInRow: true } },
   ]);
-  // Only a new minor can be drained for.
+  // Draining is offered only for an upgrade to a new minor version.
   return [...(upgrade.drain === undefined ? [] : [drain]), workers].map(
     ({ key, label, value, help, next, values = [] }) => ({
       key,
@@ -237,9 +240,9 @@ function upgradeOptions(task: ApplyTask, upgrade: KubernetesUpgrade): readonly P
   );
 }
 
-/** How a configuration is applied. What the user has edited is applied whole, with its Kubernetes versions. */
+/** A configuration that the user has edited is applied in full, including its Kubernetes versions. */
 function applyOptions({ removes = false, ...rest }: ApplyTask): readonly PowerOption[] {
-  // A new image has a trial of its own, and the folder has no part in it.
+  // A Kubernetes upgrade has its own trial and does not use the config folder.
   if (rest.upgrade) return upgradeOptions({ ...rest, removes }, rest.upgrade);
   const task = { ...rest, removes };
   const help = 'Changes that take effect immediately revert after this time, unless you keep them.';
@@ -285,7 +288,7 @@ function applyOptions({ removes = false, ...rest }: ApplyTask): readonly PowerOp
   ];
 }
 
-/** The settings of a task, in display order. */
+/** The options are in display order. */
 export function optionsOf(task: PowerTask, abilities: Abilities): readonly PowerOption[] {
   switch (task.kind) {
     case 'reboot':

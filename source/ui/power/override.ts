@@ -8,12 +8,12 @@ import { openPageField, pageView } from '../pages/commands.ts';
 import type { ConfirmQuestion } from '../pages/confirm-field.ts';
 import { powerNow } from './plan.ts';
 
-/** The text to type if etcd would lose quorum. */
+/** The user must type this text to override a loss of etcd quorum. */
 const breakQuorum = 'break quorum';
 
 const overridableFindings = ({ findings }: PowerCheck): readonly Finding[] => nextBlockers(findings);
 
-/** The name of a node, or its address if another node in the plan has the same name. */
+/** Returns the node's name, or its address if another node in the plan has the same name. */
 function ownName(screen: Screen, address: string): string {
   const nodes = powerNow(screen)?.plan.nodes ?? [];
   const name = screen.nodeName(address);
@@ -21,25 +21,23 @@ function ownName(screen: Screen, address: string): string {
   return others.some((node) => screen.nodeName(node.address) === name) ? address : name;
 }
 
-/** The exact text that overrides this finding. */
+/** Returns the exact text that the user must type to override this finding. */
 function overrideWord(screen: Screen, check: PowerCheck, { address }: Finding): string {
   if (check.id === 'quorum') return breakQuorum;
   if (address !== null) return ownName(screen, address);
   return nameOfCluster(screen);
 }
 
-/** How to override a finding; null if that is impossible or done. */
+/** Returns null if the finding cannot be overridden or has been already. */
 export function overrideHint(screen: Screen, check: PowerCheck, finding: Finding): string | null {
   if (!overridableFindings(check).includes(finding)) return null;
   return `to override it, press ${userKey('override', 'o')} and type ${overrideWord(screen, check, finding)}`;
 }
 
-/** Names that override this check, without duplicates. */
 export function overrideWords(screen: Screen, check: PowerCheck): readonly string[] {
   return [...new Set(overridableFindings(check).map((one) => overrideWord(screen, check, one)))];
 }
 
-/** The selected check; undefined if another row is selected. */
 function checkAtCursor(screen: Screen): PowerCheck | undefined {
   const { cursor } = pageView(screen, 'power');
   return powerNow(screen)?.plan.checks.find(({ id }) => `check ${id}` === cursor);
@@ -63,14 +61,14 @@ export function openPowerOverride(screen: Screen): void {
   openPageField(screen, 'power', 'override');
 }
 
-/** The words that override the next blockers of the selected check. */
+/** Asks for the words that override the next blockers of the selected check. */
 export function askOverride(screen: Screen): ConfirmQuestion | null {
   const check = checkAtCursor(screen);
   const word = check ? overrideWords(screen, check) : [];
   return word.length === 0 ? null : { word, purpose: 'override it' };
 }
 
-/** Overrides the blockers of the selected check that have the typed word. */
+/** Overrides the selected check's blockers whose confirmation word matches the typed text. */
 export function overrideTyped(screen: Screen, { state }: PageField, check = checkAtCursor(screen)): void {
   if (!check) return;
   const found = overridableFindings(check).filter((one) => overrideWord(screen, check, one) === state.text);
@@ -84,7 +82,6 @@ export function whyNoPowerTakingBack(screen: Screen): string | null {
   return overridesOf(screen, checkAtCursor(screen)).length > 0 ? null : 'no override to undo in this row';
 }
 
-/** Undoes the override. */
 export function takeBackPowerOverride(screen: Screen, check = checkAtCursor(screen)): void {
   const here = overridesOf(screen, check);
   setOverrides(

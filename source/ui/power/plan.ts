@@ -11,17 +11,17 @@ import { selectEtcd, selectNodes } from '../../state/selectors.ts';
 import type { PowerView } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
 
-/** What these nodes and their talosctl support, as far as known. */
+/** Describes what the target nodes and their talosctl support, as far as is known. */
 export interface Abilities {
-  /** Why they cannot be drained before a reboot; null if they can or it is unknown. */
+  /** This is the reason why the nodes cannot be drained before a reboot, or null if none is known. */
   readonly whyNoDrain: string | null;
-  /** Why they cannot reboot without a clean shutdown; null if they can or it is unknown. */
+  /** This is the reason why the nodes cannot reboot without a clean shutdown, or null if none is known. */
   readonly whyNoForce: string | null;
-  /** True if one of them may be a control plane: then etcd is affected. */
+  /** This is true if any of the nodes may be a control plane, in which case etcd is affected. */
   readonly hasControlPlane: boolean;
 }
 
-/** The first versions with `reboot --drain` and `reboot --mode force`: docs/dev/talos.md, "Reboot, shutdown, reset". */
+/** These versions added `reboot --drain` and `reboot --mode force` (docs/dev/talos.md, "Reboot, shutdown, reset"). */
 const firstMinor = { drain: '1.13', force: '1.12' } as const;
 
 function isBefore(version: string | null, minor: string): boolean {
@@ -29,7 +29,7 @@ function isBefore(version: string | null, minor: string): boolean {
   return own !== null && compareMinors(own, minor) < 0;
 }
 
-/** The version of the talosctl for a node; null if unknown. */
+/** Returns the version of the talosctl that is used for this node, or null if it is unknown. */
 function talosctlFor(screen: Screen, node: NodeRecord): string | null {
   const { programs } = screen.upgrade.survey.getState().cluster;
   const version = lastValue(node.facts.version)?.talosVersion ?? null;
@@ -70,7 +70,6 @@ function abilitiesOf(screen: Screen, addresses: readonly string[]): Abilities {
   };
 }
 
-/** The current data of the page. */
 export interface PowerNow {
   readonly request: PowerRequest;
   readonly abilities: Abilities;
@@ -91,7 +90,7 @@ function requestOf({ request, isDrainChosen }: PowerView, { whyNoDrain }: Abilit
   return { ...request, task: { ...task, drain: whyNoDrain === null } };
 }
 
-/** The request with its plan, rebuilt only after changes. null if nothing was requested. */
+/** Returns the request with its plan, or null if there is no request. The result is cached until an input changes. */
 export function powerNow(screen: Screen): PowerNow | null {
   const { power } = screen.view.getState();
   if (power === null) return null;
@@ -110,7 +109,7 @@ export function overridden({ checks }: PowerPlan): readonly Finding[] {
   return checks.flatMap(({ findings }) => findings.filter(({ isOverridden }) => isOverridden));
 }
 
-/** Findings about this node: its own, and blockers it shares with others. */
+/** Returns the node's own findings and the blockers that it shares with other nodes. */
 export function findingsAbout({ checks }: PowerPlan, address: string): readonly Finding[] {
   return checks.flatMap(({ findings }) =>
     findings.filter((one) => one.address === address || (one.status === 'blocked' && one.concerns.includes(address))),

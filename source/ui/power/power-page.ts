@@ -28,11 +28,11 @@ function storyLines(screen: Screen, { request, abilities, plan }: PowerNow, colu
   ]);
 }
 
-/** With a hint on how to override it, if that is possible. */
+/** Adds a hint on how to override the finding, if that is possible. */
 function findingWithHint(screen: Screen, check: PowerCheck, one: Finding, name: string | null, columns: number) {
   const hint = overrideHint(screen, check, one);
   return [
-    // Its built-in hint is for a key on another page.
+    // The built-in hint is suppressed because it names a key of another page.
     ...findingLines({ ...one, canOverride: false }, name, columns),
     ...(hint === null ? [] : hanging('   ! ', hint, columns, 'dim')),
   ];
@@ -57,11 +57,11 @@ const askedFor: Readonly<Record<PowerNode['confirmation'], string>> = {
   cluster: 'type the cluster’s name, because this destroys the cluster',
 };
 
-/** Without a description, only the new configuration is missing. */
+/** If the node has no description yet, its new configuration is still being generated. */
 const whyNoCommand = ({ does }: PowerNode): string =>
   does.length === 0 ? 'unknown until the new configuration is ready' : 'unknown, because no endpoint reaches this node';
 
-/** Several sentences with a single label. */
+/** Only the first sentence gets the label. */
 function listedBelow(label: string, sentences: readonly string[], columns: number): readonly Line[] {
   return sentences.flatMap((sentence, index) => labelled(index === 0 ? label : '', sentence, columns));
 }
@@ -114,7 +114,7 @@ function rowTitle({ request: { task } }: PowerNow, row: PowerRow): string {
   }
 }
 
-/** The state of the plan in a few words. It counts the warnings, because their rows may be below the edge. */
+/** The verdict includes the number of warnings, because their rows may be off screen. */
 function verdictOf({ plan }: PowerNow): Line {
   const passed = overridden(plan).length;
   const note = passed === 0 ? '' : `, ${passed} overridden`;
@@ -136,9 +136,8 @@ function verdictOf({ plan }: PowerNow): Line {
   }
 }
 
-/** What the user can do next; null if there is nothing. */
 function nextText(screen: Screen, { plan, request }: PowerNow): string | null {
-  // Keys would only type into the field.
+  // While a field is open, keys would only type into it.
   if (pageView(screen, 'power').field) return 'answer below, or press Esc';
   const why = whyNoPowerBegin(screen);
   const isApply = request.task.kind === 'apply';
@@ -151,14 +150,14 @@ function nextText(screen: Screen, { plan, request }: PowerNow): string | null {
     return `${userKey('upgrade', 'u')} opens the upgrade${target.image === null ? '' : ` to ${target.image}`}`;
   }
   if (plan.verdict === 'nothing to do') return null;
-  // Its row may be below the edge of the screen.
+  // The blocking check is named because its row may be off screen.
   const blocker = plan.checks.find(({ status }) => status === 'blocked');
   if (!blocker) return why;
   const way = overrideWords(screen, blocker).length > 0 ? `, then ${userKey('override', 'o')} overrides it` : '';
   return `blocked by the check "${blocker.title}"; ${userKey('next-finding', 'n')} shows why${way}`;
 }
 
-/** Why no node gets a new configuration. */
+/** Explains why no node gets a new configuration. */
 const whyNothing = ({ checks }: PowerPlan, columns: number): readonly Line[] =>
   (checks.find(({ id }) => id === 'configuration')?.findings ?? []).flatMap(({ reason, remedy }) => [
     ...hanging(' ', reason, columns),
@@ -195,7 +194,7 @@ function content(screen: Screen, columns: number): PageContent {
   };
 }
 
-/** The page for planning a reboot, shutdown, rollback or reset. */
+/** This page plans a reboot, shutdown, rollback, reset or configuration apply. */
 export const powerPage: PageDefinition = {
   content,
   field: fieldByKind(

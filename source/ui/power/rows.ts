@@ -22,9 +22,9 @@ export type PowerRow = { readonly key: string; readonly line: Line } & (
 
 const gap = '  ';
 const maxNameWidth = 20;
-/** On narrower screens, the role of a node is hidden to show what happens to it. */
+/** On narrower screens, a node's role is hidden to leave space for what happens to the node. */
 const roleFrom = 80;
-/** More nodes would push the checks off the screen, so they follow them. */
+/** More nodes would push the checks off the screen, so the checks then come first. */
 const mostNodesFirst = 5;
 
 const widthOf = (texts: readonly string[]): number => Math.max(0, ...texts.map(displayWidth));
@@ -50,7 +50,7 @@ function standing(plan: PowerPlan, address: string): Line {
   return text === '' ? [] : [piece(`${text}${gap}`, tone)];
 }
 
-/** Changes of a configuration end without a full stop. */
+/** Configuration changes have no full stop, so they are separated by semicolons. */
 const inOneLine = (does: readonly string[]): string =>
   does.map((one, at) => (at === does.length - 1 || one.endsWith('.') ? one : `${one};`)).join(' ');
 
@@ -61,7 +61,7 @@ function changesOf(plan: PowerPlan, { address, does }: PowerNode): string {
 }
 
 function nodeRows({ plan, request }: PowerNow, columns: number): readonly PowerRow[] {
-  // Other tasks do much the same to every node, and the first row says what.
+  // Other tasks do much the same to every node, which the first row describes.
   const isApply = request.task.kind === 'apply';
   const { nodes } = plan;
   const names = fitNames(nodes, maxNameWidth);
@@ -77,7 +77,7 @@ function nodeRows({ plan, request }: PowerNow, columns: number): readonly PowerR
       node,
       line: [
         piece(`${order}${gap}${toWidth(names[index] ?? '', width)}${gap}${role}`),
-        // With one node, the checks below say the same.
+        // With a single node, the checks below give the same information.
         ...(nodes.length === 1 ? [] : standing(plan, node.address)),
         piece(isApply ? changesOf(plan, node) : (node.place ?? ''), 'dim'),
       ],
@@ -85,7 +85,7 @@ function nodeRows({ plan, request }: PowerNow, columns: number): readonly PowerR
   });
 }
 
-/** Its row has room for one finding, so the title counts them. */
+/** The row has space for only one finding, so the title shows how many there are. */
 const countedTitle = ({ title, findings: { length } }: PowerCheck): string =>
   length > 1 ? `${title} (${length})` : title;
 
@@ -119,7 +119,7 @@ const groupWords: Readonly<Record<PowerRow['kind'], string>> = {
 };
 const groupWidth = Math.max(...Object.values(groupWords).map(displayWidth));
 
-/** Adds the name of each group before its first row. */
+/** Puts each group's label at the start of its first row. */
 function inGroups(rows: readonly PowerRow[]): readonly PowerRow[] {
   return rows.map((row, index) => {
     const before = rows[index - 1];
@@ -129,7 +129,7 @@ function inGroups(rows: readonly PowerRow[]): readonly PowerRow[] {
 }
 
 function makeRows(now: PowerNow, columns: number): readonly PowerRow[] {
-  // Another option may still bring a change.
+  // The options stay visible because changing one may still produce a change.
   if (now.plan.verdict === 'nothing to do') return inGroups(optionRows(now));
   const [nodes, checks] = [nodeRows(now, columns), checkRows(now, columns)];
   return inGroups([
@@ -140,7 +140,7 @@ function makeRows(now: PowerNow, columns: number): readonly PowerRow[] {
   ]);
 }
 
-/** Each key of the footer asks for them, and a plan may have 500 nodes. */
+/** The rows are cached because every footer key needs them and a plan may have 500 nodes. */
 const rowsByWidth = memoize((_: PowerNow) => new Map<number, readonly PowerRow[]>());
 
 export function powerRows(now: PowerNow, columns: number): readonly PowerRow[] {
@@ -150,7 +150,7 @@ export function powerRows(now: PowerNow, columns: number): readonly PowerRow[] {
   return rows;
 }
 
-/** The selected row, or the first one if it is gone. */
+/** Falls back to the first row if the selected one no longer exists. */
 export function powerRowAtCursor(screen: Screen, rows: readonly PowerRow[]): PowerRow | undefined {
   const { cursor } = pageView(screen, 'power');
   return rows.find(({ key }) => key === cursor) ?? rows[0];

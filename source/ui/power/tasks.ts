@@ -42,17 +42,15 @@ export const defaultTasks: Readonly<Record<PowerKind, PowerTask>> = {
   apply: applyTask,
 };
 
-/** The consequences of a task, shown before any question. */
+/** Describes the consequences of a task. It is shown before any confirmation. */
 interface Story {
-  /** In one line. */
+  /** This is the one-line summary. */
   readonly short: string;
-  /** In full, one sentence each. */
   readonly sentences: readonly string[];
-  /** True if it cannot be undone. */
+  /** This is true if the task cannot be undone. */
   readonly isForGood: boolean;
 }
 
-/** What remains of the machine's system. */
 function leftover(task: Reset, { hasControlPlane }: Abilities): string {
   if (task.wipeMode === 'user-disks') return 'The system disk is not wiped.';
   const copy = hasControlPlane ? ['its copy of etcd'] : [];
@@ -74,7 +72,7 @@ function end(task: Reset): string {
     : 'Then it reboots into maintenance mode and waits for a configuration.';
 }
 
-/** What happens to its etcd member. If its data is kept, the member returns with the machine. */
+/** If a node's etcd data is kept, its member returns with the machine. */
 function etcdSentences(task: Reset): readonly string[] {
   if (task.graceful) {
     return ['A control plane leaves etcd first. Select a node to see what remains of etcd.'];
@@ -126,7 +124,6 @@ function applyStory({ trial, source }: ApplyTask): Story {
   };
 }
 
-/** What a task does to each node. */
 export function storyOf(task: PowerTask, abilities: Abilities, isSeveral = false): Story {
   switch (task.kind) {
     case 'reboot':

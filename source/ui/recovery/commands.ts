@@ -21,13 +21,13 @@ export type RecoveryDraft = NonNullable<RecoveriesState['draft']>;
 
 export const sessionOf = ({ everyday }: Screen): RecoverySession | null => everyday.recovery.getState().session;
 
-/** The session, unless it has ended. */
+/** Returns the session, or null if there is none or it has ended. */
 export function openSession(screen: Screen): RecoverySession | null {
   const session = sessionOf(screen);
   return session?.result === null ? session : null;
 }
 
-/** The notice while our own restore has taken etcd down: then it is normal that etcd cannot be read. Otherwise null. */
+/** Returns a notice while this program's restore has etcd down, so read errors are expected. Otherwise returns null. */
 export function restoringWords(session: RecoverySession | null): string | null {
   const phase = session?.phases.find(({ state }) => state === 'running')?.phase;
   const isRestoring = session?.isHalfDone && (phase === 'wipe' || phase === 'restore');
@@ -44,7 +44,7 @@ export function beginRecovery(screen: Screen, request: RecoveryRequest): void {
   openPage(screen, 'recovery');
 }
 
-/** What the key of a task does: it returns to its session if there is one, otherwise it does what `start` plans. */
+/** A task's key returns to the task's session if there is one, and otherwise does what `start` plans. */
 export function planTask(
   screen: Screen,
   task: RecoveryTask,
@@ -59,7 +59,7 @@ export function planTask(
 function firstDraft({ everyday: { files } }: Screen, task: RecoveryDraft['task']): RecoveryDraft {
   if (task === 'backup') return { task, path: files.snapshotPath().replace(/[^/]*$/, ''), keep: null, recipients: [] };
   const newest = files.newestSnapshot()?.path ?? '';
-  // What an interrupted restore has saved is not the snapshot that it was restoring.
+  // The snapshot that an interrupted restore saved before wiping is not the one that it was restoring.
   const isOfRestore = readSnapshotName(newest.replace(/.*\//, ''))?.before === 'wipe';
   return { task, path: isOfRestore ? '' : newest, ageIdentity: null };
 }
@@ -75,7 +75,7 @@ export function stopRecovery(screen: Screen): void {
   screen.everyday.recovery.stop(isHalfDone ? 'Completed steps are not undone.' : 'This attempt changed nothing.');
 }
 
-/** Cancels a session that has changed nothing. Any other continues up to its next question. */
+/** Cancels a session that has changed nothing. Any other session continues up to its next prompt. */
 export function leaveRecovery(screen: Screen): void {
   const session = openSession(screen);
   if (session) {
@@ -95,7 +95,7 @@ export function openRecoveryField(screen: Screen): void {
   if (question) openPageField(screen, 'recovery', 'confirm', '', question.ticket);
 }
 
-/** Draws the session after each change, and protects its questions from keys that were typed before they appeared. */
+/** Redraws the session after each change, and protects its prompts from keys typed before they appeared. */
 export function followRecovery(screen: Screen): ReturnType<typeof createSilence> {
   const { view, everyday } = screen;
   const isHere = (): boolean => focusOf(view.getState()) === 'recovery';

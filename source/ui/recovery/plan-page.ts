@@ -14,7 +14,7 @@ import type { RecoveryDraft } from './commands.ts';
 type Row = ChoiceRow<RecoveryDraft>;
 type DraftOf<Task> = Extract<RecoveryDraft, { readonly task: Task }>;
 
-/** Any later message would repeat a secret key. */
+/** A secret key is rejected here because later messages would print it as a path. */
 const whyNoPath = (text: string): string | null => (hasSecretKey(text) ? 'this is a secret key, not a path' : null);
 
 const keysIn = (text: string): readonly string[] => text.split(/[\s,]+/).filter(Boolean);
@@ -111,7 +111,7 @@ const plans = {
   },
 } as const;
 
-/** The cursor and the longest label, in columns. */
+/** This is the width of the cursor plus the longest label, in columns. */
 const beforeValue = 18;
 
 function content(screen: Screen, columns: number): PageContent {
@@ -126,7 +126,7 @@ function content(screen: Screen, columns: number): PageContent {
   ];
   return {
     head: [lineOf(` ${title} · ${clusterTitle(screen)}`, 'bold'), ...hanging(' ', `Press ${next}. ${start}`, columns)],
-    // A path ends with the name of its file, which must stay visible.
+    // Paths are clipped in the middle so that the file name stays visible.
     rows: choiceLines(rows.map((one) => ({ ...one, value: clipMiddle(one.value, columns - beforeValue) }))),
     keys: rows.map(({ key }) => key),
     title: row.label,
@@ -134,7 +134,7 @@ function content(screen: Screen, columns: number): PageContent {
   };
 }
 
-/** The settings and the plan of a backup or a restore. */
+/** This page shows the settings and the plan of a backup or a restore. */
 export const recoveryPlanPage: PageDefinition = {
   content,
   field: {

@@ -26,7 +26,7 @@ const saidLines = (line: SaidLine, columns: number, before = ' ', tone: Tone = '
 function noteLines({ kind, lines }: RecoveryNote, columns: number): readonly Line[] {
   const status = statuses[kind];
   if (status === null) return lines.flatMap((line) => saidLines(line, columns));
-  // Whole paragraphs in yellow are hard to read.
+  // Only the glyph is coloured, because whole paragraphs in yellow are hard to read.
   if (kind === 'loss') {
     const sign = piece(` ${statusGlyphs.warning} `, status);
     return lines.flatMap((line) =>
@@ -68,7 +68,7 @@ function endedLines(
         ]),
     ...(notes.length === 0 ? [] : [{ key: userKey('details', 'd'), does: 'show all messages' }]),
   ];
-  // The reasons of a stop are in the last notes. Elsewhere, only what still needs attention is repeated.
+  // After a stop, the last notes give the reasons. Otherwise, only the warnings are repeated.
   const shown = notes.slice(answered).filter((note) => kind === 'stopped' || note.kind === 'warning');
   const clean = facts.map(([label, text]) => [label, sanitizeLine(text)] as const);
   const verdict = resultLines({ isComplete, headline, left: [], facts: clean, next: [] }, columns);
@@ -82,11 +82,11 @@ function endedLines(
   ]);
 }
 
-/** The details of what went well are left to the history. */
+/** The details of successful steps appear only in the history. */
 const inShort = (note: RecoveryNote): RecoveryNote =>
   note.kind === 'done' ? { ...note, lines: note.lines.slice(0, 1) } : note;
 
-/** What was said since the last answer, and the change that is asked for or in progress; or the result. */
+/** Shows the result or, until then, the notes since the last answer and the pending or running change. */
 export function sessionLines(session: RecoverySession, columns: number): readonly Line[] {
   const { notes, answered, question, running, result } = session;
   if (result) return endedLines(session, result, columns);
@@ -97,6 +97,6 @@ export function sessionLines(session: RecoverySession, columns: number): readonl
   ]);
 }
 
-/** Everything that was said, with the paths of all saved snapshots. */
+/** Shows all notes, including the paths of all saved snapshots. */
 export const historyLines = ({ notes }: RecoverySession, columns: number): readonly Line[] =>
   paragraphs(notes.map((note) => noteLines(note, columns)));

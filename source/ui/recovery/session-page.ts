@@ -33,7 +33,6 @@ function stateOf({ question, result }: RecoverySession): string {
   return question ? 'waiting for your confirmation' : 'in progress';
 }
 
-/** Whether some of the text is below the edge of the screen. */
 function hasMore(screen: Screen, shown: PageContent): boolean {
   const { details } = shareOf({ ...shown, cursor: 0 }, screen.layout().page);
   return pageView(screen, 'recovery').top + details < shown.details.length;
@@ -59,7 +58,7 @@ function content(screen: Screen, columns: number): PageContent {
     .map((one) => ({
       ...one,
       name: phaseNames[one.phase],
-      // A spinner beside "wipe etcd" would say that it has begun.
+      // A spinner beside "wipe etcd" would suggest that the wipe has started before it is confirmed.
       state: question && one.state === 'running' ? 'waiting' : one.state,
       usualMs: null,
     }));
@@ -75,7 +74,7 @@ function content(screen: Screen, columns: number): PageContent {
   return question && hasMore(screen, shown) ? { ...shown, title: '↓ read to the end, then confirm' } : shown;
 }
 
-/** Nobody confirms warnings and a command that are below the edge of the screen. */
+/** The user cannot confirm while warnings or the command are still below the edge of the screen. */
 function confirmed(screen: Screen, { ticket, state }: PageField): string | undefined {
   if (pageView(screen, 'recovery').isWhole) {
     changePage(screen, 'recovery', { isWhole: false, top: 0 });
@@ -88,7 +87,7 @@ function confirmed(screen: Screen, { ticket, state }: PageField): string | undef
   return undefined;
 }
 
-/** The progress, the questions and the result of a backup, a restore or a replacement. */
+/** This page shows the progress, prompts and result of a backup, a restore or a replacement. */
 export const recoveryPage: PageDefinition = {
   content,
   isTicking: (screen) => openSession(screen) !== null,

@@ -8,20 +8,20 @@ function change(screen: Screen, rehearsal: RehearsalView): void {
   screen.view.setState({ rehearsal });
 }
 
-/** The nodes in upgrade order; those without a known place come last. */
+/** Nodes that are not part of the upgrade come last. */
 const inOrder = (screen: Screen): readonly string[] => {
   const { nodes } = screen.plan();
   const going = nodes.filter(({ part }) => part === 'upgrade');
   return [...going, ...nodes.filter(({ part }) => part !== 'upgrade')].map(({ address }) => address);
 };
 
-/** The second node in the order, because a fault there is neither the first nor the last thing to see. */
+/** The default is the second node, so that the fault is neither the first nor the last thing the user sees. */
 export function usualPlace(screen: Screen): string | null {
   const [first = null, second = first] = inOrder(screen);
   return second;
 }
 
-/** Shows the faults to choose from. Does nothing on a real cluster, or if the command line has chosen them. */
+/** Does nothing on a real cluster, or if the faults were given on the command line. */
 export function openRehearsal(screen: Screen): void {
   const [any = ''] = screen.cluster().nodes.ids;
   if (!screen.faults || screen.faults.wereGiven) return;
@@ -33,7 +33,6 @@ export function moveRehearsal(screen: Screen, steps: number): void {
   change(screen, moveCursor(viewOf(screen), steps));
 }
 
-/** Why the selected fault cannot move to another node; null if it can. */
 function whyNoPlace(screen: Screen): string | null {
   const row = faultAtCursor(viewOf(screen));
   if (row?.fault === null) return 'this row sets no fault';
@@ -65,12 +64,11 @@ function beginRehearsal(screen: Screen): void {
   screen.upgrade.refresh();
 }
 
-/** Leaves the list without turning on any fault. */
 function closeRehearsal(screen: Screen): void {
   screen.view.setState({ dialog: 'none' });
 }
 
-/** Keys of the start page of an upgrade rehearsal. */
+/** The fault picker is the first page of a practice upgrade. */
 export const rehearsalBindings: readonly Binding[] = [
   {
     keys: ['enter'],

@@ -2,14 +2,14 @@ import type { FaultLine, RehearsalRow, RehearsalView } from '../core/page-states
 
 const nothing: RehearsalRow = { fault: null, seen: 'Nothing goes wrong.', isOfNode: false };
 
-/** Other faults that also fit an upgrade; true if they affect a single node. */
+/** These other faults also suit an upgrade. The value is true if the fault affects a single node. */
 const alsoOfUpgrades: Readonly<Record<string, boolean>> = {
   'etcd-lost': true,
   'rebuild-hangs': true,
   'api-down': false,
 };
 
-/** The faults of the practice cluster that fit an upgrade, upgrade faults first. */
+/** Lists the practice cluster's faults that suit an upgrade, with the upgrade faults first. */
 export function rehearsalRows(faults: readonly FaultLine[]): readonly RehearsalRow[] {
   const isOfUpgrade = (name: string): boolean => name.startsWith('upgrade-');
   const others = Object.keys(alsoOfUpgrades).flatMap((wanted) => faults.filter(({ name }) => name === wanted));
@@ -23,7 +23,7 @@ export function rehearsalRows(faults: readonly FaultLine[]): readonly RehearsalR
   ];
 }
 
-/** The address of the node for this fault; null if it does not affect a node. */
+/** Returns the address of the fault's node, or null if the fault does not affect a single node. */
 export function faultPlace({ places }: RehearsalView, row: RehearsalRow, usual: string | null): string | null {
   if (row.fault === null || !row.isOfNode) return null;
   return places[row.fault] ?? usual;

@@ -6,7 +6,7 @@ import { changePage, pageView, topPage } from '../pages/commands.ts';
 import type { FieldDefinition, PageContent } from '../pages/page.ts';
 import { pages } from './registry.ts';
 
-/** The content of the page with its cursor. If the cursor's row is gone, the cursor is on the first row. */
+/** If the selected row no longer exists, the cursor falls back to the initial or first row. */
 export function contentOf(screen: Screen, name: PageName, columns: number): LayoutContent & Pick<PageContent, 'keys'> {
   const { keys, initial, ...content } = pages[name].content(screen, columns);
   const { cursor, isWhole } = pageView(screen, name);
@@ -15,7 +15,7 @@ export function contentOf(screen: Screen, name: PageName, columns: number): Layo
   return { ...shown, keys, cursor: at ?? 0 };
 }
 
-/** How many lines of its rows, or else of its text, the page shows. */
+/** Returns how many lines the page has for its rows or, if it has no rows, for its text. */
 function roomOf(screen: Screen, name: PageName, content: LayoutContent): number {
   const { page, needs } = screen.layout();
   const { first, detailRows } = pages[name];
@@ -43,7 +43,7 @@ export function movePage(screen: Screen, steps: number): void {
   changePage(screen, name, { cursor: keys[within(to, keys.length - 1)] ?? null });
 }
 
-/** Number of lines for a page key on the top page. */
+/** Returns the number of lines that Page Up and Page Down move on the top page. */
 export function pageLines(screen: Screen): number {
   const name = topPage(screen);
   if (name === null) return 1;
@@ -56,7 +56,7 @@ interface OpenField {
   readonly definition: FieldDefinition;
 }
 
-/** The field of the top page; null if none is open. */
+/** Returns the top page's text field, or null if none is open. */
 export function openPageFieldOf(screen: Screen): OpenField | null {
   const name = topPage(screen);
   if (name === null || screen.view.getState().dialog !== 'none') return null;

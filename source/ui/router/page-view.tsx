@@ -10,7 +10,7 @@ import { useNow, useRun } from '../run/use-run.ts';
 import { contentOf } from './content.ts';
 import { pages } from './registry.ts';
 
-/** Re-renders when an action, what the doctor has read, the timeline, a written file, a tab, the comparison, another cluster or the certificate changes. */
+/** Re-renders the component whenever one of these sources changes. */
 export function useEveryday({
   actions,
   doctor,
@@ -50,7 +50,7 @@ export function Page({ name, screen, columns, rows }: PageProps): ReactElement {
   useNow(screen, pages[name].isTicking?.(screen) === true);
   useView((view) => view);
   const { top } = useView((view) => view.pageViews[name] ?? initialPageView);
-  // Not in the registry, which the scripts load without a compiler for JSX.
+  // These pages are not in the registry, because scripts load it without a JSX compiler.
   if (name === 'run' || name === 'report') return <RunPage screen={screen} columns={columns} rows={rows} />;
   return (
     <ListPage

@@ -27,7 +27,6 @@ export function startPlannedRun(screen: Screen): void {
   else screen.tell(`${userKey('start-run', 'R')}: ${problem}`);
 }
 
-/** Why the run cannot be changed from here; null if it can. */
 export function whyNoChange(screen: Screen): string | null {
   const view = screen.upgrade.run.getState();
   if (view.kind === 'looking') return 'still looking for an unfinished run of this cluster';
@@ -63,19 +62,18 @@ function openField(screen: Screen, kind: string, ticket = 0): void {
   openPageField(screen, 'run', kind, '', ticket);
 }
 
-/** Opens the field for the current question. */
 export function openConfirm(screen: Screen): void {
   const { question } = upgradeViewOf(screen).run;
   if (question === null) return;
   openField(screen, 'confirm', question);
 }
 
-/** Opens the field once the question accepts keys, unless the user is typing something else. */
+/** Opens the field once the prompt accepts keys, unless the user is typing something else. */
 export function openAskedConfirm(screen: Screen): void {
   if (whyNoConfirm(screen) === null && pageView(screen, 'run').field === null) openConfirm(screen);
 }
 
-/** What confirms the current node; null if there is no question. */
+/** Returns what the user must type to confirm the current node, or null if there is no prompt. */
 export function askedOfNode(screen: Screen): ConfirmQuestion | null {
   const state = stateOf(screen);
   return state && confirmWords(state);
@@ -130,7 +128,7 @@ export async function copyReport(screen: Screen): Promise<void> {
   if (report) screen.tell(await screen.takeAway.copy(report));
 }
 
-/** True if the run is paused, or will pause after the node in progress. */
+/** Returns true if the run is paused, or will pause after the node in progress. */
 export function isPaused(screen: Screen): boolean {
   const state = stateOf(screen);
   return state?.phase === 'paused' || (state?.phase === 'working' && state.pauseWanted !== null);
@@ -161,7 +159,7 @@ export async function collectSupport(screen: Screen): Promise<void> {
   screen.tell(await screen.upgrade.run.collectSupport());
 }
 
-/** Shows the next log, and none after the last. */
+/** Shows the next log, or hides the log after the last one. */
 export function switchLog(screen: Screen): void {
   const view = screen.upgrade.run.getState();
   const shown = shownRunLog(upgradeViewOf(screen).run, view);
@@ -181,7 +179,7 @@ export function whyNoDismiss(screen: Screen): string | null {
   return screen.upgrade.run.getState().kind === 'ours' ? null : 'not a run of this talos-tui';
 }
 
-/** Addresses of nodes that our runs left cordoned and that are still cordoned. */
+/** Returns the addresses of nodes that this program's runs left cordoned and that still are. */
 function stillCordoned(screen: Screen): readonly string[] {
   const { byId } = screen.cluster().nodes;
   return screen.upgrade.survey.getState().ownCordons.filter((address) => {
@@ -195,7 +193,7 @@ export function whyNoUncordon(screen: Screen): string | null {
   return whyNotAllowed(screen.cluster(), 'uncordon') ?? whyBusy(screen);
 }
 
-/** Uncordons them one at a time, each confirmed by its name. */
+/** Uncordons the nodes one at a time. The user confirms each by its name. */
 export function beginUncordon(screen: Screen): void {
   beginAction(screen, { kind: 'uncordon', addresses: stillCordoned(screen) });
 }

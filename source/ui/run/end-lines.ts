@@ -15,7 +15,7 @@ import { blank, hanging, type Line, lineOf } from '../text/lines.ts';
 import { resultLines, type Summary } from '../text/summary.ts';
 import { whyNoDismiss, whyNoUncordon } from './commands.ts';
 
-/** The folder whose files may still name the versions from before the run; null if there is none. */
+/** Returns the config folder if its files may still name the versions from before the run, or null. */
 export function outdatedFolder(screen: Screen): string | null {
   const state = runOf(screen.upgrade.run.getState())?.state;
   const { folder } = screen.everyday.drift.getState();
@@ -64,7 +64,7 @@ function factsOf(ended: RunReport, path: string): Summary['facts'] {
   return facts.flatMap(([label, text]) => (text ? [[label, sanitizeLine(text)] as const] : []));
 }
 
-/** What talosctl reported about the node at which the run has ended, if that has failed. */
+/** Returns the errors that talosctl reported for the node at which the run ended, if that node failed. */
 function errorsOf({ state, step }: RunProgress): readonly string[] {
   const hasFailed = state.nodes[state.at]?.state === 'failed' && step?.ticket === state.step?.ticket;
   return hasFailed ? (step?.told.problems.map(({ message }) => message) ?? []) : [];
@@ -74,7 +74,7 @@ const unmarked = (line: string): string => line.replace(/\\(.)|`([^`]*)`/g, '$1$
 
 const cellsOf = (line: string): readonly string[] => line.slice(2, -2).split(' | ').map(unmarked);
 
-/** A heading, an item of a list, or a paragraph. */
+/** Renders a heading, a list item or a paragraph. */
 function proseLines(line: string, columns: number): readonly Line[] {
   const text = unmarked(line);
   if (line.startsWith('#'))
@@ -82,10 +82,10 @@ function proseLines(line: string, columns: number): readonly Line[] {
   return line.startsWith('- ') ? hanging(' · ', text.slice(2), columns) : hanging(' ', text, columns);
 }
 
-/** The Markdown of our own report, without its markup. */
+/** Renders the Markdown of this program's own report without its markup. */
 function reportLines(report: string, columns: number): readonly Line[] {
   let isCode = false;
-  // The page already has the title, and a heading stays with its text.
+  // The title is dropped because the page has one, and the blank line after each heading is removed.
   const lines = report
     .replace(/^# .*\n\n/, '')
     .replace(/^(##+ .*\n)\n(?!#)/gm, '$1')
@@ -114,13 +114,13 @@ interface EndInput {
   readonly columns: number;
 }
 
-/** The summary of a run that has ended, or its full report if the user has opened that. */
+/** Shows the summary of an ended run, or its full report if the user has opened it. */
 export function endedRunLines({ screen, run, columns }: EndInput): readonly Line[] {
   const { state, report, ended, alsoLeft, journal } = run;
   if (report !== null && pageView(screen, 'report').isWhole) return reportLines(report, columns);
-  // The report lists the way back with what is left, but it needs no attention.
+  // The report lists the undo hints with the remaining work, but they need no attention.
   const waysBack = wayBackOf(state);
-  // The manifests and the folder have keys of their own here.
+  // The follow-ups for the manifests and the config folder have their own keys on this page.
   const onKeys = upgradeIn(state.plan.task) ? state.plan.afterwards.map(({ words }) => words) : [];
   const unlisted = [...waysBack, ...onKeys];
   const summary = {

@@ -5,7 +5,7 @@ import { choiceQuestion, isTyped, runOf } from '../pages/run-view.ts';
 import { saveField } from '../pages/save-field.ts';
 import { askedOfNode, changeRun, choose, openAskedConfirm } from './commands.ts';
 
-/** The run checks the ticket and the text again: only it decides whether a node goes down. */
+/** The run checks the ticket and the text again, because only the run decides whether a node goes down. */
 const nodeField = confirmField('run', {
   ask: askedOfNode,
   confirmed(screen, { ticket, state }) {
@@ -14,7 +14,7 @@ const nodeField = confirmField('run', {
   },
 });
 
-/** Its kind is the choice. */
+/** The field's `kind` is the choice being confirmed. */
 const choiceField = confirmField('run', {
   ask(screen, { kind }) {
     const state = runOf(screen.upgrade.run.getState())?.state;

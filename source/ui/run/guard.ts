@@ -13,42 +13,40 @@ export interface GuardOptions {
   readonly view: ViewStore;
   readonly run: Pick<RunSource, 'getState'>;
   readonly actions: Pick<ActionsSource, 'getState'>;
-  /** Calls back once after a delay; returns a function to cancel that. */
+  /** Runs a callback once after a delay, and returns a function that cancels it. */
   readonly later: (ms: number, callback: () => void) => () => void;
-  /** Called if a run appears while the wizard is open, to show its page. */
+  /** This is called to show the run page if a run appears while the wizard is open. */
   readonly onFound: () => void;
-  /** Opens the field for the confirmation, if it can be answered from here. */
+  /** Each function opens the confirmation field, if the prompt can be answered from here. */
   readonly openField: Readonly<Record<'run' | 'action', () => void>>;
 }
 
-/** Protects questions from keys that were typed before they appeared. */
+/** Protects prompts from keys that were typed before the prompt appeared. */
 export interface Guard {
-  /** Call it after every change of the view, the run or an action. */
+  /** Call this after every change to the view, the run or an action. */
   sync(): void;
-  /** True if this key must be dropped. Each dropped key restarts the waiting time. */
+  /** Returns true if the current key must be dropped. Each dropped key restarts the waiting time. */
   drops(): boolean;
 }
 
-/** Ticket of the visible question. */
 function questionOf(state: ViewState, view: RunView): number | null {
   if (focusOf(state) !== 'run' || view.kind !== 'ours') return null;
   const { phase, asked, ticket } = view.run.state;
   return phase === 'confirming' && asked !== null ? ticket : null;
 }
 
-/** Whether the open field still has a purpose. */
 function isAbout({ kind, ticket }: PageField, view: RunView, question: number | null): boolean {
   if (view.kind !== 'ours') return false;
   return isTyped(kind) ? choicesOf(view.run.state).includes(kind) : ticket === question;
 }
 
-/** True if the wizard is open, and the user is not typing or reading a sheet there. */
+/** Returns true if the wizard is open and the user is neither typing nor reading a sheet there. */
 function isWizardIdle({ pages, pageViews }: ViewState): boolean {
   const open = pages.filter(isWizardPage);
   return open.length === 1 && open.every((page) => !pageViews[page]?.field);
 }
 
-/** The run page, as the guard sees it. */
+/** Adapts the run page to the interface that `createSilence` needs. */
 function runSilencePage(view: ViewStore, run: Pick<RunSource, 'getState'>, openField: () => void): AskingPage {
   const pageOf = (): RunPageView => view.getState().upgrade.run;
 
@@ -77,7 +75,7 @@ export function createGuard({ view, run, actions, later, onFound, openField }: G
   ];
   let wasThere = isRunThere(run.getState());
 
-  /** After the run has ended, its page is a report. */
+  /** Swaps the run page for the report page once the run has ended, or back for a new run. */
   function settleReport(now: RunView): void {
     const wanted = pageOfRun(now);
     const other = wanted === 'run' ? 'report' : 'run';
@@ -102,7 +100,7 @@ export function createGuard({ view, run, actions, later, onFound, openField }: G
   let isSettling = false;
   return {
     sync: () => {
-      // Its own changes to the view also end up here.
+      // The guard's own changes to the view also trigger this function.
       if (isSettling) return;
       isSettling = true;
       try {

@@ -13,14 +13,14 @@ import { type ProgressPhase, progressLines } from '../text/progress.ts';
 
 export interface NodeLinesInput {
   readonly run: RunProgress;
-  /** In ms since the epoch. This clock only ticks while a node is in progress. */
+  /** The time is in ms since the epoch. This clock ticks only while a node is in progress. */
   readonly now: number;
   readonly columns: number;
 }
 
 const indent = 3;
 
-/** Rough times of a small machine with few pods, in seconds. They only scale the bars: no rule waits by them. */
+/** These are rough times for a small machine with few pods. They only scale the bars and are not timeouts. */
 const usualSeconds: Readonly<Record<StepRow['name'], number>> = {
   pull: 10,
   install: 30,
@@ -36,12 +36,12 @@ const usualSeconds: Readonly<Record<StepRow['name'], number>> = {
   verify: 60,
 };
 
-/** A real API server is away for about 50 s, and must then serve for 30 s. */
+/** A real API server is down for about 50 s, and must then serve for 30 s. */
 const usualImageMs = 90_000;
 
-/** Without talosctl's own words, which are in its log. The usual times are those of a node that reboots. */
+/** Drops talosctl's own text, which is in its log. The typical durations are those of a node that reboots. */
 function phaseOf(row: StepRow, { state, turns }: RunProgress): ProgressPhase {
-  // Without a reboot, the check is all there is to wait for.
+  // Without a reboot, the verification is the only step to wait for.
   if (row.name === 'verify' && row.state === 'waiting' && state.phase === 'working' && workOf(state) !== 'reboot') {
     const startedAt = turns[state.at]?.startedAt ?? null;
     return {
@@ -60,7 +60,7 @@ function phaseOf(row: StepRow, { state, turns }: RunProgress): ProgressPhase {
 const tookOf = ({ startedAt, endedAt }: TurnTimes): number | null =>
   startedAt === null || endedAt === null ? null : endedAt - startedAt;
 
-/** E.g. "last seen 20 s ago · the last node took 2 min 41 s". */
+/** Returns e.g. "last seen 20 s ago · the last node took 2 min 41 s". */
 function awayWords({ state, sightings, turns }: RunProgress, now: number): string {
   const seen = state.nodes[state.at]?.seen ?? null;
   const isAway = seen !== null && !seen.answers;
@@ -68,7 +68,7 @@ function awayWords({ state, sightings, turns }: RunProgress, now: number): strin
   const done = turns.filter((_, index) => state.nodes[index]?.state === 'done').flatMap((one) => tookOf(one) ?? []);
   return [
     ...(isAway && sightings ? [lastSeenWords(sightings.answeredAt, now, isBackSoon && done.length === 0)] : []),
-    // The text before it, or the bar of a new image, already has the usual time.
+    // The preceding text, or the progress bar of a new image, already shows the typical duration.
     ...(done.length === 0 && ((isAway && sightings) || !isBackSoon || workOf(state) === 'image')
       ? []
       : [`${done.length === 0 && workOf(state) === 'reboot' ? 'in all, ' : ''}${usualTime(done, workOf(state))}`]),
@@ -76,17 +76,17 @@ function awayWords({ state, sightings, turns }: RunProgress, now: number): strin
 }
 
 /**
- * Details of the node in progress, shown below its row.
- * @param room - the lines that it should fit in
+ * Returns the details shown below the row of the node in progress.
+ * @param space - the number of lines that they should fit in
  */
 export function workLines({ run, now, columns }: NodeLinesInput, room: number): readonly Line[] {
   const { state, step, sightings } = run;
   if (state.phase !== 'working' && state.phase !== 'failed') return [];
   const rows = nodeSteps({ state, step, sightings });
   const phases = rows.map((row) => phaseOf(row, run));
-  // Nothing moves any more, and the page needs its lines for the reason.
+  // After a failure the bars no longer move, and the page needs their lines for the reason.
   if (state.phase === 'failed') return progressLines(phases, now, columns, 0);
-  // What the verdict is still waiting for. Nothing else on the page shows it.
+  // This is what the verdict is still waiting for. Nothing else on the page shows it.
   const missing = rows.find(({ name, state: how }) => name === 'verify' && how !== 'done')?.words ?? null;
   const away = awayWords(run, now);
   const notes = [
@@ -113,13 +113,12 @@ const tones: Readonly<Record<NodeState['state'], Tone>> = {
 };
 
 const widestName = 24;
-/** Fits "12 min". */
+/** This is wide enough for "12 min". */
 const leastTime = 6;
-/** On narrower screens the address would come and go with the length of the words after it. */
+/** On narrower screens, the address would appear and disappear as the status text changes length. */
 const leastForAddress = 100;
-/** Between the columns of the nodes. */
 const gap = 3;
-/** The name, its address, versions, the time it took, and what it does. */
+/** The columns are the name, the address, the versions, the duration and the status. */
 const columns: readonly ColumnLayout[] = [
   {},
   { dropOrder: 3, hidesEmpty: true },
@@ -134,10 +133,10 @@ function timeText(own: NodeState, times: TurnTimes | undefined, now: number): st
   return own.state === 'working' ? coarseDuration(now - times.startedAt) : '';
 }
 
-/** An upgrade's are always as wide as both versions, so that no column moves when the node starts. */
+/** For an upgrade, the text is always as wide as both versions, so that no column moves when the node starts. */
 function versionsOf({ fromVersion, toVersion }: RunNode, own: NodeState): string {
   if (fromVersion === toVersion) {
-    // A rollback has no planned version, and a reboot may start an installed one.
+    // A rollback has no planned version, and a reboot may boot a version that was installed earlier.
     const running = own.seen?.version ?? fromVersion;
     return running === fromVersion ? fromVersion : `${fromVersion} → ${running}`;
   }
@@ -146,16 +145,16 @@ function versionsOf({ fromVersion, toVersion }: RunNode, own: NodeState): string
   return isOld ? padEnd(fromVersion, displayWidth(both)) : both;
 }
 
-/** A list that is too wide ends after its last whole item. */
+/** Cuts a comma-separated list that is too wide after its last whole item. */
 function wholeItems(text: string, width: number): string {
   const end = text.lastIndexOf(', ', width - ', …'.length);
   return displayWidth(text) <= width || end < 0 ? text : `${text.slice(0, end)}, …`;
 }
 
-/** One line per node, in run order, with the current node highlighted. */
+/** Returns one line per node, in run order, with the current node highlighted. */
 export function nodeRows({ run, now, columns: room }: NodeLinesInput): readonly Line[] {
   const { state, turns } = run;
-  // A node with several steps has several rows, of the same name.
+  // A node with several steps has several rows with the same name.
   const machines = [...new Map(state.plan.nodes.map((node) => [node.address, node])).values()];
   const fitted = fitNames(machines, widestName);
   const rows = state.plan.nodes.flatMap((node, index) => {
@@ -165,7 +164,7 @@ export function nodeRows({ run, now, columns: room }: NodeLinesInput): readonly 
     const cells = [
       fitted[machines.findIndex(({ address }) => address === node.address)] ?? node.name,
       node.name === node.address || room < leastForAddress ? '' : node.address,
-      // These are versions of Talos.
+      // These are Talos versions, so a Kubernetes upgrade does not show them.
       upgradeIn(state.plan.task) === null ? versionsOf(node, own) : '',
       padEnd(timeText(own, turns[index], now), leastTime),
       nodeWords(state, index, true),
@@ -192,13 +191,13 @@ export function nodeRows({ run, now, columns: room }: NodeLinesInput): readonly 
   ]);
 }
 
-/** The rows that fit around the current node, plus the number of hidden ones above and below. */
+/** Returns the rows that fit around the current node, plus counts of the hidden rows above and below. */
 export function windowOfNodes(rows: readonly Line[], at: number, room: number): readonly Line[] {
   if (rows.length <= room) return rows;
   if (room <= 2) return rows.slice(Math.min(at, rows.length - 1), at + 1);
   const from = Math.min(Math.max(0, at - Math.floor(room / 2)), rows.length - room);
   const below = rows.length - from - room;
-  // A count takes the place of the first or last row, which is then hidden too.
+  // A count replaces the first or last row, so that row counts as hidden too.
   const told = (hidden: number, where: string): readonly Line[] =>
     hidden === 0 ? [] : [lineOf(`   … ${hidden + 1} more ${where}`, 'dim')];
   const [first, last] = [told(from, 'above'), told(below, 'below')];

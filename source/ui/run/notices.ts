@@ -24,9 +24,7 @@ const words: Readonly<Record<Phase, string>> = {
   ended: 'ended',
 };
 
-/**
- * The header text for a run on other pages, e.g. "upgrade 2/3: intel · waiting for confirmation"; null without a run.
- */
+/** Returns e.g. "upgrade 2/3: intel · waiting for confirmation" for other pages' headers, or null without a run. */
 export function headerWords(view: RunView): string | null {
   const run = runOf(view);
   if (!run) return view.kind === 'theirs' ? 'another talos-tui has a run' : null;
@@ -45,8 +43,8 @@ export function headerWords(view: RunView): string | null {
 }
 
 /**
- * The text while our own run reboots the only control plane: then it is normal that nothing can be read. Otherwise
- * null.
+ * Returns a notice while this program's run reboots the only control plane, so read errors are expected. Otherwise
+ * returns null.
  */
 export function onlyNodeAwayWords(view: RunView, { nodes }: ClusterState): string | null {
   if (view.kind !== 'ours' || view.run.state.phase !== 'working') return null;
@@ -61,18 +59,18 @@ export function onlyNodeAwayWords(view: RunView, { nodes }: ClusterState): strin
 
 interface UnfinishedOptions {
   readonly run: Pick<RunSource, 'getState' | 'unfinished'>;
-  /** null while unknown. */
+  /** Returns null while the id is unknown. */
   readonly clusterId: () => string | null;
-  /** Whether the key that shows the run works now. */
+  /** Returns true if the key that shows the run currently works. */
   readonly hasKey: () => boolean;
-  /** In ms since the epoch. */
+  /** Returns the current time in ms since the epoch. */
   readonly now: () => number;
 }
 
-/** While the cluster id is unknown, a journal is read at most this often. In ms. */
+/** While the cluster id is unknown, the journal is read at most this often. */
 const againMs = 5000;
 
-/** The notice about an unfinished run until the user has seen it; null if there is none. */
+/** The returned function gives a notice about an unfinished run until the user has seen the run, or null. */
 export function createUnfinished({
   run,
   clusterId,
@@ -96,12 +94,12 @@ export function createUnfinished({
   };
 }
 
-/** Nodes the run did not finish: untouched ones in a single line, the others with their result. */
+/** Lists the untouched nodes in a single line, and every other unfinished node with its result. */
 function notDone(state: RunState): readonly string[] {
   const { plan, nodes } = state;
   const open = plan.nodes.flatMap((node, index) => {
     const own = nodes[index];
-    // For a node in progress, another line already says what continues.
+    // A node in progress is left out because another line already says what continues.
     const isAtWork = own?.state === 'working' && state.phase !== 'ended';
     return own && own.state !== 'done' && !isAtWork ? [{ name: node.name, own, index }] : [];
   });
@@ -137,7 +135,7 @@ function ofUnfinished({ state }: RunProgress): readonly string[] {
   ];
 }
 
-/** The state of a run and what it left behind, to print after the program quits; null if we have no run. */
+/** Returns the run's state and what it left behind, for printing on exit, or null if this program has no run. */
 export function partingWords(view: RunView): string | null {
   if (view.kind !== 'ours') return null;
   const { run } = view;

@@ -12,7 +12,7 @@ const page: PageDefinition = {
   onClose: leaveWizard,
 };
 
-/** A run in progress, and its summary once it has ended. */
+/** The run page shows a run in progress, and the report page shows its summary once it has ended. */
 export const runPageDefinitions = {
   run: { ...page, field: runField },
   report: { ...page, field: saveReportField },

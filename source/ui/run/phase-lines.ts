@@ -34,11 +34,10 @@ export interface BodyInput {
   readonly columns: number;
 }
 
-/** Sentences, each after this sign. */
 export const items = (texts: readonly string[], columns: number, sign: string, tone: Piece['tone']): readonly Line[] =>
   texts.flatMap((text) => hanging(` ${sign} `, text, columns, tone));
 
-/** The available choices: key, name and effect. */
+/** Lists each available choice with its key, name and effect. */
 function choiceLines({ screen, run, columns }: BodyInput): readonly Line[] {
   if (whyNoChange(screen) !== null) return [];
   const { state, step } = run;
@@ -56,14 +55,14 @@ interface Input {
   readonly columns: number;
 }
 
-/** The etcd snapshot, once taken. The summary and the report have its path and checksum. */
+/** The path and checksum are left out because the summary and the report show them. */
 function snapshotLines({ run, columns }: Input): readonly Line[] {
   const { snapshot } = run.state;
   if (!snapshot) return [];
   return hanging(` ${statusGlyphs.passed} `, `etcd snapshot saved (${bytesText(snapshot.bytes)})`, columns, 'passed');
 }
 
-/** The nodes that pull their image, or could not. The line above them counts the others. */
+/** Names the nodes that are pulling their image or failed to. The line above counts the others. */
 function pullLines({ screen, run, columns }: Input): readonly Line[] {
   const { pulls } = screen.upgrade.survey.getState();
   const begun = run.state.plan.nodes.flatMap(({ address, name, image }) => {
@@ -79,7 +78,7 @@ function pullLines({ screen, run, columns }: Input): readonly Line[] {
   ];
 }
 
-/** A summary of the checks: passed ones as a count, the others by name. */
+/** Counts the checks that passed, and lists the others by name. */
 function checkLines(checks: readonly RunCheck[], columns: number): readonly Line[] {
   const passed = checks.filter(({ status }) => status === 'passed');
   const others = checks.filter(({ status }) => status !== 'passed' && status !== 'skipped');
@@ -96,7 +95,7 @@ function activityLines({ run, columns }: BodyInput): readonly Line[] {
 
 const leastForGaps = 34;
 
-/** A page this tall has blank lines between its parts. */
+/** A tall page has blank lines between its parts. */
 export const hasRoomForGaps = (screen: Screen): boolean => screen.layout().page >= leastForGaps;
 
 function confirming(input: BodyInput): readonly Line[] {
@@ -123,7 +122,7 @@ function confirming(input: BodyInput): readonly Line[] {
   return hasRoomForGaps(screen) ? paragraphs(parts) : parts.flat();
 }
 
-/** Errors reported by talosctl, with known remedies. */
+/** Each error includes its remedy, if one is known. */
 const problemsOf = (step: FollowedStep | null): readonly string[] =>
   (step?.told.problems ?? []).map(({ message, hint }) => `talosctl: ${message}${hint === null ? '' : ` (${hint})`}`);
 
@@ -158,7 +157,7 @@ function failed(input: BodyInput): readonly Line[] {
   return [
     ...hanging(' ✖ ', heading, columns, 'blocked'),
     ...(explanation === '' ? [] : hanging('   ', explanation, columns)),
-    // Why it came to this; what talosctl complains of may only follow from it.
+    // The run's own reasons come first, because talosctl's errors may only be a consequence.
     ...items(state.reasons, columns, '✖', 'blocked'),
     ...items(turn.own.reasons, columns, '·', 'plain'),
     ...items(problemsOf(ended), columns, '·', 'plain'),
@@ -198,7 +197,7 @@ function between(input: BodyInput): readonly Line[] {
   const canOverride = whyNoChange(screen) === null && choicesOf(run.state).includes('override');
   const override = `${userKey(choiceName('override'), choiceKeys.override)} overrides the wait, at the risk of losing data.`;
   const awaited = awaitedNow(run.state);
-  // Whoever only watches the run has its journal, without the progress.
+  // A talos-tui that only watches the run reads its journal, which has no live progress.
   const summary =
     awaited.length > 0 && !run.activity ? hanging(' … ', obstacleSummary(awaited), columns) : activityLines(input);
   return [
@@ -211,7 +210,7 @@ function between(input: BodyInput): readonly Line[] {
 
 export const phaseLines: Readonly<Record<Phase, (input: BodyInput) => readonly Line[]>> = {
   preparing: (input) => [...activityLines(input), ...snapshotLines(input), ...pullLines(input)],
-  // Results of the previous preflight no longer apply.
+  // The results of the previous preflight are hidden because they no longer apply.
   checking: (input) => [...activityLines(input), ...snapshotLines(input)],
   confirming,
   working,

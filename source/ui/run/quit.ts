@@ -18,7 +18,7 @@ function shortAction({ everyday }: Screen): string | null {
   return state !== null && isActionUnderWay(state) ? state.plan.title : null;
 }
 
-/** A short action, a backup, a restore or a replacement is in progress: its talosctl ends together with this program. */
+/** Names the action, backup, restore or replacement in progress, or returns null. Quitting stops its talosctl. */
 export function actionUnderWay(screen: Screen): string | null {
   const session = openSession(screen);
   return shortAction(screen) ?? (session && recoveryNouns[session.request.task]);
@@ -45,7 +45,6 @@ const practiceEnds = '· the practice cluster and its run are discarded';
 const takenUp = (): string =>
   `· ${talosTuiLine('upgrade')} resumes it: it checks the cluster and asks before every node`;
 
-/** What continues without this screen. */
 export function whatStays({ upgrade }: Screen): readonly string[] {
   const left = upgrade.run.leftRunning();
   return left.length === 0 ? ['nothing is in progress; no node goes down on its own'] : left;
@@ -71,7 +70,7 @@ function ofRecovery(screen: Screen): readonly string[] {
   ];
 }
 
-/** What quitting leaves behind, as lines that fit. */
+/** Explains what quitting would leave behind, wrapped to the given width. */
 export function quitLines(screen: Screen, columns: number): readonly string[] {
   const action = shortAction(screen);
   const texts = [
@@ -86,7 +85,7 @@ export function quitLines(screen: Screen, columns: number): readonly string[] {
   return texts.flatMap((text) => wrapWords(text, columns - 2).map((line) => (line === '' ? '' : ` ${line}`)));
 }
 
-/** What is printed after quitting; null if nothing is left unfinished. */
+/** Returns the text to print after quitting, or null if nothing is left unfinished. */
 export function wordsAfterQuit(run: RunSource, recovery: Recoveries): string | null {
   const { session } = recovery.getState();
   const left = session === null ? [] : unfinishedSentences(session).map((text) => sanitizeLine(text));

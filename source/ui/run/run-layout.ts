@@ -53,7 +53,7 @@ function newsLines({ screen, run, columns }: BodyInput): readonly Line[] {
   return [lineOf(' While you were away:', 'bold'), ...items(run.meanwhile, columns, '·', 'plain'), blank];
 }
 
-/** Always there, whatever the run is doing: what is on trial reverts by itself. */
+/** The countdown shows in every phase, because a configuration on trial reverts by itself. */
 function trialLines({ run, now, columns }: BodyInput): readonly Line[] {
   const { trialEndsAt, state } = run;
   if (trialEndsAt === null) return [];
@@ -100,7 +100,7 @@ function bodyWithoutRun(view: Exclude<RunView, { readonly kind: 'ours' }>, colum
   }
 }
 
-/** The text that replaces the page while the user confirms a choice; null otherwise. */
+/** Returns the text that replaces the page while the user confirms a choice, or null at other times. */
 function choiceLinesOf(screen: Screen, columns: number): Body | null {
   const { field } = pageView(screen, 'run');
   const run = runOf(screen.upgrade.run.getState());
@@ -120,22 +120,22 @@ function choiceLinesOf(screen: Screen, columns: number): Body | null {
   };
 }
 
-/** The run page as lines that fit, whatever space there is. */
+/** Holds the lines of the run page, fitted to the available space. */
 interface RunLayout {
-  /** The run's heading and its nodes. */
+  /** These lines hold the run's heading and its nodes. */
   readonly above: readonly Line[];
-  /** Below a rule with its title, if there is any text. */
+  /** The body appears below a rule with its title, if it has any text. */
   readonly body: Body;
-  /** First visible line of the body, and the number of visible lines. */
+  /** These are the first visible line of the body and the number of visible lines. */
   readonly top: number;
   readonly bodyRows: number;
-  /** Including its title line; 0 if there is no space for it. */
+  /** This includes the log's title line, and is 0 if there is no space for the log. */
   readonly logRows: number;
-  /** The line of the question; null if there is none. */
+  /** This is the prompt line, or null if there is no prompt. */
   readonly question: Line | null;
 }
 
-/** The parts of "Upgrade homelab v1.13.1 → v1.13.3 · node 2 of 3 · started 04:20, 6 min". */
+/** Returns the parts of "Upgrade homelab v1.13.1 → v1.13.3 · node 2 of 3 · started 04:20, 6 min". */
 function headParts({ state, startedAt }: RunProgress, now: number): readonly string[] {
   const { plan, at, phase } = state;
   const place =
@@ -153,7 +153,7 @@ function questionOf(screen: Screen, run: RunProgress): Line | null {
   if (!words || screen.upgrade.run.getState().kind !== 'ours' || screen.cluster().readOnly) return null;
   if (run.trouble !== null) return null;
   if (question === null || isHeld) return lineOf(' … preparing the question', 'dim');
-  // That field is for a choice, which has its own text.
+  // The open field confirms a choice, which has its own text.
   if (field && isTyped(field.kind)) return null;
   const choices = choicesOf(run.state);
   const other = (['skip', 'revert'] as const).find((one) => choices.includes(one));
@@ -161,40 +161,40 @@ function questionOf(screen: Screen, run: RunProgress): Line | null {
   return lineOf(` ▸ ${confirmHint(words, field !== null, instead)}`, 'bold');
 }
 
-/** A title and two lines. */
+/** A log needs a title and two lines. */
 const leastLog = 3;
 
-/** Lines that the phases leave to the text, to an open log and to the nodes, so that they rarely change their form. */
+/** These rows are reserved for the text, an open log and the nodes, so that the progress bars rarely change layout. */
 const [usualBody, usualLog, leastNodes] = [4, 8, 3];
 
-/** What an open log gets of a tall page. */
+/** An open log gets this share of a tall page. */
 const logShare = 1 / 3;
 
 /** On a very small page, the nodes get at most this share. */
 const nodesShare = 0.5;
 
-/** talosctl only has output during a step; the kernel always has. */
+/** talosctl has output only during a step, whereas the kernel log is always available. */
 const isLogWanted = (phase: Phase, log: RunLogName): boolean =>
   phase === 'working' || phase === 'failed' ? log !== 'none' : phase !== 'ended' && log === 'kernel';
 
 /**
- * The nodes, with the phases of the one in progress below its row.
- * @param below - lines that the rest of the page needs
+ * Lists the nodes, with the phases of the node in progress below its row.
+ * @param below - the number of lines that the rest of the page needs
  */
 function nodesWithWork(screen: Screen, input: NodeLinesInput, rows: number, below: number): readonly Line[] {
-  // The report has its own table of them.
+  // The report has its own table of nodes.
   if (isReportOpen(screen, input.run)) return [];
   const all = nodeRows(input);
   const { at } = input.run.state;
   const work = workLines(input, rows - 1 - Math.min(all.length, leastNodes) - below);
   const share = Math.max(Math.floor(rows * nodesShare) - 1 - work.length, work.length > 0 ? leastNodes : 1);
-  // The text matters more than the nodes that wait. If it needs little, they get the rest.
+  // The text takes priority over the waiting nodes, which get whatever space it leaves.
   const most = Math.max(Math.min(share, leastNodes), rows - 1 - work.length - below);
   const nodes = windowOfNodes(all, at, most);
   return nodes.toSpliced(nodes.indexOf(all[at] ?? []) + 1, 0, ...work);
 }
 
-/** Divides the page: first the question, then the nodes and the text, then the log. */
+/** Gives space first to the prompt, then to the nodes and the text, and last to the log. */
 export function runLayout(screen: Screen, columns: number, pageRows: number, now: number): RunLayout {
   const rows = pageRows - Math.min(1, stepsLine(screen, columns).length);
   const view = screen.upgrade.run.getState();

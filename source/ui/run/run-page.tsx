@@ -52,7 +52,7 @@ function KernelLog({ node, columns, rows }: PartProps & { readonly node: RunNode
   );
 }
 
-/** The last lines of talosctl's output. */
+/** Shows the last lines of talosctl's output. */
 function Output({ lines, columns, rows }: PartProps & { readonly lines: readonly string[] }): ReactElement {
   const shown = rows > 1 ? lines.slice(1 - rows) : [];
   return (
@@ -69,13 +69,13 @@ function Output({ lines, columns, rows }: PartProps & { readonly lines: readonly
 
 interface RunLogProps extends PartProps {
   readonly node: RunNode;
-  /** talosctl's output. */
+  /** These are the lines that talosctl printed. */
   readonly output: readonly string[];
-  /** Which log to show if there is only space for one. */
+  /** This log is shown if there is space for only one. */
   readonly shown: RunLogName;
 }
 
-/** talosctl's output and the node's kernel log. */
+/** Shows talosctl's output and the node's kernel log. */
 function RunLog({ node, output, shown, columns, rows }: RunLogProps): ReactElement {
   if (columns < leastColumnsForBoth) {
     return shown === 'kernel' ? (
@@ -99,12 +99,12 @@ interface RunPageProps {
   readonly rows: number;
 }
 
-/** E.g. "before intel goes down · lines 1–7 of 12". */
+/** Returns e.g. "before intel goes down · lines 1–7 of 12". */
 function titleOf(title: string, from: number, shown: number, all: number): string {
   return shown >= all ? title : `${title} · lines ${from + 1}–${Math.min(all, from + shown)} of ${all}`;
 }
 
-/** The run: its nodes, the current step or question, and the logs of talosctl and the node. */
+/** Shows the run's nodes, the current step or prompt, and the logs of talosctl and the node. */
 export function RunPage({ screen, columns, rows }: RunPageProps): ReactElement {
   const view = useRun(screen.upgrade.run);
   const run = runOf(view);
@@ -144,7 +144,7 @@ export function RunPage({ screen, columns, rows }: RunPageProps): ReactElement {
   );
 }
 
-/** What quitting leaves behind, while a run or an action is in progress. */
+/** Explains what quitting would leave behind while a run or an action is in progress. */
 export function Quit({ screen, columns, rows }: RunPageProps): ReactElement {
   useRun(screen.upgrade.run);
   return <Dialog title="quit?" columns={columns} rows={rows} lines={quitLines(screen, columns)} top={0} />;

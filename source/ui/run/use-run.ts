@@ -3,12 +3,11 @@ import type { RunView } from '../../state/run/run-view.ts';
 import type { RunSource, Screen } from '../core/screen.ts';
 import { useCluster } from '../core/stores.tsx';
 
-/** The run. Components that use it re-render whenever it changes. */
 export function useRun({ subscribe, getState }: RunSource): RunView {
   return useSyncExternalStore(subscribe, getState);
 }
 
-/** A short value from the run. Only re-renders if that value changes. */
+/** Derives a short text from the run, and re-renders only when that text changes. */
 export function useRunWords(
   { subscribe, getState }: Pick<RunSource, 'getState' | 'subscribe'>,
   words: (view: RunView) => string | null,
@@ -18,7 +17,7 @@ export function useRunWords(
 
 const tickMs = 1000;
 
-/** The time for showing durations: updated every second while something is in progress, otherwise the coarse clock. */
+/** Returns the current time, updated every second while `isTicking`, and otherwise the cluster's coarse clock. */
 export function useNow({ now, later }: Screen, isTicking: boolean): number {
   const clock = useCluster((state) => state.clock);
   const [tick, setTick] = useState(0);

@@ -16,7 +16,7 @@ import { useEveryday } from '../router/page-view.tsx';
 import { useRun } from '../run/use-run.ts';
 import { type Line, piece } from '../text/lines.ts';
 
-/** Help, the way out, the other panes, the list of all actions and the upgrade get space first, in this order. */
+/** Help, quit or back, the other panes, the list of all actions and the upgrade get space first, in this order. */
 const first = [['help'], ['quit', 'back', 'q'], ['tab'], ['palette'], ['upgrade']];
 const gap = '   ';
 
@@ -29,11 +29,10 @@ interface Item {
   readonly isUrgent: boolean;
 }
 
-/** Whether a binding is available and urgent now. */
 export interface FooterStanding {
   readonly canAct: boolean;
   readonly isUrgent: boolean;
-  /** Its word right now, null for none; default: that of the binding. */
+  /** The current footer label, or null for none. It defaults to the binding's label. */
   readonly footer?: string | null | undefined;
 }
 
@@ -43,7 +42,7 @@ function rankOf({ name = '', keys }: Binding, isUrgent: boolean): number {
   return first.length + (isUrgent ? 0 : 1);
 }
 
-/** The footer entries for this focus. If two keys do the same, only the first is listed. */
+/** If two keys have the same label, only the first is listed. */
 function itemsOf(
   focus: Focus,
   standing: (binding: Binding) => FooterStanding,
@@ -52,7 +51,7 @@ function itemsOf(
   const said = new Set<string | null>();
   const items = all.flatMap((binding) => {
     const { keys, footer, footerNow, focus: owners } = binding;
-    // Skip keys of other pages early: finding out whether they are available can be slow or impossible.
+    // Keys of other pages are skipped early, because checking their availability can be slow or impossible.
     if ((footer === null && !footerNow) || !owners.includes(focus) || said.has(footer)) return [];
     const { canAct, isUrgent, footer: now = footer } = standing(binding);
     if (!canAct || now === null || said.has(now)) return [];
@@ -63,7 +62,7 @@ function itemsOf(
   return [...items.filter(({ isUrgent }) => isUrgent), ...items.filter(({ isUrgent }) => !isUrgent)];
 }
 
-/** The available keys in this focus that fit, e.g. "↵ open"; `?` lists the rest. */
+/** Shows as many of the available keys as fit, e.g. "↵ open". The help lists the rest. */
 export function footerLine(
   focus: Focus,
   columns: number,
@@ -95,13 +94,13 @@ export interface FooterProps {
   readonly colours: boolean;
 }
 
-/** The note after a field: its problem, or how to use it. */
+/** Returns the text shown after a field, which is either its error or a usage hint. */
 function noteOf({ hint, state, problem }: OpenField): { readonly text: string; readonly isProblem: boolean } {
   if (problem !== null) return { text: `✖ ${problem}`, isProblem: true };
   return { text: state.text === '' ? hint : '', isProblem: false };
 }
 
-/** Minimum visible width of the text in a field, however long its label and note are. */
+/** This much of a field's text stays visible, however long its label and note are. */
 const leastField = { besideLabel: 10, besideNote: 24 };
 
 function FieldLine({
@@ -112,7 +111,7 @@ function FieldLine({
   const label = clip(field.label, columns - leastField.besideLabel);
   const note = noteOf(field);
   const room = columns - displayWidth(label) - 3;
-  // Leaves space for the cursor after the text and a blank after the cursor.
+  // This leaves space for the cursor after the text, and for a blank after the cursor.
   const needed = Math.min(leastField.besideNote, displayWidth(field.state.text) + 3);
   const noteRoom = Math.max(0, Math.min(displayWidth(note.text), room - needed));
   return (

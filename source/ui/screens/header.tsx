@@ -34,7 +34,7 @@ function toneOf({ kind }: PlacedPart, { health, isAsking }: HeaderContent, isPla
   return kind === 'endpoint' || kind === 'context' || kind === 'jump host' ? 'dim' : 'plain';
 }
 
-/** The spinner before "asking the nodes", plus a blank. */
+/** This covers the spinner before "asking the nodes" and the blank after it. */
 const spinnerWidth = 2;
 
 export interface HeaderProps {
@@ -42,7 +42,7 @@ export interface HeaderProps {
   readonly screen: Pick<Screen, 'upgrade' | 'everyday' | 'faults'>;
 }
 
-/** One line with the overall health and any upgrade in progress. */
+/** Shows one line with the overall health and any upgrade in progress. */
 export function Header({ columns, screen }: HeaderProps): ReactElement {
   const content = useCluster(selectHeader);
   const isOpen = useView(isWizardOpen);
@@ -53,7 +53,7 @@ export function Header({ columns, screen }: HeaderProps): ReactElement {
   const isActionOpen = useView((view) => view.pages.at(-1) === 'action');
   const { subscribe, getState } = screen.everyday.actions;
   const action = actionWords(useSyncExternalStore(subscribe, getState));
-  // The pages of runs and actions show more details themselves.
+  // A run or action is omitted while its own page is open, because that page shows more detail.
   const parts = [
     ...(screen.faults === null ? [] : [practicePart(practiceMark)]),
     ...(marked === 0 ? [] : markedPart(marked)),

@@ -18,7 +18,7 @@ interface FaultsProps {
   readonly rows: number;
 }
 
-/** The faults of the practice cluster, for one node or the whole cluster. */
+/** Lists the faults of the practice cluster, for one node or the whole cluster. */
 export function RehearsalFaults({ columns, rows }: FaultsProps): ReactElement {
   const faults = useView((view) => view.faults);
   const cursor = useView((view) => view.faultIndex);
@@ -29,7 +29,7 @@ export function RehearsalFaults({ columns, rows }: FaultsProps): ReactElement {
     piece(`${active ? '[x]' : '[ ]'} ${toWidth(name, width)}`, active ? 'warning' : 'plain'),
     piece(clip(`  ${description}`, columns - width - 8), 'dim'),
   ];
-  // Always two lines, so that the list keeps its height.
+  // The description always takes two lines, so that the list keeps its height.
   const [start = blank, rest = blank] = hanging(' ', faults[cursor]?.description ?? '', columns);
   const active = faults.filter((fault) => fault.active).length;
   const head = [
@@ -52,7 +52,6 @@ interface RehearsalProps {
   readonly rows: number;
 }
 
-/** Where the fault happens, as text. */
 function placeWords(screen: Screen, view: RehearsalView, row: RehearsalRow): string {
   if (row.fault === null) return '';
   if (!row.isOfNode) return 'everywhere';
@@ -63,7 +62,7 @@ function placeWords(screen: Screen, view: RehearsalView, row: RehearsalRow): str
 const isChosen = ({ marked }: RehearsalView, { fault }: RehearsalRow): boolean =>
   fault === null ? marked.length === 0 : marked.includes(fault);
 
-/** Faults for an upgrade rehearsal: several at once, each on its own node. */
+/** Lets the user choose several faults for a practice upgrade, each on its own node. */
 export function Rehearsal({ screen, columns, rows }: RehearsalProps): ReactElement {
   // Subscribes to the stores that the order of the nodes depends on.
   useCluster((state) => state);

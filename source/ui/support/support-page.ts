@@ -32,7 +32,7 @@ function openSupport(screen: Screen): void {
   support.open();
 }
 
-/** The user's settings; empty if the page was never opened. */
+/** Returns empty settings if the page was never opened. */
 const wantedOf = ({ view }: Screen): SupportWanted =>
   view.getState().support ?? { addresses: [], folder: '', encrypts: true, at: 0 };
 
@@ -71,7 +71,7 @@ function settingsOf(screen: Screen): readonly ChoiceRow<SupportWanted>[] {
   ];
 }
 
-/** The key of the selected row: a setting, or the address of a node. */
+/** The key is the name of a setting or the address of a node. */
 function rowAtCursor(screen: Screen): string {
   const { cursor } = pageView(screen, 'support');
   const keys = [...settingsOf(screen).map(({ key }) => key), ...wantedOf(screen).addresses];
@@ -81,7 +81,7 @@ function rowAtCursor(screen: Screen): string {
 const settingAtCursor = (screen: Screen): ChoiceRow<SupportWanted> | undefined =>
   settingsOf(screen).find(({ key }) => key === rowAtCursor(screen));
 
-/** Collects the bundles, with new file names each time. */
+/** The timestamp is renewed so that each collection gets new file names. */
 function start(screen: Screen): void {
   const wanted = { ...wantedOf(screen), at: screen.now() };
   change(screen, wanted);
@@ -97,7 +97,7 @@ function leave(screen: Screen): void {
   support.close();
 }
 
-/** The state of a node as text, with its style. */
+/** Returns the glyph, text and tone for a node's collection status. */
 function standing(part: SupportPart | undefined): readonly [string, string, Tone] {
   if (!part) return ['', 'not collected yet', 'dim'];
   const { collected, state, progress } = part;
@@ -121,7 +121,7 @@ function planOf(screen: Screen, address: string): SupportPlan | undefined {
   return screen.everyday.files.support.plan(wantedOf(screen)).find((one) => one.address === address);
 }
 
-/** The settings, then a line a node. All values start in one column. */
+/** Lists the settings and then one line per node, with all values aligned in one column. */
 function rowsOf(screen: Screen): readonly Line[] {
   const settings = settingsOf(screen);
   const nodes = wantedOf(screen).addresses.map((address) => ({ name: screen.nodeName(address), address }));
@@ -135,7 +135,7 @@ function rowsOf(screen: Screen): readonly Line[] {
   return [...choiceLines(settings.map((one) => ({ ...one, label: toWidth(one.label, width) }))), ...states];
 }
 
-/** The directory, or the command for the selected node. */
+/** Returns the directory, or the command for the selected node. */
 export function supportValueAtCursor(screen: Screen): string {
   const row = rowAtCursor(screen);
   if (row === 'folder') return wantedOf(screen).folder;
@@ -182,7 +182,7 @@ function nodeLines(screen: Screen, address: string, columns: number): readonly L
   ];
 }
 
-/** E.g. "1 of 3 collected, 1 failed". */
+/** Returns e.g. "1 of 3 collected, 1 failed". */
 function summary(screen: Screen): string {
   const { parts, isRunning } = screen.everyday.files.support.getState();
   const count = (state: SupportPart['state']): number => parts.filter((part) => part.state === state).length;
@@ -210,7 +210,7 @@ function content(screen: Screen, columns: number): PageContent {
   };
 }
 
-/** Support bundles: target directory, content and progress. */
+/** This page shows the target directory, the contents and the progress of support bundles. */
 export const supportPage: PageDefinition = {
   content,
   field: {

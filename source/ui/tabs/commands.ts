@@ -13,13 +13,12 @@ function changeNodeScreen(screen: Screen, change: Partial<NodeScreenView>): void
   screen.view.setState(({ node }) => ({ node: { ...node, ...change } }));
 }
 
-/** Changes what is chosen in a tab. */
 export function chooseInTab<K extends keyof TabChoices>(screen: Screen, tab: K, change: Partial<TabChoices[K]>): void {
   const { choices } = screen.view.getState().node;
   changeNodeScreen(screen, { choices: { ...choices, [tab]: { ...choices[tab], ...change } } });
 }
 
-/** The visible tab; null if the node screen is not on top. */
+/** Returns null if the node screen is not on top. */
 export const shownTab = (screen: Screen): TabName | null => tabOfPage(topPage(screen));
 
 /** Opens the node screen on a tab. For a different node, the tabs start at the top without a filter. */
@@ -28,13 +27,13 @@ export function openNode(screen: Screen, address: string, tab?: TabName): void {
   const isOther = node.address !== address;
   const others = Object.entries(pageViews).filter(([name]) => !tabPages.some((page) => page === name));
   if (isOther) screen.view.setState({ pageViews: Object.fromEntries(others) });
-  // Selects the node in the table too, for when the user returns.
+  // The node is selected in the table too, for when the user returns.
   screen.view.setState({ selected: address });
   changeNodeScreen(screen, { address, tab: tab ?? node.tab });
   showTab(screen, tab ?? node.tab);
 }
 
-/** Shows another tab at its last position. */
+/** Shows another tab at its last scroll and cursor position. */
 export function showTab(screen: Screen, tab: TabName): void {
   const page = pageOfTab(tab);
   const view = pageView(screen, page);
@@ -46,7 +45,7 @@ export function showTab(screen: Screen, tab: TabName): void {
   hideSecretsAgain(screen);
 }
 
-/** After leaving a tab, its secrets are hidden again. */
+/** Secrets are hidden again whenever the user leaves a tab. */
 export function hideSecretsAgain(screen: Screen): void {
   const { choices } = screen.view.getState().node;
   const hidden = withSecretsHidden(choices);
@@ -59,7 +58,7 @@ export function stepTab(screen: Screen, steps: number): void {
   if (next) showTab(screen, next);
 }
 
-/** Shows the same tab for the next node in the table. */
+/** Shows the same tab for the next or previous node in the table. */
 export function stepNode(screen: Screen, steps: number): void {
   const ids = screen.shownIds();
   const at = ids.indexOf(screen.view.getState().node.address ?? '');
@@ -104,14 +103,14 @@ export function showTabLog(screen: Screen, source: LogSource, page = topPage(scr
   changeNodeScreen(screen, { behindLog: tab });
 }
 
-/** Ends the full-screen log, and forgets the tab that opened it. */
+/** Closes the full-screen log and forgets the tab that opened it. */
 export function leaveLog(screen: Screen): void {
   const { behindLog } = screen.view.getState().node;
   changeLog(screen, behindLog === null ? { isFull: false } : { isFull: false, picked: null });
   changeNodeScreen(screen, { behindLog: null });
 }
 
-/** The same, and returns to that tab or page at its old position. */
+/** Closes the full-screen log and returns to the tab or page that opened it, at its old position. */
 export function backFromLog(screen: Screen): void {
   const { behindLog } = screen.view.getState().node;
   leaveLog(screen);

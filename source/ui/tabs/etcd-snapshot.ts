@@ -10,7 +10,7 @@ import type { FieldDefinition } from '../pages/page.ts';
 import { pageOfView, viewRowAtCursor } from '../pages/view-table.ts';
 import { blank, hanging, type Line } from '../text/lines.ts';
 
-/** The selected member, unless another is fitter. */
+/** Returns the selected member, unless another one is better suited to take the snapshot. */
 function askedMember(screen: Screen): MemberView | undefined {
   const selected = viewRowAtCursor(screen, 'etcd') as MemberView | undefined;
   return memberToAsk(selectMembers(screen.cluster()), selected);
@@ -58,7 +58,7 @@ export const snapshotBinding: Binding = {
   run: (screen) => openPageField(screen, pageOfView(screen, 'etcd'), 'snapshot', screen.everyday.files.snapshotPath()),
 };
 
-/** The progress of the snapshot, or what came of the last one. */
+/** Shows the progress of the current snapshot, or the result of the last one. */
 export function snapshotLines(screen: Screen, columns: number): readonly Line[] {
   const { etcdSnapshot: progress } = screen.view.getState();
   if (progress === null) return [];
@@ -77,10 +77,10 @@ export function snapshotLines(screen: Screen, columns: number): readonly Line[] 
   ];
 }
 
-/** A job that has failed for so long is worth a look. */
+/** An older snapshot gets a warning, because the backup job may have been failing. */
 const oldAfterMs = 7 * 24 * 60 * 60_000;
 
-/** How old the newest snapshot is. */
+/** Shows the age and the folder of the newest snapshot. */
 export function newestLines(screen: Screen, columns: number): readonly Line[] {
   const newest = screen.everyday.files.newestSnapshot();
   if (newest === undefined) return [];

@@ -26,7 +26,7 @@ export function chooseFiles(screen: Screen, change: Partial<Choice>): void {
   chooseInTab(screen, 'files', { asked: null, ...change });
 }
 
-/** A parent directory whose usage reading already covers this one; null if there is none. */
+/** Returns a parent directory whose usage reading already covers this path, or null. */
 function measuredAbove(screen: Screen, path: string): string | null {
   const { path: shown, measured } = chosenFiles(screen);
   const last = measured ?? shown;
@@ -40,7 +40,7 @@ export function showFolder(screen: Screen, path: string, cursor: string | null =
   changePage(screen, filesPage, { cursor, filter: '', top: 0, isWhole: false });
 }
 
-/** `:`: opens a typed path, relative to the current directory unless it starts with a slash. */
+/** This field opens with `:`. The path is relative to the current directory unless it starts with a slash. */
 export const pathField: FieldDefinition = {
   label: () => ' go to:',
   hint: () => 'path on the node; without a leading / it starts here',
@@ -62,7 +62,7 @@ interface EntryAtCursor {
   readonly path: string;
 }
 
-/** The selected entry, and the path that Enter opens. */
+/** Returns the selected entry and the path that Enter opens. */
 function entryAtCursor(screen: Screen): EntryAtCursor | null {
   const { path } = chosenFiles(screen);
   const folder = lastValue(readingOf(screen.everyday.tabs.getState(), 'list', [path]).loaded);
@@ -73,7 +73,6 @@ function entryAtCursor(screen: Screen): EntryAtCursor | null {
   return { entry, path: folder.isFolder ? pathOfEntry(path, entry) : path };
 }
 
-/** The full path of the selected entry. */
 export const pathAtCursor = (screen: Screen): string | null => entryAtCursor(screen)?.path ?? null;
 
 /** The content of the file is neither stored nor logged. */

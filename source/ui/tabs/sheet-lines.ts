@@ -19,13 +19,12 @@ const textsOf = (cells: readonly string[], placed: readonly PlacedColumn[]): rea
     index === placed.length - 1 ? cellText(cells, column) : `${cellText(cells, column)}${' '.repeat(columnGap)}`,
   );
 
-/** The space for the cursor before a row. */
 export const rowIndent = piece('   ');
 
-/** The width of a table: between the cursor and a blank at the right edge. */
+/** The table spans from the cursor column to one space before the right edge. */
 export const tableWidth = (columns: number): number => columns - rowIndent.text.length - 1;
 
-/** A section as lines that fit the width. */
+/** Holds a section's column titles and rows, fitted to the width. */
 export interface SectionLines {
   readonly titles: Line;
   readonly rows: readonly Line[];
@@ -37,12 +36,12 @@ interface Made {
   readonly lines: SectionLines;
 }
 
-/** A directory may have 20,000 entries, so measure them once per change instead of on every key. */
+/** A directory may have 20,000 entries, so they are measured once per change instead of on every key press. */
 const made = new WeakMap<Section, Made>();
 
 const alone: readonly Section[] = [];
 
-/** @param others - the sections of its sheet: those with the same columns line up */
+/** @param others - all sections of the sheet; sections with the same columns are aligned with each other */
 export function sectionLines(section: Section, room: number, others = alone): SectionLines {
   const before = made.get(section);
   if (before?.room === room && before.others === others) return before.lines;
@@ -71,10 +70,10 @@ function makeLines(section: Section, room: number, alike: readonly Section[]): S
   };
 }
 
-/** Maximum width of a label, to leave most of the line for the text. */
+/** This limit leaves most of the line for the text. */
 const mostLabel = 24;
 
-/** Names in as few lines as fit, to be read downwards. */
+/** Arranges names in columns that are read downwards, using as few lines as possible. */
 function nameRows(names: readonly string[], room: number, height = 1): readonly string[] {
   const lists = [...Map.groupBy(names, (_, at) => Math.floor(at / height)).values()];
   const widths = lists.map((list) => Math.max(...list.map(displayWidth)) + columnGap);
@@ -87,7 +86,7 @@ function nameRows(names: readonly string[], room: number, height = 1): readonly 
   );
 }
 
-/** @param most - lines of a value: `d` shows all of them */
+/** @param maxLines - the most lines of a value to show; `d` shows all of them */
 export function detailLines(
   detail: Detail,
   columns: number,
@@ -101,7 +100,7 @@ export function detailLines(
     return nameRows(text.split('\n'), columns - indent.length).map((row) => [piece(indent + row, tones[tone])]);
   }
   if (label === null) {
-    // Further lines begin below the text, not below its mark or its indentation.
+    // Continuation lines align with the text, not with its glyph or indentation.
     const [mark = ''] = /^ *([✔▲✖…→+-] )?/.exec(text) ?? [];
     return hanging(` ${mark}`, text.slice(mark.length), columns, tones[tone]);
   }
@@ -111,7 +110,7 @@ export function detailLines(
   );
 }
 
-/** All details of a row, with full event times and field names, and aligned texts. */
+/** Shows all details of a row with aligned texts, keeping event times and field names whole. */
 export function allDetailLines(details: readonly Detail[], columns: number): readonly Line[] {
   const widest = details.reduce((so, { label }) => Math.max(so, displayWidth(label ?? '')), labelWidth);
   return details.flatMap((detail) => detailLines(detail, columns, Math.min(widest, mostLabel)));

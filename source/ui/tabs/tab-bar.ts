@@ -3,7 +3,7 @@ import type { TabName } from '../../views/sheet.ts';
 import { tabNames, tabTitles } from '../../views/tabs/tabs.ts';
 import { type Line, piece } from '../text/lines.ts';
 
-/** The key that opens a tab from any other tab; null if it has none. */
+/** Returns the digit that opens this tab from any other tab, or null if it has none. */
 export function keyOfTab(tab: TabName): string | null {
   const at = tabNames.indexOf(tab);
   return at < 9 ? String(at + 1) : at === 9 ? '0' : null;
@@ -14,7 +14,7 @@ const labelOf = (tab: TabName): string => [keyOfTab(tab), tabTitles[tab]].filter
 const gap = 2;
 const widthOf = (tab: TabName): number => displayWidth(labelOf(tab)) + gap;
 
-/** The first of these tabs that fit; at least one. */
+/** Always returns at least the first tab. */
 function leading(tabs: readonly TabName[], room: number): readonly TabName[] {
   let width = 0;
   return tabs.filter((tab, at) => {
@@ -23,7 +23,7 @@ function leading(tabs: readonly TabName[], room: number): readonly TabName[] {
   });
 }
 
-/** The bar stays in place for as long as it shows the open tab and the next one. */
+/** The bar does not scroll as long as it shows the open tab and the next one. */
 function fitting(open: TabName, room: number): readonly TabName[] {
   const at = tabNames.indexOf(open);
   const upTo = (last: number) => leading(tabNames.slice(0, last + 1).toReversed(), room).toReversed();
@@ -32,7 +32,7 @@ function fitting(open: TabName, room: number): readonly TabName[] {
   return shown.includes(open) ? shown : upTo(at);
 }
 
-/** "ryzen   1 overview  ▸2 services   3 disks ›": marks the open tab and shows if there are more. */
+/** Returns e.g. "ryzen   1 overview  ▸2 services   3 disks ›", where "›" means that more tabs follow. */
 export function tabBar(name: string, open: TabName, columns: number): Line {
   const before = ` ${name} `;
   const shown = fitting(open, columns - displayWidth(before) - 6);

@@ -25,7 +25,7 @@ import { followedText, headingMark, sheetOf, shownNode, tabCommands } from './ta
 
 type Readings = Readonly<Record<string, PartReading<unknown>>>;
 
-/** False if there is nothing to count yet: still reading, or reading failed. */
+/** There is nothing to count while the section is still being read or if reading failed. */
 function isCounted(section: Section, readings: Readings, isFiltered: boolean): boolean {
   const { from = [], rows } = section;
   if (rows.length > 0) return true;
@@ -37,7 +37,7 @@ function isCounted(section: Section, readings: Readings, isFiltered: boolean): b
 
 const awayText = 'the node is not responding';
 
-/** The line in place of missing rows: says why, unless everything was read. */
+/** This line replaces the missing rows and explains why there are none. */
 function emptyLine(section: Section, readings: Readings, isFiltered: boolean, isAway: boolean): Line {
   const { from = [], none = '' } = section;
   const error = failureOf(section, readings, isFiltered);
@@ -54,7 +54,7 @@ function emptyLine(section: Section, readings: Readings, isFiltered: boolean, is
   return lineOf(isFiltered ? 'no rows match the filter' : none, 'dim');
 }
 
-/** The first part that failed. The rows come from the first part; others only add to them. */
+/** Returns the error of the first part that failed. The rows come from the first part, and the others only add to them. */
 function failureOf({ from = [] }: Section, readings: Readings, isFiltered: boolean): Failure | null {
   const [main = ''] = from;
   if (isFiltered && lastValue(readings[main]?.loaded ?? loading) !== null) return null;
@@ -65,7 +65,7 @@ function failureOf({ from = [] }: Section, readings: Readings, isFiltered: boole
   return null;
 }
 
-/** The full reason for missing rows and what to do, because the line in their place may be cut. */
+/** Gives the full reason for missing rows and the remedy, because the line that replaces them may be cut off. */
 function failureDetails(
   section: Section,
   readings: Readings,
@@ -78,7 +78,7 @@ function failureDetails(
   return [{ label: 'why', text: error.message }, ...(next === null ? [] : [{ label: 'what to do', text: next }])];
 }
 
-/** Outdated data: since when, and why it cannot be read now. */
+/** Says since when data has been outdated, and why it cannot be read now. */
 function staleLines(sections: readonly Section[], readings: Readings, columns: number): readonly Line[] {
   const keys = [...new Set(sections.flatMap(({ from = [] }) => from))];
   const stale = keys.flatMap((key) => {
@@ -94,13 +94,13 @@ function staleLines(sections: readonly Section[], readings: Readings, columns: n
   });
 }
 
-/** From this many lines on, a page has room for a blank line between its sections. */
+/** A page with at least this many lines has a blank line between its sections. */
 const roomy = 30;
 
 interface Row {
   readonly key: string;
   readonly line: Line;
-  /** null for headings and for the text of an empty section. */
+  /** This is null for headings and for the text of an empty section. */
   readonly row: SheetRow | null;
   readonly section: Section;
 }
@@ -113,7 +113,7 @@ function rowsOf(screen: Screen, tab: TabName, { sections }: Sheet, columns: numb
   const isAway = shownNode(screen)?.contact.state === 'failing';
   const [first] = sections;
   const isUnread = (one: Section) => one.rows.length === 0 && failureOf(one, readings, isFiltered) !== null;
-  // Every section would give the same reason.
+  // One line is enough, because every section would give the same reason.
   if (isAway && first && sections.every(isUnread)) {
     const line = lineOf(`${statusGlyphs.blocked} ${awayText}`, 'blocked');
     return [{ key: headingKey(first, 'none'), line, row: null, section: first }];
@@ -147,7 +147,7 @@ function rowsOf(screen: Screen, tab: TabName, { sections }: Sheet, columns: numb
 const paceText = (everyMs: number | null): string =>
   everyMs === null ? 'r refreshes' : `every ${Math.round(everyMs / 1000)} s`;
 
-/** The commands that print the same data, and the refresh interval, as far as they fit. */
+/** Returns the command that prints the same data and the refresh interval, as far as they fit. */
 function commandText(screen: Screen, tab: TabName, columns: number): string {
   const [first, ...others] = tabCommands(screen, tab);
   if (first === undefined) return fitParts(['', 'from the live view'], columns);
@@ -174,7 +174,7 @@ function headOf(screen: Screen, tab: TabName, sheet: Sheet, columns: number): re
   ];
 }
 
-/** Why a section is empty, and what to do. */
+/** Explains why a section is empty and what to do. */
 function whyEmpty(screen: Screen, tab: TabName, at: Row | undefined, columns: number): readonly Line[] {
   const node = shownNode(screen);
   if (at === undefined || node === null || at.section.rows.length > 0) return [];
@@ -183,14 +183,14 @@ function whyEmpty(screen: Screen, tab: TabName, at: Row | undefined, columns: nu
   return failureDetails(at.section, readings, isFiltered, node).flatMap((detail) => detailLines(detail, columns));
 }
 
-/** For a row without details, shows its commands. */
+/** A row without details shows the tab's commands instead. */
 function commandDetails(screen: Screen, tab: TabName, columns: number): readonly Line[] {
   return tabCommands(screen, tab).flatMap((command, at) =>
     labelled(at === 0 ? 'read from' : '', `talosctl ${quoteForShell(command)}`, columns),
   );
 }
 
-/** The name of the row, without its tree branch. */
+/** Returns the name of the row without its tree branch characters. */
 export const rowTitle = (row: SheetRow | null): string =>
   row?.cells.map((cell) => cell.replace(/^[\s├└─]+/, '').trim()).find((cell) => cell !== '') ?? '';
 
@@ -214,7 +214,7 @@ function contentOf(screen: Screen, tab: TabName, columns: number): PageContent {
     rows: rows.map(({ line }) => line),
     keys: rows.map(({ key }) => key),
     ...(initial ? { initial: initial.key } : {}),
-    // Details that fill the page hide the tab bar, which names the node.
+    // Full-page details hide the tab bar, so the title must name the node.
     title: isWhole ? [name, title].filter(Boolean).join(' · ') : title,
     details:
       told.length === 0

@@ -11,17 +11,16 @@ import { pageOfTab, tabOfPage } from '../core/page-names.ts';
 import type { Screen } from '../core/screen.ts';
 import { pageView } from '../pages/commands.ts';
 
-/** The node whose screen is open; null if it has disappeared. */
+/** Returns the node whose screen is open, or null if it has disappeared. */
 export function shownNode(screen: Screen): NodeRecord | null {
   const { address } = screen.view.getState().node;
   return address === null ? null : (screen.cluster().nodes.byId[address] ?? null);
 }
 
-/** How its configuration compares with the configuration folder. */
+/** Returns how the node's configuration compares with the configuration folder. */
 const comparisonOf = (screen: Screen, address: string | null): NodeComparison | undefined =>
   address === null ? undefined : screen.everyday.drift.getState().nodes[address];
 
-/** The current input for the tab of this node; null without a node. */
 function inputOf(screen: Screen): TabInput | null {
   const node = shownNode(screen);
   if (node === null) return null;
@@ -44,10 +43,10 @@ interface Made {
   readonly sheet: Sheet | null;
 }
 
-/** Cached until something in it changes. */
+/** A sheet is cached until one of its inputs changes. */
 const made = new WeakMap<Screen, Made>();
 
-/** The tab's sheet after applying the filter; null without a node. */
+/** Returns the tab's sheet with the filter applied, or null if no node is open. */
 export function sheetOf(screen: Screen, tab: TabName): Sheet | null {
   const { filter } = pageView(screen, pageOfTab(tab));
   const { node } = screen.view.getState();
@@ -60,7 +59,7 @@ export function sheetOf(screen: Screen, tab: TabName): Sheet | null {
   return sheet;
 }
 
-/** The talosctl commands behind the tab, as typed after `talosctl -n NODE`. */
+/** Returns the talosctl commands behind the tab, as typed after `talosctl -n NODE`. */
 export function tabCommands(screen: Screen, tab: TabName): readonly (readonly string[])[] {
   const input = inputOf(screen);
   if (input === null) return [];
@@ -68,7 +67,7 @@ export function tabCommands(screen: Screen, tab: TabName): readonly (readonly st
   return [...(live?.(input) ?? []), ...parts(input.choices, input.node).map(commandOf)];
 }
 
-/** "live" for a tab that updates on its own, as long as it does; null for the others. */
+/** Returns "live" or "interrupted" for a tab that streams its data, and null for other tabs. */
 export function followedText(screen: Screen, tab: TabName): string | null {
   const parts = tabs[tab].parts(screen.view.getState().node.choices, shownNode(screen));
   const stream = parts.find(({ part }) => partOf(part).kind === 'stream');
@@ -77,10 +76,9 @@ export function followedText(screen: Screen, tab: TabName): string | null {
   return errorOf(loaded) === null || isNotAllowed(loaded) ? 'live' : 'interrupted';
 }
 
-/** No row key starts with this character. */
+/** This character keeps heading keys apart, because no row key starts with it. */
 export const headingMark = '\u0000';
 
-/** The selected row; null if there is none. */
 export function sheetRowAtCursor(screen: Screen, tab: TabName): SheetRow | null {
   const rows = (sheetOf(screen, tab)?.sections ?? []).flatMap((section) => section.rows);
   const { cursor } = pageView(screen, pageOfTab(tab));
@@ -88,7 +86,7 @@ export function sheetRowAtCursor(screen: Screen, tab: TabName): SheetRow | null 
   return rows.find(({ key }) => key === cursor) ?? rows[0] ?? null;
 }
 
-/** The data to read for the visible tab; null if no tab is visible. */
+/** Returns what to read for the visible tab, or null if no tab is visible. */
 export function wantedTab(screen: Screen): WantedTab | null {
   const { pages, dialog, node } = screen.view.getState();
   const tab = tabOfPage(pages.at(-1));

@@ -1,9 +1,12 @@
 import { clip, displayWidth } from '../../text/width.ts';
 
-/** The longest form of a key's description that fits. Each begins with a short clause that can stand alone. */
+/**
+ * Returns the longest form of a key's description that fits. Each description starts with a clause that can stand
+ * alone.
+ */
 export function briefly(description: string, reason: string | null, columns: number): string {
   const clauses = [...description.matchAll(/[;:,] | \(/g)].filter(
-    // Half a list would read as the whole one.
+    // A list is not cut at its commas, because half of it would read as the whole list.
     ({ 0: sign, index }) => sign !== ', ' || /^, (?:or|so|then|if|with) /.test(description.slice(index)),
   );
   const forms = [description, ...clauses.map(({ index }) => description.slice(0, index)).reverse()];

@@ -13,20 +13,20 @@ interface ShownCheck {
 }
 
 const statusWidth = 7;
-/** On narrower screens the summary needs the room, and the glyph says the same. */
+/** Narrower screens need the space for the summary, and the glyph already shows the status. */
 const minColumnsForStatus = 100;
 const gap = '  ';
 const maxTitleWidth = 32;
 const rowOrder: readonly CheckStatus[] = ['blocked', 'warning', 'reading', 'passed', 'skipped'];
 
-/** A check that has passed only because the run will do the work, such as the pull of an image. */
+/** A deferred check passed only because the run will do the work, such as pulling an image. */
 const isDeferred = (check: ShownCheck): boolean => check.status === 'passed' && 'notes' in check;
 
-/** The pull keeps its row, because its details show the progress. */
+/** The image pull always has its own row, because its details show the progress. */
 export const isFolded = (check: ShownCheck): boolean =>
   (check.status === 'passed' || check.status === 'skipped') && !isDeferred(check) && check.id !== 'image-pulled';
 
-/** The checks that have a row of their own, blockers first. */
+/** Returns the checks that have a row of their own, blockers first. */
 export const listUnfolded = <One extends ShownCheck>(checks: readonly One[]): readonly One[] =>
   checks.filter((one) => !isFolded(one)).toSorted((a, b) => rowOrder.indexOf(a.status) - rowOrder.indexOf(b.status));
 

@@ -1,27 +1,26 @@
 import { clipMiddle, displayWidth, toWidth } from '../../text/width.ts';
 import type { SheetColumn } from '../../views/sheet.ts';
 
-/** Between two columns, in terminal columns. */
 export const columnGap = 2;
-/** Minimum width of a growing column while others can still be dropped, in terminal columns. */
+/** Other columns are dropped before a growing column gets narrower than this, in terminal columns. */
 const leastGrowing = 16;
 
-/** What decides where a column stands. */
+/** Holds the settings that decide a column's position and width. */
 export interface ColumnLayout extends Omit<SheetColumn, 'title' | 'hasTone' | 'isLabel'> {
-  /** It takes no room if all its cells are empty. */
+  /** If this is set, the column takes no space when all its cells are empty. */
   readonly hidesEmpty?: true;
 }
 type Row = readonly string[];
 
 export interface PlacedColumn {
-  /** Its place in a row. */
+  /** This is the index of the column's cell in a row. */
   readonly at: number;
   readonly width: number;
   readonly align: 'left' | 'right';
   readonly isName: boolean;
 }
 
-/** The width a column needs to show everything. */
+/** Returns the width that a column needs to show all its cells in full. */
 function naturalWidth(
   { grows, least = 0, most = Number.POSITIVE_INFINITY }: ColumnLayout,
   rows: readonly Row[],
@@ -36,7 +35,7 @@ function naturalWidth(
 const leastOf = ({ grows, least = leastGrowing }: ColumnLayout, natural: number): number =>
   grows ? Math.min(natural, least) : natural;
 
-/** The columns that fit, in order. Those with the highest number are dropped first. */
+/** Returns the indices of the columns that fit. Those with the highest `dropOrder` are dropped first. */
 function staying(columns: readonly ColumnLayout[], natural: readonly number[], room: number, gap: number) {
   let left = columns.map((_, at) => at).filter((at) => !columns[at]?.hidesEmpty || (natural[at] ?? 0) > 0);
   const needs = (): number => left.reduce((sum, at) => sum + leastOf(columns[at] ?? {}, natural[at] ?? 0) + gap, -gap);
@@ -51,9 +50,8 @@ function staying(columns: readonly ColumnLayout[], natural: readonly number[], r
 }
 
 /**
- * Distributes the width of a table. The growing column gets the rest; without one, the last column is cut.
- *
- * @param rows - with the headings, if there are any
+ * Distributes the width of a table. The growing column gets the rest, or else the last column is cut.
+ * @param rows - including the headings, if there are any
  */
 export function placeColumns(
   columns: readonly ColumnLayout[],
@@ -73,7 +71,7 @@ export function placeColumns(
   }));
 }
 
-/** The cell of a row, as wide as its column. */
+/** Returns the row's cell, padded or clipped to the width of its column. */
 export function cellText(cells: Row, { at, width, align, isName }: PlacedColumn): string {
   const cell = cells[at] ?? '';
   return toWidth(isName ? clipMiddle(cell, width) : cell, width, align);

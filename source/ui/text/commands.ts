@@ -2,12 +2,12 @@ import { listed } from '../../domain/words.ts';
 import { displayWidth } from '../../text/width.ts';
 import { blank, hanging, type Line, lineOf, piece } from './lines.ts';
 
-/** Flags that are the same in every command, with their value, which may be quoted. */
+/** Matches the flags that are the same in every command, with their values, which may be quoted. */
 const connection = / --(?:talosconfig|context) (?:'[^']*'|[^\s'])+/g;
 const hash = /\b[0-9a-f]{64}\b/g;
 const quiet = new RegExp(`(${connection.source}|${hash.source})`);
 
-/** Dims what nobody needs to read twice: connection flags and hashes. */
+/** Connection flags and hashes are dimmed because nobody needs to read them twice. */
 export const quieted = (line: Line): Line =>
   line.flatMap(({ text, tone }) =>
     text.split(quiet).flatMap((part, index) => (part ? piece(part, index % 2 === 1 ? 'dim' : tone) : [])),
@@ -15,7 +15,7 @@ export const quieted = (line: Line): Line =>
 
 const [first, further] = [3, 7];
 
-/** The whole command. A flag stays on one line with its value if that fits. */
+/** Wraps the whole command. A flag stays on one line with its value if both fit. */
 export function exactCommandLines(command: string, columns: number): readonly Line[] {
   const rows: string[] = [];
   const parts = command
@@ -31,14 +31,16 @@ export function exactCommandLines(command: string, columns: number): readonly Li
     .map(quieted);
 }
 
-/** A step of a plan, as text. */
 export interface StepText {
   readonly title: string;
   readonly notes?: readonly string[];
   readonly commands: readonly string[];
 }
 
-/** The connection flags that all commands have. Inside an ssh command they belong to a quoted script, and stay. */
+/**
+ * Returns the connection flags that all commands share. In an ssh command they are part of a quoted script and must
+ * stay.
+ */
 function sharedFlags(commands: readonly string[]): readonly string[] {
   if (commands.length < 2 || commands.some((command) => command.startsWith('ssh '))) return [];
   const [own = [], ...others] = commands.map((command): readonly string[] => command.match(connection) ?? []);
@@ -48,7 +50,7 @@ function sharedFlags(commands: readonly string[]): readonly string[] {
 const shortHash = (whole: string): string => `${whole.slice(0, 8)}…`;
 
 const target = / -n ([\w.:-]+)/;
-/** From this many on, commands that differ only in their node are listed by their nodes. */
+/** If at least this many commands differ only in their node, one is shown, followed by a list of the other nodes. */
 const leastAlike = 4;
 
 function commandsLines(commands: readonly string[], columns: number): readonly Line[] {
@@ -66,12 +68,12 @@ function commandsLines(commands: readonly string[], columns: number): readonly L
   });
 }
 
-/** Steps with their commands. What would repeat on every line is listed once, at the end. */
+/** Shows steps with their commands. Flags and hashes that would repeat on every line are listed once, at the end. */
 export function plannedStepLines(steps: readonly StepText[], columns: number): readonly Line[] {
   const all = steps.flatMap(({ commands }) => commands);
   const flags = sharedFlags(all);
   const found = [...new Set(all.flatMap((command) => command.match(hash) ?? []))];
-  // Two hashes with the same start would look like one.
+  // Hashes are not shortened if two have the same prefix, because they would look identical.
   const hashes = new Set(found.map(shortHash)).size === found.length ? found : [];
   const short = (command: string): string =>
     command

@@ -1,7 +1,7 @@
 import { displayWidth, wrapWords } from '../../text/width.ts';
 import { type Line, piece } from './lines.ts';
 
-/** A key in the accent colour, and what it does. */
+/** Shows a key in the accent colour, followed by what it does. */
 export function keyLines(key: string, text: string, columns: number): readonly Line[] {
   const indent = displayWidth(key) + 2;
   return wrapWords(text, columns - indent - 1).map((part, index) => [

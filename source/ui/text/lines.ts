@@ -3,7 +3,7 @@ import { displayWidth, toWidth, wrapWords } from '../../text/width.ts';
 import type { TabName } from '../../views/sheet.ts';
 import type { Key } from '../input/keys.ts';
 
-/** The style of a piece: a plain style, the accent for keys and the focus, a check's status, or a graph's colour. */
+/** A span's tone is a plain style, the accent for keys and the focus, a check's status, or a graph's colour. */
 export type Tone = 'plain' | 'dim' | 'bold' | 'accent' | CheckStatus | 'cpu' | 'memory';
 
 /** A click on a text presses a key or opens a tab. */
@@ -15,12 +15,12 @@ export interface Piece {
   readonly press?: Press;
 }
 
-/** One line on the screen. Text that does not fit is cut. */
+/** A line is one row of the screen. Text that does not fit is cut off. */
 export type Line = readonly Piece[];
 
 export const blank: Line = [];
 
-/** A glyph says the same as the colour, for screens without colours. */
+/** A glyph carries the same meaning as the colour, for screens without colours. */
 export const statusGlyphs: Readonly<Record<CheckStatus, string>> = {
   passed: '✔',
   warning: '▲',
@@ -38,7 +38,8 @@ export function lineOf(text: string, tone: Tone = 'plain'): Line {
 }
 
 /**
- * Cuts a word that is too wide after the last / or : that fits, because half a tag would look like a different version.
+ * Breaks a word that is too wide after the last /, : or @ that fits, because half a tag would look like another
+ * version.
  */
 function cutReference(word: string, columns: number): string {
   if (displayWidth(word) <= columns) return word;
@@ -47,7 +48,7 @@ function cutReference(word: string, columns: number): string {
   return `${word.slice(0, at)} ${cutReference(word.slice(at), columns)}`;
 }
 
-/** Wraps the text, with image references only cut at allowed places. */
+/** Wraps the text, breaking image references only at their separators. */
 function wrapped(text: string, columns: number): readonly string[] {
   const words = text.split(' ').map((word) => cutReference(word, columns));
   return wrapWords(words.join(' '), columns);
@@ -66,12 +67,10 @@ export function hanging(
   );
 }
 
-/** An exact command. Continuation lines are indented. */
 export function commandLines(command: string, columns: number): readonly Line[] {
   return hanging('   ', command, columns, 'plain', 7);
 }
 
-/** Width of the label before a text, in terminal columns. */
 export const labelWidth = 12;
 
 export function labelled(
@@ -91,6 +90,6 @@ export function textOf(line: Line): string {
   return line.map(({ text }) => text).join('');
 }
 
-/** The parts that are not empty, with a blank line between them. */
+/** Joins the non-empty parts with a blank line between them. */
 export const paragraphs = (parts: readonly (readonly Line[])[]): readonly Line[] =>
   parts.filter((part) => part.length > 0).flatMap((part, at) => (at === 0 ? part : [blank, ...part]));

@@ -3,21 +3,21 @@ import type { ProgressState } from '../../domain/run/progress.ts';
 import { displayWidth, padEnd, padStart } from '../../text/width.ts';
 import { type Line, type Piece, piece, type Tone } from './lines.ts';
 
-/** A part of some work. Times are in ms since the epoch, null if unknown. */
+/** Describes one phase of an operation. Times are in ms since the epoch, or null if unknown. */
 export interface ProgressPhase {
   readonly name: string;
   readonly state: ProgressState;
   readonly startedAt: number | null;
   readonly endedAt: number | null;
-  /** How long it usually takes; null if there is no telling. */
+  /** This is how long the phase usually takes, or null if that cannot be predicted. */
   readonly usualMs: number | null;
-  /** What it is doing; shown while it runs, if it has a row of its own. */
+  /** This text describes the current activity. It is shown while the phase runs, if the phase has its own row. */
   readonly words?: string | null;
 }
 
 const wheel = ['⠋', '⠙', '⠸', '⠴', '⠦', '⠇'] as const;
 
-/** A spinner that advances once per second, together with the clock. */
+/** The spinner advances once per second, together with the clock. */
 export const wheelAt = (now: number): string => wheel[Math.floor(now / 1000) % wheel.length] ?? wheel[0];
 
 const glyphs = { waiting: '·', done: '✔', failed: '✖', 'not seen': '○' } as const;
@@ -45,7 +45,7 @@ function timeOf(phase: ProgressPhase, now: number): string {
 
 const outcomeOf = ({ state }: ProgressPhase): string => (state === 'failed' || state === 'not seen' ? state : '');
 
-/** The bar compares the time with the usual one. It is only full once the phase is done. */
+/** The bar compares the elapsed time with the typical time. It is full only once the phase is done. */
 function barOf(phase: ProgressPhase, now: number, width: number): readonly Piece[] {
   const { state, usualMs } = phase;
   const share = usualMs === null || state === 'not seen' ? 0 : (tookMs(phase, now) ?? 0) / usualMs;
@@ -63,7 +63,7 @@ function noteOf(phase: ProgressPhase, now: number): Piece {
 }
 
 const indent = '   ';
-/** Fits "12 min 41 s", so that no column moves. */
+/** This is wide enough for "12 min 41 s", so that no column moves. */
 const timeWidth = 11;
 const barWidth = (columns: number): number => Math.max(8, Math.min(40, Math.floor(columns / 4)));
 
@@ -78,7 +78,7 @@ function phaseRow(phase: ProgressPhase, now: number, nameWidth: number, columns:
   ];
 }
 
-/** The phases in sequence, on as many lines as necessary. */
+/** Lists the phases one after another without bars, wrapping onto as many lines as necessary. */
 function flowing(phases: readonly ProgressPhase[], now: number, columns: number): readonly Line[] {
   const lines: Piece[][] = [];
   let room = 0;
@@ -96,7 +96,7 @@ function flowing(phases: readonly ProgressPhase[], now: number, columns: number)
   return lines;
 }
 
-/** A row with a bar for each phase. If there are too few rows, only the running phase gets one. */
+/** Gives each phase a row with a bar. If there are too few rows, only the running phase gets one. */
 export function progressLines(
   phases: readonly ProgressPhase[],
   now: number,

@@ -1,14 +1,14 @@
 import { displayWidth, padEnd } from '../../text/width.ts';
 import { blank, hanging, type Line, labelled, piece, statusGlyphs } from './lines.ts';
 
-/** How some work has ended. */
+/** Describes how an operation ended. */
 export interface Summary {
   readonly isComplete: boolean;
   readonly headline: string;
-  /** What still needs attention, one sentence each. None of it is ever left out. */
+  /** Each sentence names something that still needs attention. None of them is ever omitted. */
   readonly left: readonly string[];
   readonly facts: readonly (readonly [label: string, text: string])[];
-  /** The most likely step first. */
+  /** The most likely next step comes first. */
   readonly next: readonly { readonly key: string; readonly does: string }[];
 }
 
@@ -21,7 +21,7 @@ export function nextKeyLines(next: Summary['next'], columns: number): readonly L
   );
 }
 
-/** The result, what is left, the next steps with their keys, and a few facts. The most urgent comes first. */
+/** Shows the most urgent first: the result, what is left, the next steps with their keys, and a few facts. */
 export function resultLines({ isComplete, headline, left, facts, next }: Summary, columns: number): readonly Line[] {
   const status = isComplete ? 'passed' : 'warning';
   const labelWidth = Math.max(0, ...facts.map(([label]) => displayWidth(label))) + 1;

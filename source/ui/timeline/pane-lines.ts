@@ -16,14 +16,14 @@ const tones = { bad: 'blocked', warning: 'warning', calm: 'passed' } as const;
 const ranks = { bad: 0, warning: 1, calm: 2 } as const;
 const longestSubject = 16;
 
-/** A narrower pane has no room for the minute of what happened more than a day ago. */
+/** In a narrower pane, events that are more than a day old show only their day. */
 const leastForMinutes = 60;
 
-/** Two names that do not fit would show only one. */
+/** Shows "2 nodes" if both names do not fit, because truncating would leave only the first. */
 const shortSubject = (entry: TimelineEntry): string =>
   entry.nodes.length === 2 && displayWidth(entrySubject(entry)) > longestSubject ? '2 nodes' : entrySubject(entry);
 
-/** The lines of each entry, with the columns aligned. A text gets at most three lines. */
+/** Returns the lines of each entry, with aligned columns. An entry gets at most three lines. */
 function blocksOf(entries: readonly TimelineEntry[], now: number, columns: number): readonly Line[][] {
   const format = columns < leastForMinutes ? dayOrMinute : dayAndMinute;
   const timeOf = (entry: TimelineEntry): string => entryTime(entry, (at) => format(at, now));
@@ -47,7 +47,7 @@ function blocksOf(entries: readonly TimelineEntry[], now: number, columns: numbe
   });
 }
 
-/** As many entries as fit, newest first. The ongoing and the gravest ones stay, then the newest. */
+/** Shows as many entries as fit, newest first. Ongoing, then severe, then recent entries have priority. */
 function fitted(entries: readonly TimelineEntry[], now: number, columns: number, rows: number): Line[] {
   const rank = ({ kind, gravity, isOngoing }: TimelineEntry): number =>
     kind === 'unwatched' ? 3 : ranks[gravity] - (isOngoing ? 3 : 0);
@@ -61,7 +61,7 @@ function fitted(entries: readonly TimelineEntry[], now: number, columns: number,
   return [];
 }
 
-/** The pane of the first screen: what happened since the user last looked, then earlier events if there is room. */
+/** Shows the events since the user's last visit on the first screen, then earlier ones if they fit. */
 export function timelineLines(
   { entries, lastLookedAt, isReading, missing }: Timeline,
   now: number,
@@ -79,7 +79,7 @@ export function timelineLines(
     lineOf(heading, 'dim'),
     ...fitted(recent, now, columns, rows - 1),
     ...(isQuiet ? [lineOf(quiet, isReading ? 'dim' : 'plain')] : []),
-    // Otherwise an empty list would look like a quiet night.
+    // Name the missing sources, or an empty list would suggest that nothing happened.
     ...(isQuiet ? missing.flatMap((text) => wrapWords(text, columns).map((one) => lineOf(one, 'dim'))) : []),
   ];
   const before = fitted(earlier, now, columns, rows - lines.length - 2);

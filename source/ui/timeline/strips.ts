@@ -7,7 +7,7 @@ import { dayAndMinute } from '../../views/timeline/words.ts';
 import type { Screen } from '../core/screen.ts';
 import { blank, type Line, piece } from '../text/lines.ts';
 
-/** What a column of a strip shows, the most important first. The glyphs differ, so they work without colours. */
+/** The marks are ordered by priority. Each has its own glyph, so that the strip works without colours. */
 const marks = {
   bad: piece('█', 'blocked'),
   warning: piece('▲', 'warning'),
@@ -20,13 +20,13 @@ const markOrder = Object.keys(marks) as readonly Mark[];
 
 const spans = [hour, 6 * hour, 24 * hour, 7 * 24 * hour, 30 * 24 * hour];
 
-/** The shortest span that reaches back to the oldest entry, in ms. */
+/** Returns the shortest duration that reaches back to the oldest entry. */
 export function stripSpan(entries: readonly TimelineEntry[], now: number): number {
   const age = Math.max(0, ...entries.map(({ at }) => now - at));
   return spans.find((span) => span >= age) ?? Math.max(...spans);
 }
 
-/** What happened to one node in each column of the time up to `now`. Nothing is known of the time before the first entry. */
+/** Returns a node's mark for each column up to `now`. The time before the first entry is unwatched. */
 export function stripMarks(
   entries: readonly TimelineEntry[],
   address: string,
@@ -48,12 +48,12 @@ export function stripMarks(
   return strip;
 }
 
-/** The list needs the lines of a shorter page. */
+/** A shorter page shows no strips, because the list needs its lines. */
 const minPageRows = 30;
 const maxNodes = 6;
 const maxNameWidth = 20;
 
-/** A strip of time for each of the marked nodes, or of all, with a time axis below. */
+/** Draws a strip for each marked node (or every node if none is marked), with a time axis below. */
 export function timelineStrips(screen: Screen, columns: number): readonly Line[] {
   const { entries } = screen.everyday.timeline.getState();
   const [{ nodes, clock }, { marked }] = [screen.cluster(), screen.view.getState()];

@@ -7,14 +7,13 @@ import { chosenKubernetes } from './kubernetes/chosen.ts';
 import { hasBothRoles, plannedNode } from './nodes-page.ts';
 import { checkAtCursor, selectedOfKubernetes, wordsToOverride } from './preflight-page.ts';
 
-/** The nodes to upgrade, in order. */
+/** Returns the addresses of the nodes to upgrade, in order. */
 const upgraded = (screen: Screen): readonly string[] =>
   screen
     .plan()
     .nodes.filter(({ part }) => part === 'upgrade')
     .map(({ address }) => address);
 
-/** Why the selected node cannot move in this direction; null if it can. */
 export function whyNoMove(screen: Screen, direction: 1 | -1): string | null {
   const node = plannedNode(screen);
   if (node?.part !== 'upgrade') return 'this node is not upgraded, so it has no place in the order';
@@ -28,7 +27,7 @@ export function whyNoMove(screen: Screen, direction: 1 | -1): string | null {
   return null;
 }
 
-/** Moves the selected node by one place. The current order then becomes the user's own. */
+/** Moves the selected node by one position. The resulting order is saved as a manual order. */
 export function moveInOrder(screen: Screen, direction: 1 | -1): void {
   const node = plannedNode(screen);
   if (!node) return;
@@ -47,7 +46,6 @@ export function whyNotLeftOut(screen: Screen): string | null {
   return node.part === 'at target' || node.part === 'newer' ? 'this node needs no upgrade' : null;
 }
 
-/** Excludes or includes the selected node. */
 export function toggleLeftOut(screen: Screen): void {
   const node = plannedNode(screen);
   if (!node) return;
@@ -80,7 +78,7 @@ export function whyNoOrder(screen: Screen): string | null {
   return isOwn || hasBothRoles(screen.plan()) ? null : 'all nodes to upgrade have the same role';
 }
 
-/** Switches between control planes first and workers first. Discards the user's own order. */
+/** Switches between control planes first and workers first, and discards any manual order. */
 export function switchOrder(screen: Screen): void {
   const { order, sequence } = upgradeViewOf(screen).choices;
   changeChoices(screen, {
@@ -113,7 +111,6 @@ export function whyNoTakingBack(screen: Screen): string | null {
   return overridesHere(screen) ? null : 'no override to undo for this check';
 }
 
-/** Undoes the overrides of the check. */
 export function takeBack(screen: Screen): void {
   if (chosenKubernetes(screen)) {
     takeBackPowerOverride(screen, selectedOfKubernetes(screen));

@@ -13,25 +13,25 @@ import { chosenKubernetes, wizardPlan } from './kubernetes/chosen.ts';
 import { kubernetesCommands, kubernetesCommandTexts } from './kubernetes/plan-pages.ts';
 import { targetText } from './target-page.ts';
 
-/** The nodes that go down in a step: those whose own command is in it. */
+/** A node goes down in the step that contains its own upgrade command. */
 function goingDown(plan: Plan, { commands }: PlannedStep): readonly NodePlan[] {
   return plan.nodes.filter(({ address, command }) =>
     commands.some((one) => one.node === address && one.command.join('\0') === command?.command.join('\0')),
   );
 }
 
-/** E.g. "while intel is down: etcd 2/3, can lose 0; 2 of 3 control planes". */
+/** Returns texts such as "while intel is down: etcd 2/3, can lose 0; 2 of 3 control planes". */
 function meanwhileTexts(plan: Plan, step: PlannedStep): readonly string[] {
   return goingDown(plan, step)
     .filter(({ meanwhile }) => meanwhile.length > 0)
     .map(({ name, meanwhile }) => `while ${name} is down: ${meanwhile.join('; ')}`);
 }
 
-/** Its command is one of ours, which asks before it changes anything. */
+/** Such a plan contains a talos-tui command, which asks before it changes anything. */
 const isKubernetesFirst = ({ steps }: Plan): boolean =>
   steps.some(({ commands }) => commands.some(({ program }) => program === ownProgram));
 
-/** An image or endpoint is missing. The preflight explains which one and why. */
+/** This is shown if an image or endpoint is missing. The preflight explains which one and why. */
 const noCommand = 'no commands yet';
 
 const stepText = (screen: Screen, plan: Plan, step: PlannedStep): StepText => ({
@@ -40,7 +40,7 @@ const stepText = (screen: Screen, plan: Plan, step: PlannedStep): StepText => ({
   commands: step.commands.map(screen.upgrade.shown),
 });
 
-/** What the start key does, or why it cannot. */
+/** Explains what the start key does, or why a run cannot start. */
 function startNote(screen: Screen): { readonly text: string; readonly tone: Tone } {
   const [start, copy, write] = [userKey('start-run', 'R'), userKey('copy', 'y'), userKey('write', 'w')];
   const isKubernetes = chosenKubernetes(screen) !== null;
@@ -83,8 +83,8 @@ export function commandsContent(screen: Screen, columns: number): PageContent {
 }
 
 /**
- * The commands for a file or the clipboard: one per line, explained in shell comments. If the upgrade is blocked, the
- * commands are comments too, so that pasting them into a shell does nothing.
+ * Formats the commands for a file or the clipboard, one per line, with shell comments. If the upgrade is blocked, the
+ * commands are commented out, so that pasting them into a shell does nothing.
  */
 export function commandTexts(screen: Screen): readonly string[] {
   const kubernetes = chosenKubernetes(screen);

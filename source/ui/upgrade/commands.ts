@@ -24,7 +24,6 @@ export function whyNoUpdate(screen: Screen): string | null {
   return screen.upgrade.releaseList === null ? 'the practice cluster has no Image Factory' : null;
 }
 
-/** Gets the newest releases and updates the plan. */
 export async function updateReleases(screen: Screen): Promise<void> {
   const { releaseList } = screen.upgrade;
   if (releaseList === null) return;
@@ -32,19 +31,13 @@ export async function updateReleases(screen: Screen): Promise<void> {
   showReleases(screen, await releaseList.update());
 }
 
-/**
- * For `u`: also refreshes the live view, because the checks use it, and without events (etcd) it may be half a minute
- * old.
- */
+/** The checks use the live view, whose facts without events (etcd) may be half a minute old. */
 export function openAnew(screen: Screen): void {
   openWizard(screen);
   screen.refresh();
 }
 
-/**
- * Opens the wizard for the command line. Its node choices apply once the node names are known, in addition to what the
- * user has chosen until then.
- */
+/** Node choices from the command line are merged with the user's own once the node names are known. */
 export function openAsked(screen: Screen, asked: () => Promise<Choices>): void {
   if (hasTarget(upgradeViewOf(screen).choices.target)) changeUpgrade(screen, { page: 'nodes' });
   openWizard(screen);
@@ -65,11 +58,11 @@ export function openAsked(screen: Screen, asked: () => Promise<Choices>): void {
   );
 }
 
-/** After the wizard has closed: stops reading and pulling for the plan. */
+/** Stops reading data and pulling images for the plan, once the wizard has closed. */
 export function leaveWizard(screen: Screen): void {
   if (isWizardOpen(screen.view.getState())) return;
   forgetKubernetes(screen);
-  // A later upgrade must not bring a change of extensions that the user has left.
+  // A later upgrade must not include an extension change that the user has abandoned.
   if (upgradeViewOf(screen).choices.target.schematics) {
     changeUpgrade(screen, { choices: screen.upgrade.defaults, page: 'target', planPage: 'target' });
   }
@@ -81,7 +74,6 @@ export function leaveWizard(screen: Screen): void {
   else if (isPulling) screen.tell('stopped pulling the images');
 }
 
-/** Goes to the next or previous page, without wrapping around. */
 export function stepPage(screen: Screen, direction: 1 | -1): void {
   const page = wizardPages[wizardPages.indexOf(upgradeViewOf(screen).page) + direction];
   if (page) goToPage(screen, page);
@@ -100,7 +92,7 @@ export function whyNoFinding(screen: Screen): string | null {
   return nextFinding(screen) ? null : 'no other blockers or warnings';
 }
 
-/** Sets a new target. A change of extensions stays unless it is an image. Overrides for the old one may no longer apply. */
+/** An extension change is retained unless the target is an image. A different target clears the overrides. */
 export function chooseTarget(screen: Screen, chosen: UpgradeTarget): void {
   forgetKubernetes(screen);
   const { choices } = upgradeViewOf(screen);
@@ -116,7 +108,7 @@ export function whyNoUpgradeChoice(screen: Screen): string | null {
   return isReadingVersions(screen) ? 'still loading the versions' : null;
 }
 
-/** Chooses the selected target. The last row opens a field for another one. */
+/** The last row has no target, and opens a field for typing one. */
 export function chooseAtCursor(screen: Screen, goesOn: boolean): void {
   const row = targetRows(screen)[targetCursor(screen)];
   if (!row?.target) {
@@ -141,13 +133,12 @@ export function whyNoPull(screen: Screen): string | null {
   return open.length > 0 ? null : 'all images are pulled or being pulled';
 }
 
-/** Pulls the images; in production, asks for the name of the cluster first. */
+/** In a production cluster, the user must type the cluster's name first. */
 export function confirmPull(screen: Screen): void {
   if (!screen.cluster().production) startImagePull(screen);
   else openPageField(screen, 'pull', 'confirm');
 }
 
-/** Runs after the user confirmed pulling. */
 export function startImagePull(screen: Screen): void {
   const pulls = openPulls(screen.plan(), screen.upgrade.survey.getState());
   closePage(screen);

@@ -34,7 +34,7 @@ export const targetField: FieldDefinition = {
   confirms: () => false,
 };
 
-/** Overrides the next blocker of a check on the node whose name was typed. Its kind is the id of that check. */
+/** Overrides a check's next blocker on the node whose name was typed. The field's `kind` is the check's id. */
 export const overrideField = confirmField('preflight', {
   ask(screen, { kind }) {
     const word = checkAtCursor(screen)?.id === kind ? wordsToOverride(screen) : [];

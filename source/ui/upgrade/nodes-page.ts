@@ -20,7 +20,6 @@ function schematicText(choice: ImageChoice): string {
   return schematicChange(choice) ?? (choice.schematicBefore === null ? 'none' : 'unchanged');
 }
 
-/** True while data for the image choice is still being read. */
 function isOpen({ image, refusals }: ImageChoice): boolean {
   return image === null && refusals.length === 0;
 }
@@ -41,7 +40,7 @@ function imageLines(choice: ImageChoice, columns: number): readonly Line[] {
   ];
 }
 
-/** Refusals that no check reports, so that no reason appears twice. */
+/** Shows only the refusals that no check reports, so that no reason appears twice. */
 function refusalLines({ image }: NodePlan, told: readonly string[], columns: number): readonly Line[] {
   const untold = (image?.refusals ?? []).filter(({ reason }) => !told.some((one) => one.includes(reason)));
   return untold.flatMap(({ reason, remedy }) => [
@@ -76,7 +75,7 @@ const partWords: Readonly<Record<NodePart, string>> = {
   'not known': 'version unknown',
 };
 
-/** The image in short form: the start of its schematic id, and the installer's name. */
+/** Abbreviates the image to the start of its schematic id and the installer's name. */
 function imageTexts({ image }: NodePlan): { readonly image: string; readonly installer: string } {
   if (!image) return { image: '', installer: '' };
   if (image.image === null) return { image: isOpen(image) ? 'loading' : 'no image', installer: '' };
@@ -94,7 +93,7 @@ function versionsText({ from, to, part }: NodePlan): string {
   return part === 'upgrade' ? `${from ?? '?'} → ${to ?? '?'}` : (from ?? unknownCell);
 }
 
-/** Why it has this place; for a node that is not upgraded, says so. */
+/** Explains the node's position in the order, or why the node is not upgraded. */
 function placeText({ part, place }: NodePlan): string {
   return part === 'left out' ? partWords[part] : (place ?? partWords[part]);
 }
@@ -102,7 +101,7 @@ function placeText({ part, place }: NodePlan): string {
 const widestName = 20;
 const markWidth = 3;
 
-/** Its place in the order, name, role, versions, image, installer, what blocks it, and why it has this place. */
+/** The columns are position, name, role, versions, image, installer, findings and reason for the position. */
 const columns: readonly ColumnLayout[] = [
   { align: 'right' },
   {},
@@ -115,7 +114,7 @@ const columns: readonly ColumnLayout[] = [
 ];
 const [standsAt, placeAt] = [6, 7];
 
-/** A text that is too wide ends at its first comma. */
+/** Cuts the text at its first comma if it is too wide. */
 const firstClause = (text: string, width: number): string =>
   displayWidth(text) > width ? (text.split(', ')[0] ?? text) : text;
 
@@ -158,7 +157,7 @@ const orders = {
   'workers-first': 'workers first',
 } as const;
 
-/** Only then does it matter whether control planes or workers go first. */
+/** The order of the roles matters only if both control planes and workers are upgraded. */
 export const hasBothRoles = ({ nodes }: Plan): boolean =>
   new Set(nodes.filter(({ part }) => part === 'upgrade').map(({ role }) => role)).size > 1;
 
@@ -181,7 +180,6 @@ function headOf(screen: Screen, plan: Plan, columns: number): readonly Line[] {
   ];
 }
 
-/** The selected node; undefined if the plan has none. */
 export function plannedNode(screen: Screen): NodePlan | undefined {
   const { nodes } = screen.plan();
   const addresses = nodes.map(({ address }) => address);

@@ -13,7 +13,7 @@ import { nodesContent } from './nodes-page.ts';
 import { preflightContent, pullContent } from './preflight-page.ts';
 import { stepsLine, targetContent } from './target-page.ts';
 
-/** All checks made before the current node, with all findings. */
+/** Shows all checks of the preflight before the current node, with their findings. */
 function checksOfRun(screen: Screen, columns: number): PageContent {
   const run = runOf(screen.upgrade.run.getState());
   const details = (run?.checks ?? []).flatMap(({ status, title, summary, findings }): readonly Line[] => [
@@ -34,12 +34,12 @@ const contents = {
   run: checksOfRun,
 } as const;
 
-/** Only the details of the step below. */
+/** Shows only the details pane of the wizard page that the sheet covers. */
 function sheetContent(screen: Screen, columns: number): PageContent {
   return { ...contents[upgradeViewOf(screen).page](screen, columns), head: [], rows: [], keys: [] };
 }
 
-/** A tall page has a blank line below its head. */
+/** Adds a blank line below the header if the page is tall enough. */
 const spaced =
   (contentOf: PageDefinition['content']): PageDefinition['content'] =>
   (screen, columns) => {
@@ -49,7 +49,6 @@ const spaced =
 
 const step = { first: stepsLine, onClose: leaveWizard };
 
-/** The pages on which an upgrade is planned. */
 export const wizardPageDefinitions = {
   target: {
     ...step,

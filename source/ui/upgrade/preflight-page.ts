@@ -31,7 +31,7 @@ function isPull({ command }: PlannedCommand): boolean {
   return command[0] === 'image' && command[1] === 'pull';
 }
 
-/** Images the plan pulls before the first node goes down; empty if the versions do not support that. */
+/** Returns the images pulled before the first node goes down, or none if the versions do not support that. */
 export function plannedPulls({ nodes, steps }: Plan): readonly PlannedPull[] {
   const commands = steps.flatMap((step) => step.commands.filter(isPull));
   return nodes.flatMap((node) => {
@@ -41,13 +41,13 @@ export function plannedPulls({ nodes, steps }: Plan): readonly PlannedPull[] {
   });
 }
 
-/** Progress of a node's image; null if it was not requested, or a different image was. */
+/** Returns null if no pull was requested for the node, or if it was for a different image. */
 function pullOf({ pulls }: Survey, { node, image }: PlannedPull): Pull | null {
   const known = pulls[node.address];
   return known?.image === image ? known.pull : null;
 }
 
-/** Images that are neither pulled nor being pulled. */
+/** Returns the images that are neither pulled nor being pulled. */
 export function openPulls(plan: Plan, survey: Survey): readonly PlannedPull[] {
   return plannedPulls(plan).filter((one) => {
     const pull = pullOf(survey, one);
@@ -55,7 +55,7 @@ export function openPulls(plan: Plan, survey: Survey): readonly PlannedPull[] {
   });
 }
 
-/** E.g. "images: 1 pulled, 2 being pulled"; null if none was requested. */
+/** Returns e.g. "images: 1 pulled, 2 pulling, of 3", or null if no pull was requested. */
 function pullSummary(plan: Plan, survey: Survey): string | null {
   const states = plannedPulls(plan).map((one) => pullOf(survey, one)?.state ?? null);
   const count = (state: Pull['state']): number => states.filter((one) => one === state).length;
@@ -86,17 +86,14 @@ function pullLines(screen: Screen, columns: number): readonly Line[] {
   });
 }
 
-/**
- * The command as it runs from here. Reads and pulls use the current endpoint and the default talosctl. A run would use
- * the planned ones.
- */
+/** Reads and pulls use the current endpoint and the default talosctl, whereas a run uses the planned ones. */
 function asRunFromHere(screen: Screen, planned: PlannedCommand): PlannedCommand {
   const [program] = screen.upgrade.survey.getState().cluster.programs;
   const { endpoint } = screen.cluster();
   return { ...planned, program: program?.path ?? planned.program, endpoint: endpoint ?? planned.endpoint };
 }
 
-/** The question before pulling images, with every command it would run. */
+/** Asks the user before pulling images, and shows every command that would run. */
 export function pullContent(screen: Screen, columns: number): PageContent {
   const pulls = openPulls(screen.plan(), screen.upgrade.survey.getState());
   return {
@@ -130,13 +127,10 @@ export function pullContent(screen: Screen, columns: number): PageContent {
 
 type AnyCheck = Check | PowerCheck;
 
-/** The key of the row that stands for all passed and skipped checks. */
+/** All passed and skipped checks are folded into one row with this key. */
 const foldedKey = 'passed';
 
-/**
- * The selected check. Until the cursor is moved, that is the first blocker, otherwise the first warning. undefined on
- * the row of the passed checks.
- */
+/** The selection defaults to the first blocker, then the first warning. The folded row selects no check. */
 function selected<One extends AnyCheck>(screen: Screen, checks: readonly One[]): One | undefined {
   const check = pageView(screen, 'preflight').cursor;
   const first = (wanted: Check['status']) => checks.find(({ status }) => status === wanted);
@@ -147,15 +141,15 @@ function selected<One extends AnyCheck>(screen: Screen, checks: readonly One[]):
 export const checkAtCursor = (screen: Screen): AnyCheck | undefined =>
   selected<AnyCheck>(screen, wizardPlan(screen).checks);
 
-/** undefined while Kubernetes is planned. */
+/** Returns undefined while a Kubernetes upgrade is being planned. */
 export const selectedOfTalos = (screen: Screen): Check | undefined =>
   chosenKubernetes(screen) ? undefined : selected(screen, screen.plan().checks);
 
-/** undefined while Talos is planned. */
+/** Returns undefined while a Talos upgrade is being planned. */
 export const selectedOfKubernetes = (screen: Screen): PowerCheck | undefined =>
   selected(screen, chosenKubernetes(screen)?.plan.checks ?? []);
 
-/** The next check after the cursor that blocks or warns, wrapping around; undefined if none. */
+/** Returns the next check after the cursor that blocks or warns, wrapping around at the end. */
 export function nextFinding(screen: Screen): AnyCheck | undefined {
   const checks = listUnfolded<AnyCheck>(wizardPlan(screen).checks);
   const current = checkAtCursor(screen);
@@ -164,16 +158,15 @@ export function nextFinding(screen: Screen): AnyCheck | undefined {
   return others.find(({ status }) => status === 'blocked' || status === 'warning');
 }
 
-/** A node that can be overridden, with the text to type. */
 interface Overridable {
   readonly address: string;
-  /** Its name, or its address if two nodes have the same name. */
+  /** The user types this to override. It is the node's address if two nodes share a name. */
   readonly name: string;
-  /** The blocker that the name overrides next. */
+  /** Typing the name overrides this blocker next. */
   readonly finding: Finding;
 }
 
-/** The nodes that this check blocks, each with its first blocker that can still be overridden. */
+/** Returns the nodes that the check blocks, each with its first blocker that can still be overridden. */
 export function overridables(screen: Screen, { findings }: Check): readonly Overridable[] {
   const { nodes } = screen.plan();
   return nextBlockers(findings).flatMap((finding) => {
@@ -185,7 +178,7 @@ export function overridables(screen: Screen, { findings }: Check): readonly Over
   });
 }
 
-/** What the user can type to override a blocker of the selected check. */
+/** Returns the words that the user can type to override a blocker of the selected check. */
 export function wordsToOverride(screen: Screen): readonly string[] {
   const [talos, kubernetes] = [selectedOfTalos(screen), selectedOfKubernetes(screen)];
   if (talos) return overridables(screen, talos).map(({ name }) => name);
@@ -202,7 +195,7 @@ function detailsOf(screen: Screen, check: AnyCheck, columns: number): readonly L
   const words = wordsToOverride(screen);
   const typed = words.length === 1 ? words[0] : 'the node’s name';
   const hint = `to override it, press ${userKey('override-blocker', '!')} and type ${typed}`;
-  // Many nodes with the same trouble need the remedy only once.
+  // If several nodes in a row have the same problem, its remedy is shown only once.
   const remedies = findings.map(({ fix, remedy }) => fix ?? remedy);
   const remedyAt = (index: number): string | null =>
     remedies[index] === remedies[index - 1] ? null : (remedies[index] ?? null);

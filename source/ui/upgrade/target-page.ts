@@ -22,11 +22,11 @@ import { hanging, type Line, labelled, lineOf, type Piece, piece, textOf } from 
 import { chosenKubernetes, wizardPlan } from './kubernetes/chosen.ts';
 import { kubernetesCells, kubernetesPathLines, nodeVersions } from './kubernetes/targets.ts';
 
-/** A target to choose, or the row for entering another one. */
+/** A row offers a target, or lets the user type another one. */
 export interface TargetRow {
   readonly target: UpgradeTarget | null;
   readonly suggestion: TargetSuggestion | null;
-  /** Only in the rows of Kubernetes: its version, or null to enter one. */
+  /** Only Kubernetes rows have this. It is the version, or null in the row for typing one. */
   readonly kubernetes?: string | null;
 }
 
@@ -39,7 +39,7 @@ function versionsOf(screen: Screen): readonly (string | null)[] {
   return nodes.map(({ facts }) => lastValue(facts.version)?.talosVersion ?? null);
 }
 
-/** True until the first node has reported its version, as long as one still may. */
+/** Returns true while no node has reported its version and at least one still may. */
 export function isReadingVersions(screen: Screen): boolean {
   const nodes = selectNodes(screen.cluster().nodes);
   const isKnown = versionsOf(screen).some((version) => version !== null);
@@ -48,10 +48,7 @@ export function isReadingVersions(screen: Screen): boolean {
   return !isKnown && nodes.some(mayTell);
 }
 
-/**
- * Suggestions for the running versions, then the given target if it is not one of them, then those for
- * Kubernetes, then the rows for entering another version.
- */
+/** Lists Talos suggestions, the chosen target if not among them, Kubernetes versions, and the input rows. */
 export function targetRows(screen: Screen): readonly TargetRow[] {
   const { target } = screen.view.getState().upgrade.choices;
   const suggested = targetsFor(versionsOf(screen), screen.upgrade.releases).map((suggestion) => ({
@@ -80,10 +77,10 @@ function rowKey({ target, kubernetes }: TargetRow): string {
   return target ? targetText(target) : 'another';
 }
 
-/** Not a row's key, because the versions may still be loading. */
+/** This placeholder matches the first Kubernetes row, whose real key is unknown while the versions load. */
 export const firstKubernetesKey = 'Kubernetes';
 
-/** The selected row: where the cursor was moved, otherwise the chosen target, otherwise the first of Talos. */
+/** Until the user moves it, the cursor is on the chosen target, or else on the first Talos row. */
 export function targetCursor(screen: Screen): number {
   const { target } = screen.view.getState().upgrade.choices;
   const rows = targetRows(screen);
@@ -99,7 +96,7 @@ export function targetCursor(screen: Screen): number {
       );
 }
 
-/** The typed target, or what is wrong with it. A minor alone means its latest known patch. */
+/** A minor version without a patch number means its latest known patch. */
 export function readTypedTarget(text: string, screen: Screen): UpgradeTarget | { readonly problem: string } {
   const typed = text.trim();
   const meant = typedVersion(typed, screen.upgrade.releases);
@@ -110,7 +107,6 @@ export function readTypedTarget(text: string, screen: Screen): UpgradeTarget | {
   return { version: image.tag !== null && isVersion(image.tag) ? image.tag : null, image: typed };
 }
 
-/** E.g. "v1.13.9", or the image. */
 export function targetText({ version, image }: UpgradeTarget): string {
   return image ?? version ?? 'no target yet';
 }
@@ -151,9 +147,9 @@ function rowTexts({ target, suggestion, kubernetes }: TargetRow, screen: Screen)
 
 const gap = '   ';
 const widestCell = 60;
-/** The cells after these are left out if they do not fit. */
+/** Any further cells are left out if they do not fit. */
 const keptCells = 3;
-/** The cursor and the mark of the chosen target. */
+/** The prefix holds the cursor and the mark of the chosen target. */
 const marksWidth = 5;
 
 function listOf(screen: Screen, columns: number): readonly Line[] {
@@ -177,7 +173,7 @@ function listOf(screen: Screen, columns: number): readonly Line[] {
   });
 }
 
-/** E.g. "v1.13.1 on 2 nodes, v1.12.11 on intel". */
+/** Returns e.g. "Talos v1.13.1 on 2 nodes, v1.12.11 on intel". */
 function runningText(nodes: readonly NodeRecord[], of: (node: NodeRecord) => string | null, program: string): string {
   const names = new Map<string, readonly string[]>();
   for (const node of nodes) {
@@ -215,7 +211,7 @@ function headOf(screen: Screen, columns: number): readonly Line[] {
   ];
 }
 
-/** The path to the selected target, and what blocks it. */
+/** Shows the upgrade path to the selected target, and anything that blocks it. */
 function detailsOf(screen: Screen, row: TargetRow | undefined, columns: number): readonly Line[] {
   if (row?.kubernetes) return kubernetesPathLines(screen, row.kubernetes, columns);
   if (row?.kubernetes === null)
@@ -259,7 +255,7 @@ function verdictPiece(screen: Screen): Piece {
   return piece(text, tone);
 }
 
-/** The pages by name. If space is short, only the open one has its name. */
+/** If space is short, only the open page shows its name. */
 function pagesOf(page: WizardPage, isNarrow: boolean): readonly Piece[] {
   return wizardPages.flatMap((name, index): readonly Piece[] => [
     piece(index === 0 ? ' ' : '  '),
@@ -269,12 +265,12 @@ function pagesOf(page: WizardPage, isNarrow: boolean): readonly Piece[] {
   ]);
 }
 
-/** The current page and the state of the plan: " ▸1 target   2 nodes …        ✖ 2 blocked". */
+/** Shows the current page and the plan's verdict, e.g. " ▸1 target   2 nodes …   ✖ 2 blocked". */
 export function stepsLine(screen: Screen, columns: number): Line {
   const { page } = screen.view.getState().upgrade;
   const run = runOf(screen.upgrade.run.getState());
   const plan = run?.state.plan;
-  // The earlier pages are only for upgrades.
+  // The pages before the run page apply only to upgrades.
   if (page === 'run' && plan && plan.task.kind !== 'upgrade' && upgradeIn(plan.task) === null) return [];
   // On the run page, the plan's verdict would be about a different upgrade.
   if (page === 'run') return pagesOf(page, false);

@@ -8,7 +8,7 @@ import { openPage } from '../pages/commands.ts';
 import { nodeAtCursor, readingsOf, tableOf, viewInputOf, viewRowAtCursor } from '../pages/view-table.ts';
 import { showTabLog } from '../tabs/commands.ts';
 
-/** Opens the page with the cursor on the selected node's row, and reads what it shows. */
+/** Opens the view with the cursor on the selected node's row, and starts reading its data. */
 export function openView(screen: Screen, name: ViewName): void {
   const view = viewOf(name);
   const selected = screen.selectedId() ?? '';
@@ -17,7 +17,7 @@ export function openView(screen: Screen, name: ViewName): void {
   readingsOf(screen, name).open?.();
 }
 
-/** What an action would do now. `why`: why it is not available; null if it is. */
+/** This describes what an action would do now. `why` is the blocker, or null if the action is available. */
 interface Outlook {
   readonly request: ActionRequest | null;
   readonly plan: ActionPlan | null;
@@ -34,12 +34,12 @@ export function outlookOf(screen: Screen, name: ViewName, action: ViewAction<unk
   const plan = screen.everyday.actions.plan(request);
   const [first] = plan.steps;
   if (!first) return { request, plan, why: 'nothing to do' };
-  // With several steps, each is checked again before it runs.
+  // One unblocked step is enough, because each step is checked again before it runs.
   const isAnyFree = plan.steps.some(({ blocked }) => blocked.length === 0);
   return { request, plan, why: isAnyFree ? null : (first.blocked[0] ?? null) };
 }
 
-/** Starts the request: it is checked again and needs a confirmation. */
+/** The request is checked again and needs a confirmation before anything runs. */
 export function beginViewAction(screen: Screen, name: ViewName, action: ViewAction<unknown>): void {
   const { request, why } = outlookOf(screen, name, action);
   const refused = request === null ? (why ?? 'nothing to do') : screen.everyday.actions.begin(request);
@@ -59,7 +59,6 @@ export function showViewLog(screen: Screen, name: ViewName, service: string): vo
   showTabLog(screen, serviceLog(address, service));
 }
 
-/** Copies the row as text, in column order. */
 export async function copyRow(screen: Screen, name: ViewName): Promise<void> {
   const view = viewOf(name);
   const row = viewRowAtCursor(screen, name);

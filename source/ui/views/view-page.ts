@@ -23,15 +23,15 @@ const gravities = {
   Record<Exclude<ViewVerdict['gravity'], 'plain'>, { readonly glyph: string; readonly tone: Tone }>
 >;
 
-/** What only the screen knows of a view. */
+/** These hooks add content that depends on the screen's state, which a view itself cannot see. */
 interface Extras extends Pick<PageDefinition, 'field'> {
-  /** More lines above the rows. */
+  /** Returns extra lines to show above the rows. */
   head?(screen: Screen, columns: number): readonly Line[];
-  /** Text in place of the rows, e.g. for a question; null for none. */
+  /** Returns text that replaces the rows, e.g. for a question, or null to show the rows. */
   instead?(screen: Screen): readonly Detail[] | null;
-  /** Above the details of the row: what its own keys have started. */
+  /** Shows the progress of work that the view's keys have started, above the row's details. */
   progress?(screen: Screen, columns: number): readonly Line[];
-  /** Below them: what its own keys would do. */
+  /** Shows what the view's keys would do, below the row's details. */
   outlook?(screen: Screen, columns: number): readonly Line[];
   /** At the end: at most `rows` lines, which the rest of the page has left empty. */
   filler?(screen: Screen, columns: number, rows: number): readonly Line[];
@@ -53,7 +53,7 @@ function titleLines(screen: Screen, name: ViewName, columns: number): readonly L
     : [[piece(heading, 'bold')], ...hanging(` ${glyph} `, text, columns, tone)];
 }
 
-/** What each key would do to the selected row. Blocked keys come last, with each reason shown once. */
+/** Shows what each key would do to the selected row. Blocked keys come last, grouped by reason. */
 function actionLines(screen: Screen, name: ViewName, columns: number): readonly Line[] {
   const outlooks = viewOf(name).actions.map((action) => ({
     key: userKey(action.name, action.key),
@@ -66,7 +66,7 @@ function actionLines(screen: Screen, name: ViewName, columns: number): readonly 
     const keys = same.map(({ key, words, footer }) => `${key} ${same.length === 1 ? words : footer}`);
     return hanging(' ', `${keys.join(', ')} · not now: ${why}`, columns, 'dim', 3);
   });
-  // With one member, "this" and "all" are the same plan.
+  // Identical plans are shown once, e.g. those for "this" and "all" if there is only one member.
   const distinct = [...Map.groupBy(open, ({ key, plan }) => JSON.stringify(plan?.steps ?? key)).values()];
   const plans = distinct
     .flatMap((same) => same.slice(0, 1))
@@ -83,23 +83,21 @@ function actionLines(screen: Screen, name: ViewName, columns: number): readonly 
   return [...plans, ...reasons];
 }
 
-/** The text of a page without rows. */
 function waitingFor(screen: Screen, name: ViewName): readonly Detail[] {
   if (pageView(screen, name).filter === '') return viewOf(name).waiting(viewInputOf(screen, name));
   return [{ label: null, text: 'No rows match the filter. Esc clears it.' }];
 }
 
-/** Details that follow each other name their label once. */
 const labelledOnce = (details: readonly Detail[]): readonly Detail[] =>
   details.map((one, at) => (one.label && one.label === details[at - 1]?.label ? { ...one, label: '' } : one));
 
-/** Lines of a value in the list of details; `d` shows all of them. */
+/** Pressing `d` shows the details in full. */
 const mostLines = 3;
 
 function contentOf(screen: Screen, name: ViewName, extras: Extras, columns: number): PageContent {
   const view = viewOf(name);
   const question = extras.instead?.(screen) ?? null;
-  // The other remarks may name keys, which would only type into the field.
+  // A question shows only the first remark, because the others may name keys that would type into the field.
   const remarks = view.remarks(viewInputOf(screen, name)).slice(0, question ? 1 : undefined);
   const head = [
     ...titleLines(screen, name, columns),
@@ -120,7 +118,7 @@ function contentOf(screen: Screen, name: ViewName, extras: Extras, columns: numb
   const told = selected?.details?.() ?? [];
   const most = pageView(screen, name).isWhole ? Number.POSITIVE_INFINITY : mostLines;
   const title = selected?.title ?? view.titleOf(row);
-  // The row and the rule both cut a long title.
+  // Both the row and the divider truncate a long title, so the details repeat it in full.
   const isCut = displayWidth(title) > columns - 4 && told.every(({ text }) => !text.includes(title));
   const content = {
     head: [...head, [rowIndent, ...titles]],
@@ -148,7 +146,6 @@ function withFiller(screen: Screen, content: PageContent, { filler }: Extras, co
   return { ...content, details: [...content.details, ...filler(screen, columns, rest)] };
 }
 
-/** The page of any view. */
 export const viewPage = (name: ViewName, extras: Extras = {}): PageDefinition => ({
   content: (screen, columns) => contentOf(screen, name, extras, columns),
   field: extras.field ?? filterField(name),

@@ -14,7 +14,6 @@ import type { Pending } from '../../domain/drift/node-drift.ts';
 import { userKey } from '../../domain/own-keys.ts';
 import { counted } from '../../domain/words.ts';
 
-/** What a row of the page is about. */
 export type DriftFinding =
   | { readonly kind: 'difference'; readonly difference: Difference }
   | { readonly kind: 'pending'; readonly pending: Pending }
@@ -30,10 +29,10 @@ export type DriftFinding =
 
 const fileAndLine = ({ file, line }: FolderMistake): string => (line === null ? file : `${file}:${line}`);
 
-/** "nodes/ryzen.yaml:12: a tab stands where YAML wants spaces". */
+/** Returns e.g. "nodes/ryzen.yaml:12: a tab stands where YAML wants spaces". */
 const mistakeText = (mistake: FolderMistake): string => `${fileAndLine(mistake)}: ${mistake.reason}`;
 
-/** Where the difference is, or what is wrong. */
+/** Returns the location of a difference, or a description of any other finding. */
 export function findingSummary(finding: DriftFinding): string {
   switch (finding.kind) {
     case 'difference':
@@ -61,7 +60,7 @@ export function findingSummary(finding: DriftFinding): string {
   }
 }
 
-/** For the first column: short and after its glyph. The details have the reason. */
+/** Returns the short text of the first column, with its glyph. The details give the reason. */
 export function findingPlace(finding: DriftFinding): string {
   switch (finding.kind) {
     case 'difference':
@@ -81,7 +80,7 @@ export function findingPlace(finding: DriftFinding): string {
   }
 }
 
-/** What a finding means and what to do next, a sentence each. For differences, see `meaningOf`. */
+/** Explains what a finding means and what to do next. For differences, see `meaningOf`. */
 export function adviceOf(
   finding: Exclude<DriftFinding, { readonly kind: 'difference' }>,
   isAdmin: boolean,
@@ -144,11 +143,11 @@ export function adviceOf(
 export interface DriftRow {
   readonly key: string;
   readonly finding: DriftFinding;
-  /** The nodes that it is about; none for a file. */
+  /** These are the affected nodes. The list is empty if the row is about a file. */
   readonly addresses: readonly string[];
 }
 
-/** Why a node is not compared, or what to know beside its differences. */
+/** Returns the reason that a node was not compared, or its findings other than differences. */
 function findingsOf(comparison: NodeComparison | undefined): readonly DriftFinding[] {
   if (comparison === undefined || comparison.kind === 'reading') return [];
   if (comparison.kind !== 'compared') return [comparison];
@@ -164,7 +163,7 @@ function findingsOf(comparison: NodeComparison | undefined): readonly DriftFindi
   ];
 }
 
-/** Whether another line says already what is missing: as the program to allow, a mistake or a note. */
+/** A missing part may already be reported on another line, as a program to allow, an error or a note. */
 const isSaid = (
   { asks, mistakes, notes = [] }: Extract<FolderView, { readonly kind: 'read' }>,
   finding: DriftFinding,
@@ -192,13 +191,13 @@ function nodeRows(nodes: DriftState['nodes'], addresses: readonly string[]): rea
   );
 }
 
-/** Whether every configuration of the folder is of another cluster: one sentence is enough then. */
+/** If every configuration in the folder is for another cluster, one sentence replaces the rows. */
 export function isOtherCluster({ nodes }: DriftState): boolean {
   const compared = Object.values(nodes).filter(({ kind }) => kind === 'compared');
   return compared.length > 0 && compared.every((one) => driftWord(one) === 'other cluster');
 }
 
-/** Mistakes and reasons why nodes are not compared come first. */
+/** Errors in the folder, and the reasons that nodes were not compared, come first. */
 export function driftRows(state: DriftState, addresses: readonly string[]): readonly DriftRow[] {
   const { folder, nodes } = state;
   if (folder.kind !== 'read') return [];
@@ -229,7 +228,7 @@ const countedAs: Readonly<Record<DriftWord, string>> = {
   'not read': 'not compared',
 };
 
-/** "3 nodes: 1 in sync, 2 differ". */
+/** Returns e.g. "3 nodes: 1 in sync, 2 differ". */
 export function driftCountsText({ nodes }: DriftState, addresses: readonly string[]): string {
   const words = addresses.map((address) => {
     const comparison = nodes[address];

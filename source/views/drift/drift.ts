@@ -43,17 +43,17 @@ const say = (text: string, tone: SheetTone = 'plain'): Detail => ({
   tone,
 });
 
-/** Characters that a terminal does not show would hide a part of the command. */
+/** Invisible characters are escaped, because they could hide part of the command. */
 const unseen = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Default_Ignorable_Code_Point}]/gu;
 
-/** The program that renders the folder, each character of it; null if none waits to be allowed. */
+/** Returns the command that renders the folder, fully visible, or null if none is waiting to be allowed. */
 export function untrustedCommand(folder: FolderView): string | null {
   const command = askedCommand(folder);
   if (command === null) return null;
   return quoteForShell(command).replace(unseen, (character) => `\\u{${character.codePointAt(0)?.toString(16)}}`);
 }
 
-/** The program that makes the configurations, and what allowing it means. */
+/** Shows the program that generates the configurations, and warns about the risk of allowing it. */
 export function programDetails(folder: FolderView): readonly Detail[] {
   const command = untrustedCommand(folder) ?? '';
   const path = 'path' in folder ? folder.path : '';
@@ -70,7 +70,6 @@ export function programDetails(folder: FolderView): readonly Detail[] {
   ];
 }
 
-/** Why there is no folder to compare with, and what to do. */
 function whyNoFolder(folder: Exclude<FolderView, { readonly kind: 'read' }>): readonly Detail[] {
   switch (folder.kind) {
     case 'reading':
@@ -93,7 +92,6 @@ function whyNoFolder(folder: Exclude<FolderView, { readonly kind: 'read' }>): re
   }
 }
 
-/** Shown if there are no rows. */
 function waiting({ own, nodes: addresses, cluster }: DriftInput): readonly Detail[] {
   const { folder, nodes } = own;
   if (folder.kind !== 'read') return whyNoFolder(folder);
@@ -119,7 +117,7 @@ function waiting({ own, nodes: addresses, cluster }: DriftInput): readonly Detai
   return [say(`✔ ${who} in sync with the folder.`, 'good')];
 }
 
-/** What a cluster on Talos 1.14 still has to convert. */
+/** Reports how many files a cluster on Talos 1.14 still has to convert. */
 function oldFormText({ oldForm }: DriftState): string | null {
   if (!oldForm || oldForm.files + oldForm.byHand === 0) return null;
   const { files, byHand } = oldForm;
@@ -157,7 +155,6 @@ function remarks({ own }: DriftInput): readonly Detail[] {
 const mostFiles = 3;
 const filesText = (files: readonly string[]): string => sanitizeLine(someOf([...new Set(files)], mostFiles));
 
-/** The files that these nodes are compared with. */
 const filesOf = ({ nodes }: DriftState, addresses: readonly string[]): string =>
   filesText(
     addresses.flatMap((address) => {
@@ -166,7 +163,7 @@ const filesOf = ({ nodes }: DriftState, addresses: readonly string[]): string =>
     }),
   );
 
-/** Where the folder says it, if that is known: nodes may have it from several patches. */
+/** Lists where the folder sets the value, if known. Different nodes may get it from different patches. */
 const placesOf = ({ nodes }: DriftState, addresses: readonly string[], one: Difference): string =>
   filesText(
     addresses.flatMap((address) => {
@@ -183,7 +180,7 @@ const valueDetail = (label: string, value: unknown): Detail =>
 const talosOf = (node: NodeRecord | undefined): string | null =>
   node ? (lastValue(node.facts.version)?.talosVersion ?? null) : null;
 
-/** @param file - if the place of the value is unknown; empty if it is said elsewhere */
+/** @param file - the fallback if the value's location is unknown; empty if the file is named elsewhere */
 function differenceDetails(
   { own, cluster }: DriftInput,
   addresses: readonly string[],
@@ -200,7 +197,6 @@ function differenceDetails(
   ];
 }
 
-/** More are counted. */
 const mostNames = 6;
 
 function detailsOf(input: DriftInput, { finding, addresses }: DriftRow): readonly Detail[] {
@@ -213,12 +209,11 @@ function detailsOf(input: DriftInput, { finding, addresses }: DriftRow): readonl
           ...say(text),
           label: at === 0 ? 'why' : 'what to do',
         }))),
-    // The table has them by name, or their number.
+    // The names are listed here only if the table does not show them all.
     ...(nodesText(names) === names.join(', ') ? [] : [{ label: 'nodes', text: someOf(names, mostNames) }]),
   ];
 }
 
-/** In columns of the terminal. */
 const widestNames = 20;
 const widestValue = 24;
 
@@ -229,7 +224,7 @@ const columns: readonly SheetColumn[] = [
   { title: 'ON NODE', dropOrder: 2 },
 ];
 
-/** The nodes of a row by name, or how many. */
+/** Returns the names of the nodes, or their count if the names do not fit. */
 function nodesText(names: readonly string[]): string {
   const text = names.slice(0, 3).join(', ');
   return names.length > 1 && (names.length > 3 || displayWidth(text) > widestNames) ? `${names.length} nodes` : text;
@@ -257,7 +252,7 @@ function tableRow(input: DriftInput, row: DriftRow): SheetRow {
 const namesOf = ({ cluster }: DriftInput, addresses: readonly string[]): string =>
   someOf(addresses.map(selectNodeNames(cluster)), 30);
 
-/** For the command: the differences that the same nodes share, below the names of these. */
+/** Groups the differences under the names of the nodes that share them, for the printed report. */
 function groupedRows(input: DriftInput): readonly SheetRow[] {
   const shared = sharedDifferences(input.own.nodes, input.nodes);
   return [...Map.groupBy(shared, ({ addresses }) => addresses.join(' '))].flatMap(([key, same]) => {
@@ -343,7 +338,7 @@ function folderJson(folder: FolderView): object | null {
 
 const howToName = 'set it with --folder PATH, or configDirectory in config.json';
 
-/** A script is never asked: it gets the lines for config.json. */
+/** A script cannot be prompted, so the warning gives the lines to add to config.json. */
 function unconfirmed(folder: string, assignments: Assignments | undefined): readonly string[] {
   if (!assignments || assignments.isConfirmed) return [];
   const { patches } = assignments;
@@ -356,7 +351,6 @@ function unconfirmed(folder: string, assignments: Assignments | undefined): read
   return [lines.join('\n')];
 }
 
-/** What is wrong with the folder or its files. */
 function warnings({ own: { folder } }: DriftInput): readonly string[] {
   switch (folder.kind) {
     case 'reading':
@@ -388,11 +382,11 @@ function warnings({ own: { folder } }: DriftInput): readonly string[] {
 
 const clusterOf = (cluster: ClusterState): string => lastValue(cluster.clusterName) ?? cluster.context;
 
-/** Like that of `diff`: what could not be compared weighs more than a difference. */
+/** As with `diff`, a failure to compare takes precedence over a difference. */
 function exitCode({ own: { folder, nodes }, nodes: addresses }: DriftInput): number {
   const words = addresses.map((address) => {
     const comparison = nodes[address];
-    // What only the folder's own program can make was not compared.
+    // The parts that only the folder's own program can generate were not compared.
     return comparison?.kind === 'compared' && comparison.isPart ? 'in part' : driftWord(comparison);
   });
   const isCompared = words.every((word) => ['in step', 'differs', 'staged', 'on trial'].includes(word));
@@ -400,7 +394,7 @@ function exitCode({ own: { folder, nodes }, nodes: addresses }: DriftInput): num
   return words.every((word) => word === 'in step') ? exitCodes.healthy : exitCodes.notHealthy;
 }
 
-/** Where the nodes differ from the folder with their configurations. */
+/** This view shows where the nodes differ from the configuration folder. */
 export const driftView: View<DriftRow, DriftState> & Report<DriftState> = {
   title: 'Drift',
   key: 'c',

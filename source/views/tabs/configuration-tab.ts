@@ -13,22 +13,19 @@ import type { TabDefinition, TabInput } from './tab.ts';
 import { want, wantedKey } from './wanted.ts';
 import { yamlRows } from './yaml-rows.ts';
 
-/** By line number, starting at 1. */
+/** Line numbers start at 1. */
 type Marks = ReadonlyMap<number, readonly Difference[]>;
 
-/** Parsed once per text, however often it is marked. */
+/** The text is parsed only once, however often it is marked. */
 const finderOf = memoize((lines: readonly string[]) => createLineFinder(lines.join('\n')));
 
-/** Finds a list entry by its value, otherwise by the field that identifies it. */
+/** A list entry is matched by its value, or else by the field that identifies it. */
 function stepOf(step: KeyStep, isLast: boolean, node: unknown): string | { readonly text: string } {
   if (typeof step === 'string') return step;
   return { text: isLast && typeof node !== 'object' ? String(node) : step.label };
 }
 
-/**
- * Lines of a node's configuration that differ from the configuration folder. If something is missing there, marks the
- * part it belongs to.
- */
+/** A setting that is missing on the node has no line, so its difference goes on its parent's line. */
 function marksOf(lines: readonly string[], differences: readonly Difference[]): Marks {
   const found = differences.flatMap((difference) => {
     const { kind, path, node } = difference;
@@ -43,10 +40,9 @@ function marksOf(lines: readonly string[], differences: readonly Difference[]): 
   );
 }
 
-/** In terminal columns. The line itself matters more. */
+/** The folder's value is truncated to this width, because the configuration line matters more. */
 const mostValue = 20;
 
-/** The text after the line. */
 function markText(differences: readonly Difference[]): string {
   const [first, ...others] = differences;
   if (!first) return '';
@@ -70,7 +66,7 @@ function markDetails(differences: readonly Difference[], talosVersion: string | 
   ]);
 }
 
-/** How the configuration compares with the configuration folder, for the title; empty if there is nothing to say. */
+/** Describes for the title how the configuration compares with the folder. The text may be empty. */
 function comparisonWords(comparison: NodeComparison | undefined): string {
   if (comparison?.kind !== 'compared') return '';
   const { pending, isThisCluster, differences } = comparison.drift;
@@ -115,7 +111,7 @@ function notesOf(configuration: ConfigurationText | null, isShown: boolean): rea
   return [configuration.hidden === null ? notReadable : secretsHidden];
 }
 
-/** Lines that differ from the configuration folder. If a pending configuration exists, the comparison uses that one. */
+/** No lines are marked if a configuration is pending, because the comparison then uses the pending one. */
 function marksOfTab({ comparison }: TabInput, lines: readonly string[]): Marks {
   if (comparison?.kind !== 'compared' || comparison.drift.pending !== null) return new Map();
   return marksOf(lines, comparison.drift.differences);
@@ -131,7 +127,7 @@ function marked(row: SheetRow, differences: readonly Difference[], talosVersion:
   };
 }
 
-/** The machine configuration in use. */
+/** This tab shows the machine configuration that is in use. */
 export const configurationTab: TabDefinition = {
   title: 'config',
   everyMs: 120_000,

@@ -36,7 +36,7 @@ const containerColumns = (first: string, more: readonly SheetColumn[] = []): rea
   { title: 'PID', align: 'right', dropOrder: 3 },
 ];
 
-/** Only a wide screen has room for it. The details always show it. */
+/** Only a wide screen has space for this column. The details always show the image. */
 const imageColumn: SheetColumn = { title: 'IMAGE', most: 72, dropOrder: 4 };
 
 const reportColumns: readonly SheetColumn[] = [
@@ -46,7 +46,7 @@ const reportColumns: readonly SheetColumn[] = [
 
 interface Uses {
   readonly byId: ReadonlyMap<string, ContainerUse>;
-  /** In percent of one CPU. */
+  /** CPU shares are in percent of one CPU. */
   readonly shares: ReadonlyMap<string, number>;
 }
 
@@ -59,7 +59,7 @@ function usesOf(reading: PartReading<readonly ContainerUse[]>): Uses {
 }
 
 /**
- * Below its pod, the last part of the name is enough: "flannel" for
+ * Under its pod, a container needs only its own name, e.g. "flannel" for
  * `kube-system/kube-flannel-00000:flannel:9241b201a5bb`.
  */
 const shortName = ({ name, isInPod }: Container): string => (isInPod ? `└─ ${name.split(':')[1] ?? name}` : name);
@@ -75,7 +75,7 @@ const figuresOf = (id: string, { byId, shares }: Uses): Figures => ({
   cpuPercent: shares.get(id),
 });
 
-/** @param problem - why it does not work, although it is listed as running */
+/** @param problem - the reason that the container does not work although it is listed as running */
 function rowOf(container: Container, kind: 'pod' | 'talos', use: Figures, problem?: string | null): SheetRow {
   const { id, name, isInPod, status, pid, namespace } = container;
   // A pod's own image is only the placeholder that holds its namespaces.
@@ -102,7 +102,6 @@ function rowOf(container: Container, kind: 'pod' | 'talos', use: Figures, proble
   };
 }
 
-/** The same row, with the limits and restarts of these containers. */
 function withReport(row: SheetRow, containers: readonly ContainerReport[], message = ''): SheetRow {
   const { restarts, lastEnd, memoryLimitBytes, cpuLimitCores } = totalOf(containers);
   const limit = memoryLimitBytes === null ? unknown : bytesText(memoryLimitBytes);
@@ -126,7 +125,7 @@ function withReport(row: SheetRow, containers: readonly ContainerReport[], messa
   };
 }
 
-/** A pod with its containers. @param hasReports - Kubernetes was read, so there are columns for what it knows */
+/** `hasReports` is true if Kubernetes was read, which adds the columns for limits and restarts. */
 function podRows({ id, rows, use, report }: NodePod, uses: Uses, hasReports: boolean): readonly SheetRow[] {
   const reports = report?.containers ?? [];
   const { waiting } = totalOf(reports);
@@ -173,7 +172,7 @@ const staticPodColumns: readonly SheetColumn[] = [
   { title: 'REASON', grows: true, dropOrder: 2 },
 ];
 
-/** What was not read is null, and is not counted. */
+/** A list that has not been read is null, and is left out of the summary. */
 function summaryOf(pods: readonly NodePod[] | null, own: readonly Container[] | null, sort: PodSort): string {
   const inPods = (pods ?? []).flatMap(({ rows }) => rows.filter(({ isInPod }) => isInPod));
   const notRunning = [...inPods, ...(own ?? [])].filter((one) => !isRunning(one)).length;

@@ -18,7 +18,7 @@ const ownChecks = ({ node, cluster, now, read }: TabInput): readonly DoctorCheck
   ...checksOfNode({
     node,
     now,
-    // A part of this name has the value of this name.
+    // The cast is safe, because each part holds the value of the same name.
     exam: (part) => read(part).loaded as never,
     member: selectMembers(cluster).find(({ address }) => address === node.address),
     etcd: selectEtcd(cluster),
@@ -26,7 +26,7 @@ const ownChecks = ({ node, cluster, now, read }: TabInput): readonly DoctorCheck
   ...apiServerCheck({ node }),
 ];
 
-/** With what only the whole cluster or the doctor's page shows about this machine. */
+/** Adds the findings about this machine that only cluster-wide checks or the doctor's page produce. */
 function checksOf(input: TabInput): readonly DoctorCheck[] {
   const checks = ownChecks(input);
   const known = new Set(findingsOf(checks).map(({ key }) => key));
@@ -39,26 +39,26 @@ function checksOf(input: TabInput): readonly DoctorCheck[] {
 const commandText = (command = ''): string =>
   command === '' || command.startsWith('kubectl') ? command : `talosctl ${command}`;
 
-/** Conditions that another finding describes better. */
+/** A condition is hidden if the finding that it maps to, which describes it better, is also present. */
 const saidBetter: Readonly<Record<string, string>> = {
   'condition:time': 'clock:sync',
   'condition:nodeReady': 'kubernetes',
 };
 
-/** Most severe first, without duplicates. */
+/** The most severe problems come first. */
 function problemsOf(checks: readonly DoctorCheck[]): readonly DoctorFinding[] {
   const all = findingsOf(checks);
   const keys = new Set(all.map(({ key }) => key));
   return all.filter(({ key }) => !keys.has(saidBetter[key] ?? '')).toSorted(byGravity);
 }
 
-/** E.g. "log of kubelet", "disks". */
+/** Returns e.g. "kubelet log" or "disks". */
 function opensText(opens: Opens): string {
   if ('tab' in opens) return opens.tab;
   return 'log' in opens ? `${opens.log} log` : 'the resource';
 }
 
-/** What to do about a finding, and what was read. A command stays on one line, so that it can be copied. */
+/** Shows a finding's remedy and evidence. Commands are not wrapped, so that they can be copied. */
 export const findingDetails = ({ next, run, since, ...finding }: DoctorFinding, now: number): readonly Detail[] => [
   { label: 'what to do', text: next },
   ...commandsOf({ run }).map(
@@ -89,7 +89,7 @@ function findingRow(found: DoctorFinding, now: number): SheetRow {
 
 type CheckResult = Omit<Detail, 'label'> & { readonly glyph: string };
 
-/** What a check says if it found nothing: the result, or why there is none. */
+/** Describes the result of a check, or the reason that it has none. */
 function resultOf({ state, fine, error, findings }: DoctorCheck, input: TabInput): CheckResult {
   const wrong = findings.filter(({ gravity }) => gravity !== 'notice').length;
   const age = fine === null || error === null ? '' : `, last known state: ${error.message}`;
@@ -131,7 +131,7 @@ function checkRow(check: DoctorCheck, input: TabInput): SheetRow {
 
 const nothing = 'no problems found';
 
-/** The summary: the number of problems, and which checks are missing. */
+/** Gives the number of problems, and of checks that are still running or could not run. */
 function verdictOf(checks: readonly DoctorCheck[], found: readonly DoctorFinding[]): string {
   const wrong = found.filter(({ gravity }) => gravity !== 'notice').length;
   const count = (wanted: DoctorCheck['state']): number => checks.filter(({ state }) => state === wanted).length;
@@ -146,7 +146,7 @@ function verdictOf(checks: readonly DoctorCheck[], found: readonly DoctorFinding
   return [wrong === 0 ? fine : counted(wrong, 'problem'), ...rest].join('; ');
 }
 
-/** All problems of the machine from every source, and the checks behind them. */
+/** This tab shows the machine's problems from every source, and the checks behind them. */
 export const diagnosticsTab: TabDefinition = {
   everyMs: 30_000,
   parts: () => parts.map((part) => want(part)),

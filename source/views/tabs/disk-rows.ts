@@ -28,22 +28,21 @@ export const marksOfFullness: Readonly<Record<NonNullable<Fullness>, Mark>> = {
 export const percentText = ({ usedPercent }: FileSystem): string =>
   usedPercent === null ? unknown : `${Math.round(usedPercent)} %`;
 
-/** "50 %", "▲ 87 %". */
+/** Returns e.g. "50 %", or "▲ 87 %" if the file system is filling up. */
 export function usedText(fileSystem: FileSystem): string {
   const { fullness } = fileSystem;
   return `${fullness === null ? '' : `${marksOfFullness[fullness].glyph} `}${percentText(fileSystem)}`;
 }
 
-/** E.g. "/var"; "/var +12" if it has twelve more mount points. */
+/** Returns e.g. "/var", or "/var +12" if there are twelve more mount points. */
 export function placesText([first = unknown, ...more]: readonly string[]): string {
   return more.length === 0 ? shortHashes(first) : `${shortHashes(first)} +${more.length}`;
 }
 
-/** E.g. "500 GB of 998 GB are free". */
 export const roomText = ({ totalBytes, availableBytes }: FileSystem): string =>
   `${sizeText(availableBytes)} of ${sizeText(totalBytes)} free`;
 
-/** For `SheetRow.path`. */
+/** The result is meant to be spread into a `SheetRow`. */
 export function mountPath(fileSystem: FileSystem | null): { readonly path?: string } {
   const path = fileSystem?.places[0];
   return path === undefined ? {} : { path };
@@ -58,7 +57,7 @@ export const diskColumns: readonly SheetColumn[] = [
   { title: 'MOUNTED ON', dropOrder: 1, most: 40 },
 ];
 
-/** "nvme, system", "sata hdd, read-only", "of sda and 3 more". */
+/** Returns e.g. "nvme, system", "sata hdd, read-only" or "of sda and 3 more". */
 function typeText({ transport, rotational, isCdrom, isSystem, readOnly, madeOf }: DiskView): string {
   const medium = isCdrom ? 'cd-rom' : rotational === true ? 'hdd' : null;
   const own = [transport, medium].filter((word) => word !== null).join(' ');
@@ -69,10 +68,10 @@ function typeText({ transport, rotational, isCdrom, isSystem, readOnly, madeOf }
 
 const told = (label: string, text: string | null): readonly Detail[] => (text === null ? [] : [{ label, text }]);
 
-/** Partitions are aligned, which leaves small gaps between them. In bytes. */
+/** Less unpartitioned space is not reported, because aligning partitions leaves small gaps. */
 const worthTelling = 1e9;
 
-/** E.g. "healthy, 38 °C, 12 % worn, on for 410 d". */
+/** Returns e.g. "healthy, 38 °C, 12 % worn, on for 410 d". */
 function healthText({ isHealthy, message, temperature, wornPercent, hoursOn }: DiskHealth): string {
   return [
     isHealthy ? 'healthy' : '✖ failing',
@@ -137,16 +136,13 @@ function volumeRow(volume: DiskVolume, disk: DiskView, isLast: boolean): SheetRo
   };
 }
 
-/** The file system with the highest usage, because users want to look into that one. */
+/** A disk's row opens its fullest file system, because users want to look into that one. */
 function fullestOf(volumes: readonly DiskVolume[]): FileSystem | null {
   const mounted = volumes.flatMap(({ fileSystem }) => fileSystem ?? []);
   return mounted.toSorted((a, b) => (b.usedPercent ?? 0) - (a.usedPercent ?? 0))[0] ?? null;
 }
 
-/**
- * Each disk, with its volumes below it.
- * @param whyNoVolumes - the text if volumes were not reported
- */
+/** Lists each disk with its volumes below it. `noVolumesReason` is shown if they were not reported. */
 export function diskRows(disks: readonly DiskView[], whyNoVolumes: string): readonly SheetRow[] {
   return disks.flatMap((disk) => {
     const { path, id, bytes, model, volumes } = disk;
@@ -176,7 +172,7 @@ export const volumeColumns: readonly SheetColumn[] = [
 /** Directories and volumes in memory cannot be encrypted by Talos. */
 const encryptable: readonly (string | null)[] = ['partition', 'disk', null];
 
-/** "luks2", "no"; empty if the volume does not exist or cannot be encrypted. */
+/** Returns e.g. "luks2" or "no", or a placeholder if the volume does not exist or cannot be encrypted. */
 function encryptionText({ encryption, phase, type }: VolumeStatus): string {
   if (encryption !== null) return encryption;
   return phase === 'ready' && encryptable.includes(type) ? 'no' : unknown;
@@ -219,7 +215,7 @@ function rowOf(volume: VolumeStatus): SheetRow {
   };
 }
 
-/** Problems first, then volumes on a disk, then directories. */
+/** Volumes with problems come first, then volumes on a disk, then directories. */
 export function volumeRows(volumes: readonly VolumeStatus[]): readonly SheetRow[] {
   const rank = (volume: VolumeStatus): number => (isTroubled(volume) ? 0 : volume.path === null ? 2 : 1);
   return volumes.toSorted((a, b) => rank(a) - rank(b)).map(rowOf);

@@ -59,7 +59,7 @@ function rowOf(fileSystem: FileSystem): SheetRow {
 const mountRows = (fileSystems: readonly FileSystem[]): readonly SheetRow[] => fileSystems.map(rowOf);
 
 interface Told {
-  /** null if not reported. */
+  /** Each list is null if the node has not reported it. */
   readonly disks: readonly DiskView[] | null;
   readonly volumes: readonly VolumeStatus[] | null;
   readonly fileSystems: readonly FileSystem[] | null;
@@ -94,7 +94,7 @@ function diskParts(node: NodeRecord | null): readonly WantedPart[] {
   return hasResources ? asResources : asTable;
 }
 
-/** E.g. "/var 50 % used, 500 GB of 998 GB are free". */
+/** Returns e.g. "1 disk, 1 TB · /var 50 % used, 500 GB of 998 GB free". */
 function summaryOf({ disks, fileSystems }: Told): string {
   // Skip composed devices, which have no space of their own, and drives without a medium.
   const real = disks?.filter(({ madeOf, bytes }) => madeOf.length === 0 && bytes !== 0) ?? [];
@@ -105,7 +105,7 @@ function summaryOf({ disks, fileSystems }: Told): string {
   return [...own, ...room].join(' · ') || 'disks';
 }
 
-/** If there are more, they are only shown at the top of their tables. */
+/** Further problems appear only at the top of their tables. */
 const namedAtMost = 3;
 
 function fillingNote(fileSystem: FileSystem): readonly Detail[] {
@@ -132,7 +132,7 @@ function troubleNote(volume: VolumeStatus): Detail {
   };
 }
 
-/** Problems to show first: failing disks, file systems filling up and volumes that are not ready. */
+/** Warns about failing disks, file systems that are filling up, and volumes that are not ready. */
 function notesOf({ disks, fileSystems, volumes }: Told): readonly Detail[] {
   const failing = (disks ?? []).filter(({ health }) => health?.isHealthy === false).map(failingNote);
   const filling = (fileSystems ?? []).flatMap(fillingNote);
@@ -176,7 +176,7 @@ function sectionsOf({ disks, volumes, fileSystems }: Told, { node, read }: TabIn
   ];
 }
 
-/** Disks with their content, mounted file systems with their usage, and Talos' volumes. */
+/** This tab shows disks with their contents, mounted file systems with their usage, and Talos volumes. */
 export const disksTab: TabDefinition = {
   everyMs: 30_000,
   parts: (_, node) => [want('mounts'), ...diskParts(node)],

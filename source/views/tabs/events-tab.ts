@@ -12,7 +12,6 @@ const columns: readonly SheetColumn[] = [
   { title: 'DETAILS', grows: true },
 ];
 
-/** talosctl writes stages and actions in capitals. Show them as words, with a glyph for problems. */
 const glyphs = { bad: '✖ ', warning: '▲ ', plain: '' } as const;
 
 function rowOf(event: MachineEvent, now: number): SheetRow {
@@ -31,7 +30,7 @@ function rowOf(event: MachineEvent, now: number): SheetRow {
   };
 }
 
-/** The node's last hundred events, and new ones while the tab is open. */
+/** This tab shows the node's last hundred events, plus new ones while it is open. */
 export const eventsTab: TabDefinition = {
   everyMs: null,
   parts: () => [want('events')],

@@ -15,12 +15,12 @@ import type { Detail } from '../sheet.ts';
 import { clockTime, dayText, unknown } from '../words.ts';
 import type { TabInput } from './tab.ts';
 
-/** E.g. "2026-12-18 01:33" in local time. */
+/** Formats the time in the local time zone, e.g. "2026-12-18 01:33". */
 export function modifiedText(at: number | null): string {
   return at === null ? unknown : `${dayText(at)} ${clockTime(at)}`;
 }
 
-/** "lib/" for a directory, "localtime → /usr/share/zoneinfo/UTC" for a link. */
+/** Returns e.g. "lib/" for a directory, or "localtime → /usr/share/zoneinfo/UTC" for a link. */
 export function nameText({ name, kind, target }: FileEntry): string {
   if (kind === 'folder') return `${name}/`;
   return target === null ? name : `${name} → ${target}`;
@@ -36,21 +36,19 @@ export const kindWords: Readonly<Record<FileKind, string>> = {
   other: 'special file',
 };
 
-/** Unique per row: different names may look the same after removing characters. */
+/** Names that lost characters in sanitising may look the same, so their keys include the row index. */
 export const keyOfEntry = ({ name, isWhole }: FileEntry, at: number): string =>
   isWhole ? keyOfName(name) : `${at}:${name}`;
 
-/** The key of the row with this name. */
 export const keyOfName = (name: string): string => `/${name}`;
 
-/** Why Enter does not open it; null if it does. */
 export function whyNotOpened({ isWhole, kind }: FileEntry): string | null {
   if (!isWhole) return 'its name has characters that cannot be shown, so it cannot be opened';
   if (kind === 'folder' || kind === 'file' || kind === 'link') return null;
   return `a ${kindWords[kind]} has no content to read`;
 }
 
-/** The path that Enter opens for an entry. Links are followed, so that users see their target. */
+/** Returns the path that Enter opens. Links are followed, so that users see their target. */
 export const pathOfEntry = (folder: string, { name, target }: FileEntry): string =>
   target === null ? pathIn(folder, name) : pathFrom(folder, target);
 
@@ -64,12 +62,7 @@ const enterWords = (entry: FileEntry, path: string): string => {
 
 const exact = (bytes: number): string => (bytes < 1000 ? '' : ` (${bytes.toLocaleString('en')} bytes)`);
 
-/**
- * Details of an entry.
- *
- * @param bytes - including everything below it; null if unknown
- * @param inside - more details for a directory's size
- */
+/** `bytes` includes everything below the entry, and is null if the size is unknown. */
 export function entryDetails(
   path: string,
   entry: FileEntry,
@@ -92,14 +85,14 @@ export function entryDetails(
   ];
 }
 
-/** The usage of a directory, from its own reading or a parent's; null before it is read. */
+/** Takes a directory's usage from its own reading or a parent's. Returns null until that has been read. */
 export function shownUsage({ choices, read }: TabInput, path = choices.files.path): FolderUsage | null {
   const measured = choices.files.measured ?? choices.files.path;
   const usage = lastValue(read('usage', [measured]).loaded);
   return usage && usageOf(usage, measured, path);
 }
 
-/** Entries of the current directory in the chosen order; with usage, directories have their total size. */
+/** Returns the current directory's entries, sorted. In usage mode, directories have their total size. */
 export function sizedEntries(input: TabInput): readonly SizedEntry[] {
   const { path, mode, sort } = input.choices.files;
   const known = mode === 'usage' ? shownUsage(input)?.folders : undefined;

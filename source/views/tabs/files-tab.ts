@@ -29,7 +29,7 @@ function entryJson({ entry, bytes }: SizedEntry): unknown {
   return { ...rest, bytes, modifiedAt: modifiedAt === null ? null : new Date(modifiedAt).toISOString() };
 }
 
-/** For `talos-tui files --json` and `usage --json`. */
+/** Builds the output of `talos-tui files --json` and `usage --json`. */
 function filesJson(input: TabInput): unknown {
   const { choices, read } = input;
   const { path, mode } = choices.files;
@@ -80,7 +80,7 @@ const notAll: Detail = {
   tone: 'warning',
 };
 
-/** The content of a directory, or a single file if the path is not a directory. */
+/** Shows the contents of a directory, or a single file if the path is not a directory. */
 function folderSheet(input: TabInput): Sheet {
   const { choices, read } = input;
   const { path, sort } = choices.files;
@@ -134,10 +134,9 @@ interface Shown {
   readonly mount: Mount | null;
 }
 
-/** At most this many subdirectories are listed with a directory. */
 const mostInside = 6;
 
-/** The largest subdirectories, so that users see where the size comes from before opening it. */
+/** Lists the largest subdirectories, so that users can see what takes the space without opening them. */
 function insideDetails(input: TabInput, path: string): readonly Detail[] {
   const inside = shownUsage(input, path);
   if (inside === null) return [];
@@ -166,7 +165,7 @@ function usageRow(input: TabInput, { entry, bytes }: SizedEntry, at: number, { u
   };
 }
 
-/** How full the directory's file system is. */
+/** Shows how full the directory's file system is. */
 function mountNote(mount: Mount | null): readonly Detail[] {
   const [fileSystem] = mount ? fileSystemsOf([mount]) : [];
   const { totalBytes, availableBytes, usedPercent, fullness } = fileSystem ?? {};
@@ -177,7 +176,7 @@ function mountNote(mount: Mount | null): readonly Detail[] {
   return [{ label: 'disk', text, tone: mark?.tone ?? 'plain' }];
 }
 
-/** The state of a slow usage reading: in progress or failed. */
+/** Reports whether the slow usage reading is still running, has failed or is incomplete. */
 function usageNotes({ read }: TabInput, path: string): readonly Detail[] {
   const { loaded } = read('usage', [path]);
   if (loaded.status === 'loading') {
@@ -192,7 +191,6 @@ function usageNotes({ read }: TabInput, path: string): readonly Detail[] {
   return lastValue(loaded)?.mayLack ? [notAll] : [];
 }
 
-/** Disk usage by directory. */
 function usageSheet(input: TabInput): Sheet {
   const { read, choices } = input;
   const { path, sort, measured } = choices.files;
@@ -235,10 +233,7 @@ function makeSheet(input: TabInput): Sheet {
 
 let made: { readonly of: readonly unknown[]; readonly sheet: Sheet } | null = null;
 
-/**
- * A directory may have 20,000 entries, so rebuild its sheet only if its own data changes, not with every update of the
- * cluster.
- */
+/** A directory may have 20,000 entries, so the sheet is rebuilt only if its own data changes. */
 function sheetOf(input: TabInput): Sheet {
   const { choices, read } = input;
   const of = [choices.files, ...partsOf(choices).map(({ part, words }) => read(part, words).loaded)];
@@ -248,9 +243,8 @@ function sheetOf(input: TabInput): Sheet {
   return made.sheet;
 }
 
-/** Files and disk usage of the node. */
 export const filesTab: TabDefinition = {
-  // Every navigation reads again anyway, and calculating disk usage is expensive.
+  // The tab does not poll, because navigating reads again anyway and calculating disk usage is expensive.
   everyMs: null,
   parts: partsOf,
   sheet: sheetOf,

@@ -14,7 +14,7 @@ const columns: readonly SheetColumn[] = [
   { title: 'PULLED', dropOrder: 2 },
 ];
 
-/** The image namespaces, each with the part of the tab that lists its containers. */
+/** `containers` names the part of the tab that lists the namespace's containers. */
 const namespaces = {
   cri: { of: 'Kubernetes', containers: 'pods' },
   system: { of: 'Talos', containers: 'talosContainers' },
@@ -63,7 +63,7 @@ function summaryOf(images: readonly Image[] | null, { namespace, sort }: TabChoi
   return `${counted(images.length, 'image')} of ${of}, ${bytesText(total)}, ${sortWords[sort]}`;
 }
 
-/** Pulled images, for Kubernetes or Talos itself, and the containers that use them. */
+/** This tab shows the images pulled for Kubernetes or for Talos itself, and the containers that use them. */
 export const imagesTab: TabDefinition = {
   everyMs: 30_000,
   parts: ({ images: { namespace } }) => [want('images', namespace), want(namespaces[namespace].containers)],

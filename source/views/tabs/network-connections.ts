@@ -22,7 +22,7 @@ import { unknown } from '../words.ts';
 import type { TabChoices, TabInput } from './tab.ts';
 import { type WantedPart, want, wantedKey } from './wanted.ts';
 
-/** "88 ESTABLISHED, 12 LISTEN". */
+/** Returns e.g. "88 ESTABLISHED, 12 LISTEN". */
 export const statesText = (connections: readonly Connection[]): string =>
   countStates(connections)
     .map(([state, count]) => `${count} ${state}`)
@@ -35,7 +35,7 @@ const programsOf = (connections: readonly Connection[]): readonly string[] => [
   ...new Set(connections.flatMap(({ program }) => (program === null ? [] : [program.name]))),
 ];
 
-/** Maps an address to a name: the node's name if it belongs to the cluster. */
+/** Maps an address to its node's name if the address belongs to the cluster. */
 type Naming = (address: string) => string;
 
 function namingOf({ cluster, node }: TabInput): Naming {
@@ -59,7 +59,6 @@ function peersText(connections: readonly Connection[], naming: Naming): string {
   );
 }
 
-/** Details of a group of connections. */
 function groupDetails({ connections, listeners, unanswered }: ConnectionGroup, naming: Naming): readonly Detail[] {
   const programs = programsOf([...listeners, ...connections]);
   const silent = peersText(connections.filter(isUnanswered), naming);
@@ -79,13 +78,13 @@ const toneOf = ({ unanswered }: ConnectionGroup) => (unanswered === 0 ? {} : { t
 
 const portText = ({ protocol, port }: ServedPort): string => `${protocol} ${port ?? '*'}`;
 
-/** The remote machines, or those that could connect. */
+/** Lists the connected machines. For a port without connections, it shows whether the port is local only. */
 function peersOf({ connections, listeners }: PortGroup, names: readonly string[]): string {
   if (connections.length > 0) return listed(names);
   return listeners.every(({ local }) => isLoopback(local.address)) ? 'local only' : 'nobody';
 }
 
-/** For a port: who connects to it, or where its connections go. */
+/** Shows who connects to a port, or where its outgoing connections go. */
 function portRow(group: PortGroup, naming: Naming): SheetRow {
   const { key, way, purpose, connections, listeners } = group;
   const addresses = [...new Set(connections.map(({ remote }) => remote.address))];
@@ -111,7 +110,6 @@ function portRow(group: PortGroup, naming: Naming): SheetRow {
   };
 }
 
-/** For a remote machine. */
 function peerRow(group: PeerGroup, naming: Naming): SheetRow {
   const { key, address, ports, connections } = group;
   const name = naming(address);
@@ -172,7 +170,7 @@ function eachRow(one: Connection, key: string, { purpose }: ServedPort, naming: 
   };
 }
 
-/** One row per connection. Several sockets can listen on the same port, so each gets a number. */
+/** Several sockets can listen on the same port, so each row's key includes a counter. */
 function connectionRows(connections: readonly Connection[], naming: Naming): readonly SheetRow[] {
   const listened = listenedPorts(connections);
   const counts = new Map<string, number>();
@@ -186,7 +184,6 @@ function connectionRows(connections: readonly Connection[], naming: Naming): rea
 
 type Choice = TabChoices['network'];
 
-/** Arguments for `netstat`. */
 const netstatWords = ({ hasPrograms }: Choice): readonly string[] => (hasPrograms ? ['--programs'] : []);
 
 /**
@@ -198,13 +195,13 @@ export const connectionParts = (choice: Choice): readonly WantedPart[] => [
   ...(choice.hasPrograms ? [want('connections', ...netstatWords(choice))] : []),
 ];
 
-/** Shows connections without programs until the programs are known. */
+/** Returns the connections without their programs until the programs are known. */
 export function connectionsOf({ read, choices }: TabInput): readonly Connection[] {
   const told = lastValue(read('connections', netstatWords(choices.network)).loaded);
   return told ?? lastValue(read('connections').loaded) ?? [];
 }
 
-/** Last, because it is empty unless requested. */
+/** This column comes last, because it is dropped unless programs were requested. */
 const program: SheetColumn = { title: 'PROGRAM', most: 24, dropOrder: 4 };
 
 const columns: Readonly<Record<Choice['connections'], readonly SheetColumn[]>> = {
@@ -251,7 +248,7 @@ function rowsOf(input: TabInput): readonly SheetRow[] {
     : groupByPeer(connections).map((group) => peerRow(group, naming));
 }
 
-/** A machine may have thousands of connections: show them by port, by machine or one by one. */
+/** A machine may have thousands of connections, so they can be grouped by port or by machine. */
 export function connectionsSection(input: TabInput): Section {
   const { network } = input.choices;
   const shown = columns[network.connections].slice(0, network.hasPrograms ? undefined : -1);

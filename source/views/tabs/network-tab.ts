@@ -35,15 +35,15 @@ const columns: readonly SheetColumn[] = [
   { title: 'KIND', grows: true, dropOrder: 6 },
 ];
 
-/** Total traffic of a link and its current rate. */
+/** This holds a link's total traffic, current rate and neighbours. */
 interface Moved {
   readonly counters: DeviceCounters | undefined;
   readonly rate: DeviceRate | undefined;
-  /** At the other end of its cable. */
+  /** These are the devices at the other end of the link's cable. */
   readonly neighbors: readonly Neighbor[];
 }
 
-/** "▲ +3 of 120" if some are new, otherwise the total. */
+/** Returns e.g. "▲ +3 of 120" if the counter has just grown, and otherwise only the total. */
 function countText(all: number | undefined, added: number | null | undefined): string {
   if (all === undefined) return unknown;
   return added ? `▲ +${added} of ${all}` : String(all);
@@ -65,7 +65,7 @@ function movedDetails({ counters, rate }: Moved): readonly Detail[] {
   return [side('received', counters.received, now(rate?.received)), side('sent', counters.sent, now(rate?.sent))];
 }
 
-/** E.g. "sw-1, port Ethernet12, VLANs 30, 40". */
+/** Returns e.g. "sw-1, port Ethernet12, VLANs 30, 40". */
 function neighborText({ name, port, vlans }: Neighbor): string {
   const tagged = vlans.length === 0 ? [] : [`VLANs ${vlans.toSorted((a, b) => a - b).join(', ')}`];
   return [name, ...(port === '' ? [] : [`port ${port}`]), ...tagged].join(', ');
@@ -120,7 +120,6 @@ function ratesOf({ loaded, at, previous }: PartReading<readonly DeviceCounters[]
   return value === null || at === null ? new Map<string, DeviceRate>() : deviceRates({ value, at }, previous);
 }
 
-/** @param shown - the links to include */
 function linksSection({ read }: TabInput, shown: readonly Link[]): Section {
   const reading = read('deviceCounters');
   const rates = ratesOf(reading);
@@ -155,7 +154,6 @@ function addressRow({ address, link, scope, family, flags }: LinkAddress): Sheet
   };
 }
 
-/** @param isShown - whether to include the link */
 function addressesSection({ read }: TabInput, isShown: (link: string) => boolean): Section {
   const addresses = lastValue(read('addresses').loaded) ?? [];
   return {
@@ -173,7 +171,7 @@ function addressesSection({ read }: TabInput, isShown: (link: string) => boolean
   };
 }
 
-/** "default", "default, IPv6", "10.244.0.0/24". */
+/** Returns e.g. "default", "default, IPv6" or "10.244.0.0/24". */
 const destinationText = ({ destination, family }: Route): string =>
   destination ?? (family === 'inet6' ? 'default, IPv6' : 'default');
 
@@ -200,7 +198,6 @@ function routeRow(route: Route): SheetRow {
   };
 }
 
-/** @param isShown - whether to include the route */
 function routesSection({ read }: TabInput, isShown: (route: Route) => boolean): Section {
   const routes = lastValue(read('routes').loaded) ?? [];
   return {
@@ -221,7 +218,7 @@ function routesSection({ read }: TabInput, isShown: (route: Route) => boolean): 
   };
 }
 
-/** The machine's DNS and time servers. */
+/** Lists the machine's DNS and time servers. */
 function resolversSection({ read }: TabInput): Section {
   const { servers, searchDomains } = lastValue(read('resolvers').loaded) ?? {
     servers: [],
@@ -243,7 +240,7 @@ function resolversSection({ read }: TabInput): Section {
   };
 }
 
-/** Which links to show: all, or only the machine's own. */
+/** The tab shows either all links or only the machine's own. */
 interface Shown {
   readonly links: readonly Link[];
   readonly hidden: number;
@@ -262,7 +259,7 @@ function shownOf({ read, choices }: TabInput): Shown {
   };
 }
 
-/** What is hidden, and why there are no rates: only os:admin may read files. */
+/** Explains what is hidden or missing. Rates need the role os:admin, because only it may read files. */
 function notesOf({ read, node, choices }: TabInput, { hidden }: Shown): readonly Detail[] {
   const programs = read('connections', ['--programs']).loaded;
   const isNameless = choices.network.hasPrograms && programs.status === 'failed';
@@ -295,7 +292,7 @@ function summaryOf(input: TabInput, { links }: Shown): string {
   return words.join(', ');
 }
 
-/** Links with their traffic, addresses, routes, DNS and time servers, and connections. */
+/** This tab shows links with their traffic, addresses, routes, DNS and time servers, and connections. */
 export const networkTab: TabDefinition = {
   everyMs: 10_000,
   hasRates: true,

@@ -23,11 +23,11 @@ import { wantedKey } from './wanted.ts';
 
 const percentText = (value: number): string => `${Math.round(value)} %`;
 
-/** At most an hour in 15 columns. */
+/** The graph covers at most 60 minutes in 15 columns. */
 const lastHour = ({ cluster, node }: TabInput, name: 'cpu' | 'memory'): Graph =>
   graphOf(selectMeters(cluster), node.address, name, 15, 60);
 
-/** The graph from its first value on, and e.g. "4 % to 31 % in 57 min"; both are empty until it has two values. */
+/** Returns the graph from its first value and a range such as "4 % to 31 % in 57 min". It needs two values. */
 function pastOf({ values, minutes }: Graph): { line: string; span: string } {
   const measured = values.filter((value) => value !== null);
   if (measured.length < 2) return { line: '', span: '' };
@@ -82,7 +82,7 @@ function cpuUse(input: TabInput): Use {
 const averages = ({ one, five, fifteen }: LoadAverage): string =>
   [one, five, fifteen].map((value) => value.toFixed(2)).join(' · ');
 
-/** The load with the number of threads, if reported; also says if the talosconfig may not read it. */
+/** Shows the load average with the number of CPU threads, or the reason that it could not be read. */
 function loadRow({ read, node }: TabInput): SheetRow {
   const { loaded } = read('loadAverage');
   const processors = lastValue(read('processors').loaded) ?? [];
@@ -105,7 +105,7 @@ function loadRow({ read, node }: TabInput): SheetRow {
   };
 }
 
-/** CPU and memory over the last minutes, and the load average. */
+/** Shows recent CPU and memory usage, and the load average. */
 export function loadSection(input: TabInput): Section {
   return {
     key: 'load',
@@ -139,12 +139,12 @@ function moduleText({ bytes, product, manufacturer, megatransfers }: MemoryModul
 }
 
 interface Item {
-  /** Its slot. */
+  /** This is the slot or socket that holds the item. */
   readonly place: string;
   readonly text: string;
 }
 
-/** Identical parts are shown once, e.g. "2 × 32 GiB". */
+/** Identical components are shown once, e.g. "2 × 32 GiB". */
 function sameRows<T>(
   node: NodeRecord,
   label: string,
@@ -175,9 +175,7 @@ function clockTold(check: TimeCheck): TonedText {
   return isClockOff(check) ? { text: `▲ ${text}`, tone: 'warning' } : { text };
 }
 
-/**
- * The clock compared with a time server. Without time sync the node may reach none, which is no failure: null then.
- */
+/** Returns null for a failed check if time sync is disabled, because no time server may be reachable then. */
 function clockOf({ read }: Pick<TabInput, 'read'>): Loaded<TimeCheck> | null {
   const { loaded } = read('timeCheck');
   const isSyncOff = lastValue(read('timeStatus').loaded)?.syncDisabled === true;

@@ -35,7 +35,6 @@ import { hardwareSection, loadSection } from './overview-load.ts';
 import type { TabDefinition, TabInput } from './tab.ts';
 import { want, wantedKey } from './wanted.ts';
 
-/** Where a node comes from, as text. */
 const sourceTexts: Readonly<Record<NodeSource, string>> = {
   configuration: 'config.json or the command line',
   talosconfig: 'the talosconfig’s nodes',
@@ -48,7 +47,7 @@ const sourceTexts: Readonly<Record<NodeSource, string>> = {
 const tones = { healthy: 'good', degraded: 'warning', unhealthy: 'bad', unknown: 'dim' } as const;
 const glyphs = { healthy: '●', degraded: '▲', unhealthy: '✖', unknown: '○' } as const;
 
-/** The node's health, one reason per line, problems first. */
+/** Shows the node's health with one reason per row, problems first. */
 function conditionRows(node: NodeRecord): readonly SheetRow[] {
   const { health, reasons } = selectVerdict(node);
   const contact = contactText(node);
@@ -78,9 +77,7 @@ function conditionRows(node: NodeRecord): readonly SheetRow[] {
   ];
 }
 
-/**
- * A value from the live view. Why values are missing is said once, above all of them, except for missing permissions.
- */
+/** A missing value gets no reason except "not allowed", because the reason is shown once above all facts. */
 function factOf<K extends FactName>(
   facts: Facts,
   name: K,
@@ -97,7 +94,7 @@ function factOf<K extends FactName>(
   return typeof told === 'string' ? { text: told } : told;
 }
 
-/** "11 of 11 up", "10 of 11 up: kubelet Failed". */
+/** Returns e.g. "11 of 11 up" or "▲ 10 of 11 up: kubelet Failed". */
 function servicesTold(services: readonly Service[]): TonedText {
   const counted = services.filter(({ state }) => state !== 'Finished' && state !== 'Skipped');
   const down = counted.filter(isDown);
@@ -106,7 +103,7 @@ function servicesTold(services: readonly Service[]): TonedText {
   return { text: `▲ ${up}: ${down.map(({ id, state }) => `${id} ${state}`).join(', ')}`, tone: 'warning' };
 }
 
-/** "leader · database 59 MB · ID 00000000000000a1". */
+/** Returns e.g. "leader · database 59 MB · ID 00000000000000a1". */
 function etcdTold({ facts }: NodeRecord, id: string): TonedText {
   const status = lastValue(facts.etcdStatus);
   if (status === null) return { text: `member ${id}` };
@@ -139,7 +136,7 @@ function roleText(node: NodeRecord): string {
   return role === null ? unknown : role === 'controlplane' ? 'control plane' : 'worker';
 }
 
-/** What discovery reports about a node that has not responded yet. */
+/** Shows what discovery reports about a node that has not responded yet. */
 function announcedRows({ announced, facts }: NodeRecord): readonly SheetRow[] {
   const { hostname, addresses } = announced;
   const words = [hostname, ...addresses].filter((word) => word !== null);
@@ -147,7 +144,7 @@ function announcedRows({ announced, facts }: NodeRecord): readonly SheetRow[] {
   return [factRow('announced', { text: words.join(', ') })];
 }
 
-/** Everything known about the node from the live view. */
+/** Shows everything that the live view knows about the node. */
 function factRows(node: NodeRecord, { answeredAt, clock }: ClusterState): readonly SheetRow[] {
   const { facts } = node;
   const at = answeredAt[node.address];
@@ -205,7 +202,7 @@ interface Known {
   readonly link: Link;
   readonly addresses: readonly string[];
   readonly rate: DeviceRate | undefined;
-  /** Why there are no counters; null if there are. */
+  /** This explains why there are no counters. It is null if there are. */
   readonly whyNoRate: string | null;
 }
 
@@ -237,14 +234,14 @@ function linkRow(known: Known): SheetRow {
   };
 }
 
-/** Addresses that other machines can use; if there are none, all of them. */
+/** Returns the link's global addresses, or all of its addresses if none is global. */
 function addressesOf(link: Link, sorted: readonly LinkAddress[]): readonly string[] {
   const own = sorted.filter((one) => one.link === link.name);
   const global = own.filter(({ scope }) => scope === 'global');
   return (global.length === 0 ? own : global).map(({ address }) => address);
 }
 
-/** A summary of the machine's own links. The network tab has the details. */
+/** Summarizes the machine's own links. The network tab has the details. */
 function linksSection({ read, node }: TabInput): Section {
   const own = sortLinks((lastValue(read('links').loaded) ?? []).filter((link) => !isVirtualLink(link)));
   const sorted = sortAddresses(lastValue(read('addresses').loaded) ?? []);
@@ -277,7 +274,6 @@ const stateSection = ({ node, cluster }: TabInput): Section => ({
   rows: [...conditionRows(node), ...factRows(node, cluster)],
 });
 
-/** An overview of the machine on one page. */
 export const overviewTab: TabDefinition = {
   everyMs: 15_000,
   hasRates: true,

@@ -29,7 +29,7 @@ const columnsOf = (hasLabels: boolean): readonly SheetColumn[] => [
   { title: 'COMMAND', grows: true, least: 30 },
 ];
 
-/** From /proc/PID/stat: proc(5). */
+/** These are the state codes of /proc/PID/stat; see proc(5). */
 const stateWords: Readonly<Record<string, string>> = {
   R: 'running',
   S: 'sleeping',
@@ -104,7 +104,7 @@ function rowOf({ process, depth }: Placed, rest: Rest): SheetRow {
   };
 }
 
-/** "tree", and how complete it is. */
+/** Returns "tree" if all parents are known, and otherwise explains what is missing. */
 function treeWords({ read }: TabInput): string {
   const { loaded } = read('processParents');
   if (errorOf(loaded)?.kind === 'permission') return 'the tree needs the role os:admin';

@@ -13,7 +13,7 @@ import type { Detail, Sheet, SheetColumn, SheetRow } from '../sheet.ts';
 import type { TabInput } from './tab.ts';
 import { wantedKey } from './wanted.ts';
 
-/** The definition of the shown type; null if only its name is known. */
+/** Returns null if only the type's name is known, and not its definition. */
 export function shownType({ read, choices }: TabInput): ResourceType | null {
   const types = lastValue(read('resourceTypes').loaded) ?? [];
   const { type } = choices.resources;
@@ -21,20 +21,17 @@ export function shownType({ read, choices }: TabInput): ResourceType | null {
   const [found, another] = types.filter(
     ({ name, aliases }) => name === type || name.startsWith(`${type}.`) || aliases.includes(type),
   );
-  // Several types may share an alias; then the type is unknown.
+  // Several types may share an alias, in which case the type is unknown.
   return another === undefined ? (found ?? null) : null;
 }
 
-/**
- * Whether all values of the shown type stay hidden until the user asks for them.
- * @param told - the type in its YAML
- */
+/** A sensitive type's values stay hidden until the user reveals them. `reported` is the type in the YAML. */
 export function isSensitive(input: TabInput, told: string | null = null): boolean {
   const { type } = input.choices.resources;
   return shownType(input)?.isSensitive === true || [type, told].some((name) => name !== null && isSensitiveName(name));
 }
 
-/** Every type has these. They say little, so drop them first if space is short. */
+/** Every type has these columns. They are of little use, so they are dropped first if space is short. */
 const common: Readonly<Record<string, number>> = { NAMESPACE: 98, TYPE: 99, VERSION: 97 };
 const commonColumns = 4;
 
@@ -53,7 +50,7 @@ export const secretsHidden: Detail = {
   tone: 'dim',
 };
 
-/** talosctl's columns from NAMESPACE on; the last one grows. */
+/** The titles are talosctl's, starting at NAMESPACE. The last column grows. */
 function tableColumns(titles: readonly string[]): readonly SheetColumn[] {
   return titles.map((title, at): SheetColumn => {
     const isOwn = at >= commonColumns;
@@ -66,23 +63,22 @@ function tableColumns(titles: readonly string[]): readonly SheetColumn[] {
   });
 }
 
-/** Moves the ID to the front and keeps talosctl's order otherwise. */
 function idFirst<T>(cells: readonly T[], id: number): readonly T[] {
   const [own] = cells.slice(id, id + 1);
   return own === undefined || id === -1 ? cells : [own, ...cells.toSpliced(id, 1)];
 }
 
-/** The key of a row that can be opened. It contains the unmodified ID. */
+/** The key contains the unmodified ID, so that the row can be opened. */
 export const rowKey = (id: string): string => `id:${id}`;
 
-/** The key of a change, which opens the changed resource. */
+/** The key includes the resource's own key if possible, so that the row opens the changed resource. */
 export const changeKey = (number: number, id: string): string =>
   isWord(id) ? `change:${number}:${rowKey(id)}` : `change:${number}`;
 
-/** The ID in a row's key; null if the row has none. */
+/** Returns the resource ID in a row's key, or null if the key has none. */
 export const idOfRow = (key: string): string | null => /^(?:change:\d+:)?id:(.*)$/s.exec(key)?.[1] ?? null;
 
-/** Unique row keys. IDs that are duplicates or not valid as an argument cannot be opened. */
+/** A row whose ID is a duplicate or is not a valid argument gets a key that cannot be opened. */
 export function rowKeys(ids: readonly string[]): readonly string[] {
   const seen = new Set<string>();
   return ids.map((id, at) => {
@@ -92,7 +88,7 @@ export function rowKeys(ids: readonly string[]): readonly string[] {
   });
 }
 
-/** The table without secrets, and whether it has any. */
+/** Masks the secrets unless the user has revealed them, and reports whether the table has any. */
 export function shownTable(
   input: TabInput,
   { columns, rows }: ResourceTable,
@@ -110,7 +106,7 @@ function detailsOf(columns: readonly string[], cells: readonly string[]): readon
   return columns.map((title, at) => ({ label: title.toLowerCase(), text: cells[at] || '–' }));
 }
 
-/** `get TYPE`, with talosctl's own columns. */
+/** Shows the output of `get TYPE` with talosctl's own columns. */
 export function resourceTableSheet(input: TabInput, type: string): Sheet {
   const told = lastValue(input.read('resourceTable', [type]).loaded);
   const { columns, rows, hasSecrets } = shownTable(input, told ?? { columns: [], rows: [] });

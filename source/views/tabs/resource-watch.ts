@@ -37,7 +37,7 @@ const eventWords: Readonly<Record<ResourceChange['event'], string>> = {
   destroyed: '- destroyed',
 };
 
-/** A value as it may be shown. */
+/** Returns a field's value for display, masking it if it is a hidden secret. */
 type Show = (field: ResourceField) => string;
 
 function changeText({ path, before, after }: FieldChange, show: Show): string {
@@ -61,14 +61,14 @@ function changeRow(change: ResourceChange, show: Show, now: number): SheetRow {
   };
 }
 
-/** The cell for one of talosctl's own columns. */
+/** Returns the cell for one of talosctl's own columns. */
 function cellOf({ fields }: WatchedResource, { path }: PrintColumn, show: Show): string {
   if (path === null) return '–';
   const field = fields.find((one) => one.path === path);
   return field === undefined ? '' : show(field);
 }
 
-/** For a type without its own columns: its first fields. */
+/** A type without columns of its own shows its first fields instead. */
 const specText = ({ fields }: WatchedResource, show: Show): string =>
   fields
     .slice(0, 8)
@@ -124,7 +124,6 @@ function resourceColumns(own: readonly PrintColumn[]): readonly SheetColumn[] {
   ];
 }
 
-/** The watched resources without hidden secrets. */
 function shower(input: TabInput): {
   readonly show: Show;
   readonly isHidden: (field: ResourceField) => boolean;
@@ -135,7 +134,7 @@ function shower(input: TabInput): {
   return { isHidden, show: (field) => (isHidden(field) && !showsSecrets ? hiddenMark : field.text) };
 }
 
-/** `get TYPE --watch`: changes since the watch started, and all existing resources. */
+/** Shows the changes since `get TYPE --watch` started, and all existing resources. */
 export function resourceWatchSheet(input: TabInput, type: string): Sheet {
   const { watch = noWatch, hasGaps } = lastValue(input.read('resourceWatch', [type]).loaded) ?? {};
   const { show, isHidden } = shower(input);

@@ -27,7 +27,7 @@ const columns: readonly SheetColumn[] = [
   { title: 'ALIASES', grows: true },
 ];
 
-/** The most useful types, listed first in this order. Older nodes do not have all of them. */
+/** These types are listed first, in this order. Older nodes do not have all of them. */
 const often = [
   'machinestatuses.runtime.talos.dev',
   'members.cluster.talos.dev',
@@ -60,7 +60,6 @@ function typeRow({ name, title, aliases, namespace, isSensitive, columns: own }:
   };
 }
 
-/** All types to choose from. */
 function resourceTypesSheet({ read }: TabInput): Sheet {
   const told = lastValue(read('resourceTypes').loaded);
   const byName = new Map((told ?? []).map((type) => [type.name, type]));
@@ -86,7 +85,7 @@ function resourceTypesSheet({ read }: TabInput): Sheet {
   };
 }
 
-/** Whether to hide the value below these keys. */
+/** Returns true if the value at this path of keys must be hidden. */
 type HidesValue = (keys: readonly string[], value: unknown) => boolean;
 
 /** Hides values that are secret by name or appearance, in resources of any type. */
@@ -96,7 +95,7 @@ export const hidesSecret: HidesValue = (keys, value) =>
 /** Hides every value of the spec except booleans. */
 export const hidesSpec: HidesValue = ([first], value) => first === 'spec' && typeof value !== 'boolean';
 
-/** Whether it follows `--token` in a list. */
+/** Returns true if the list item follows a flag such as `--token`. */
 function isBehindSecretFlag(at: unknown, list: unknown): boolean {
   const before = isSeq(list) && typeof at === 'number' ? list.items[at - 1] : null;
   return isScalar(before) && isSecretFlag(before.value);
@@ -107,9 +106,9 @@ interface Cut {
   readonly to: number;
 }
 
-/** Positions of the values to hide; null if that is uncertain. */
+/** Returns null if the YAML is too unusual to be sure of finding every secret. */
 function cutsOf(text: string, hides: HidesValue): readonly Cut[] | null {
-  // Not silent, because then several documents would be no error and only the first would be checked.
+  // With the `silent` level, several documents would not be an error and only the first would be checked.
   const document = parseDocument(text, { logLevel: 'error', prettyErrors: false });
   const cuts: Cut[] = [];
   let isSure = document.errors.length === 0 && document.comment === null && document.commentBefore === null;
@@ -137,20 +136,20 @@ function without(text: string, cuts: readonly Cut[]): string {
   let left = '';
   let at = 0;
   for (const { from, to } of cuts) {
-    // A multi-line text includes the end of its last line.
+    // The range of a multi-line value includes its final newline.
     left += text.slice(at, from) + hiddenMark + (text.slice(from, to).endsWith('\n') ? '\n' : '');
     at = to;
   }
   return left + text.slice(at);
 }
 
-/** A resource's YAML with hidden secrets. Hides the whole spec if the YAML is not as expected. */
+/** Masks the secrets in a resource's YAML, or the whole spec if the YAML is not as expected. */
 export function hideValues(text: string, hides: HidesValue): string {
   let cuts: readonly Cut[] | null = null;
   try {
     cuts = cutsOf(text, hides);
   } catch {
-    // Nested too deeply to parse.
+    // The YAML is nested too deeply to parse.
   }
   if (cuts !== null) return without(text, cuts);
   const at = text.search(/^spec:/m);
@@ -160,7 +159,6 @@ export function hideValues(text: string, hides: HidesValue): string {
 /** talosctl prints a text spec as a YAML block, so indent it the same way. */
 const indent = '    ';
 
-/** Everything above the spec. */
 const headOf = (text: string): string => text.slice(0, Math.max(0, text.search(/^spec:/m)));
 
 const unfolded = (head: string, spec: string): string => `${head}spec: |\n${spec.replaceAll(/^(?=.)/gm, indent)}`;
@@ -175,10 +173,10 @@ interface Shown {
   readonly whole: string;
 }
 
-/** Cached per text, because parsing is expensive. */
+/** The variants are cached per resource, because parsing is expensive. */
 const made = new WeakMap<ResourceText, Map<boolean, Shown>>();
 
-/** The text, with or without its secrets. */
+/** Returns the resource's text both with its secrets and with them masked. */
 function textsOf(resource: ResourceText, isWhole: boolean): Shown {
   const known = made.get(resource) ?? new Map<boolean, Shown>();
   made.set(resource, known);
@@ -191,7 +189,6 @@ function textsOf(resource: ResourceText, isWhole: boolean): Shown {
   return shown;
 }
 
-/** The lines that may be shown, and whether there are secrets in the text. */
 function shownLines(
   input: TabInput,
   resource: ResourceText,
@@ -203,7 +200,7 @@ function shownLines(
 
 const notAllowed = 'secrets are hidden by Talos; they need the role os:admin';
 
-/** `get TYPE ID -o yaml`, one row per line. */
+/** Shows the output of `get TYPE ID -o yaml`, one row per line. */
 function resourceTextSheet(input: TabInput, type: string, id: string): Sheet {
   const resource = lastValue(input.read('resource', [type, id]).loaded);
   const { lines, hasSecrets } = resource === null ? { lines: [], hasSecrets: false } : shownLines(input, resource);
@@ -226,7 +223,7 @@ function resourceTextSheet(input: TabInput, type: string, id: string): Sheet {
   };
 }
 
-/** Never request a name that talosctl could take for a flag. */
+/** A name that talosctl could mistake for a flag is never requested. */
 const isRefused = ({ type, id }: TabChoices['resources']): boolean =>
   [type, id].some((word) => word !== null && !isWord(word));
 
@@ -253,7 +250,7 @@ function sheetOf(input: TabInput): Sheet {
   return isWatched ? resourceWatchSheet(input, type) : resourceTableSheet(input, type);
 }
 
-/** As shown, without the hidden secrets. */
+/** The JSON has the same content as the screen, so hidden secrets are left out. */
 function jsonOf(input: TabInput): unknown {
   const { type, id } = input.choices.resources;
   if (isRefused(input.choices.resources)) return null;
@@ -267,7 +264,7 @@ function jsonOf(input: TabInput): unknown {
   return { type, columns: shown?.columns ?? null, rows: shown?.rows ?? null };
 }
 
-/** All resource types of Talos: a list of types, one type as a table or watched, or one resource as YAML. */
+/** This tab shows the list of Talos resource types, one type as a table or watch, or one resource as YAML. */
 export const resourcesTab: TabDefinition = {
   everyMs: 30_000,
   // The content may be secret, except for the list of types and most tables.

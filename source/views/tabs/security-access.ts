@@ -99,15 +99,15 @@ function certificateLine(cluster: ClusterState, now: number): SecurityLine {
   };
 }
 
-/** Shows the certificate on a port. Talos, Kubernetes and etcd present theirs to anyone who connects. */
+/** Builds a command that shows when a port's certificate expires. Talos, Kubernetes and etcd present theirs to anyone. */
 function endCommand({ address }: NodeRecord, port: number): string {
   const host = address.includes(':') ? `[${address}]` : address;
   return `openssl s_client -connect ${host}:${port} </dev/null | openssl x509 -noout -enddate`;
 }
 
 /**
- * The resources with a machine's certificates also contain the private keys, so do not read them just for a date. Who
- * renews what: "How to manage certificate lifetimes with Talos Linux" in the documentation.
+ * The resources that hold a machine's certificates also hold the private keys, so they are not read just for a date.
+ * For who renews what, see "How to manage certificate lifetimes with Talos Linux" in the documentation.
  */
 function machineCertificatesLine(node: NodeRecord): SecurityLine {
   const own: readonly (readonly [string, number])[] = [
@@ -132,7 +132,7 @@ function machineCertificatesLine(node: NodeRecord): SecurityLine {
   };
 }
 
-/** How this program authenticates, and until when. */
+/** Shows how talos-tui authenticates, and when its certificate expires. */
 export function accessSection({ cluster, node, now }: TabInput): Section {
   return {
     key: 'access',
@@ -150,7 +150,7 @@ export function accessSection({ cluster, node, now }: TabInput): Section {
 
 const guarded = Object.keys(roleRules) as readonly GuardedCommand[];
 
-/** Whether this program allows the action. */
+/** Shows whether talos-tui allows the action with this talosconfig. */
 function ownCell(allowed: Allowed, what: GuardedCommand): string {
   if (whyNotAllowed(allowed, what) !== null) return '–';
   return allowed.roles === null ? '?' : '✔';
@@ -173,7 +173,7 @@ function rowOf(allowed: Allowed, what: GuardedCommand): SheetRow {
   };
 }
 
-/** What each role may do, and what this talosconfig may do here. */
+/** Shows what each role may do, and what this talosconfig may do here. */
 export function rolesSection({ readOnly, roles }: Allowed): Section {
   return {
     key: 'roles',
@@ -191,7 +191,7 @@ export function rolesSection({ readOnly, roles }: Allowed): Section {
   };
 }
 
-/** By command: whether this talosconfig may run it; null if its roles are unknown. */
+/** A command's entry is null if it depends on the talosconfig's roles and they are unknown. */
 export const mayDo = (allowed: Allowed): Readonly<Record<string, boolean | null>> =>
   Object.fromEntries(
     guarded.map((what) => {

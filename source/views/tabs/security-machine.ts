@@ -21,13 +21,13 @@ export const lineColumns: readonly SheetColumn[] = [
   { title: 'READ FROM', dropOrder: 1 },
 ];
 
-/** Something that protects the machine, or fails to. */
+/** An item is one row of the security tab, about a protection that the machine has or lacks. */
 export interface SecurityLine {
   readonly what: string;
   readonly told: TonedText;
-  /** Where the value comes from: a talosctl command without its name, or the talosconfig; null if it is not read. */
+  /** The value comes from these talosctl arguments or from `talosconfig`. This is null if it is not read. */
   readonly from: string | null;
-  /** What it means, and what to do about it. */
+  /** The details explain what the item means and what to do about it. */
   readonly details: readonly Detail[];
 }
 
@@ -53,18 +53,16 @@ export const todo = (text: string): Detail => ({ label: 'what to do', text });
 export const good = (text: string): TonedText => ({ text: `✔ ${text}`, tone: 'good' });
 export const warningText = (text: string): TonedText => ({ text: `▲ ${text}`, tone: 'warning' });
 export const bad = (text: string): TonedText => ({ text: `✖ ${text}`, tone: 'bad' });
-/** Unknown, so nothing is claimed. */
 export const notTold = (text: string): TonedText => ({ text: `– ${text}`, tone: 'dim' });
 
 const from = 'get securitystate';
 
 interface Stated {
   readonly state: SecurityState;
-  /** null if unknown. */
   readonly talosVersion: string | null;
 }
 
-/** The node's security state, completed for its version; null before it is read. */
+/** Fills in the fields that the node's Talos version leaves out. Returns null until the state is read. */
 export function securityStateOf({ read, node }: TabInput): SecurityState | null {
   const state = lastValue(read('securityState').loaded);
   return state && withLeftOut(state, versionOf(node));
@@ -72,7 +70,7 @@ export function securityStateOf({ read, node }: TabInput): SecurityState | null 
 
 const versionOf = ({ facts }: NodeRecord): string | null => lastValue(facts.version)?.talosVersion ?? null;
 
-/** A field that older Talos versions do not report, so there it is unknown. */
+/** Describes a field that older Talos versions do not report, in which case it is shown as unknown. */
 function fieldTold<K extends keyof typeof cameWith>(
   { state, talosVersion }: Stated,
   field: K,
@@ -121,7 +119,7 @@ const modulesLine = (stated: Stated): SecurityLine => ({
   ],
 });
 
-/** "enabled, permissive" is Talos' default (documentation, "SELinux"). */
+/** The Talos default is "enabled, permissive" (see "SELinux" in the documentation). */
 const selinuxLine = (stated: Stated): SecurityLine => ({
   what: 'SELinux',
   told: fieldTold(stated, 'selinux', (state) => (state.includes('enforcing') ? good(state) : { text: state })),
@@ -184,10 +182,7 @@ function kernelLine(loaded: Loaded<KernelProtection>, node: NodeRecord, source: 
   };
 }
 
-/**
- * How the machine boots, and how its kernel is protected.
- * @param kernel - the part with the kernel arguments
- */
+/** `part` is the part that holds the kernel arguments. */
 export function machineSection(input: TabInput, { part }: WantedPart): Section {
   const { read, node } = input;
   const state = securityStateOf(input);
@@ -210,13 +205,13 @@ export function machineSection(input: TabInput, { part }: WantedPart): Section {
 export const kernelResource = want('kernelProtection');
 export const kernelFile = want('kernelProtectionFile');
 
-/** What Talos' own volumes contain (documentation, "Disk Encryption"). */
+/** These descriptions follow "Disk Encryption" in the Talos documentation. */
 const contents: Readonly<Record<string, string>> = {
   STATE: 'holds the machine configuration, keys and certificates',
   EPHEMERAL: 'holds /var: images, logs and pod data; on a control plane also etcd with its Secrets',
 };
 
-/** What each kind of key protects against (same source). */
+/** What each kind of key protects against is taken from "Disk Encryption" in the Talos documentation. */
 const keyWords: Readonly<Record<string, string>> = {
   static: 'a passphrase in the machine configuration; the weakest kind',
   nodeid: 'derived from the machine’s UUID; protects a removed disk, but not a stolen machine',
@@ -251,7 +246,7 @@ function volumeLine(volume: VolumeEncryption, from: string): SecurityLine {
   };
 }
 
-/** Talos' own volumes first, because STATE has the most valuable data. */
+/** These volumes are listed first, because STATE has the most valuable data. */
 const firstNames = ['STATE', 'EPHEMERAL'];
 const placeOf = ({ name }: VolumeEncryption): number =>
   firstNames.includes(name) ? firstNames.indexOf(name) : firstNames.length;
@@ -259,7 +254,7 @@ const placeOf = ({ name }: VolumeEncryption): number =>
 export const volumesOf = ({ read }: TabInput): readonly VolumeEncryption[] | null =>
   lastValue(read('encryption').loaded) ?? lastValue(read('mountEncryption').loaded);
 
-/** @param part - the part with the volumes */
+/** `part` is the part that holds the volumes. */
 export function volumesSection(input: TabInput, { part }: WantedPart): Section {
   const from = part === 'encryption' ? 'get volumestatus' : 'get mounts';
   const volumes = (volumesOf(input) ?? []).toSorted((a, b) => placeOf(a) - placeOf(b));

@@ -24,7 +24,7 @@ import {
 import type { TabDefinition, TabInput } from './tab.ts';
 import { type WantedPart, want } from './wanted.ts';
 
-/** Older Talos minors report the same through a different command. */
+/** Older Talos versions report the same data through different commands. */
 function partsOf(node: NodeRecord | null): { readonly kernel: WantedPart; readonly volumes: WantedPart } {
   const version = (node && lastValue(node.facts.version)?.talosVersion) ?? null;
   return {
@@ -45,7 +45,7 @@ function summaryOf(input: TabInput): string {
   ].join(' · ');
 }
 
-/** Never a check mark: the latest patch is not known to be secure. */
+/** A release never gets a check mark, because even the latest patch is not known to be secure. */
 function releaseLine(notice: ReleaseNotice): SecurityLine {
   const { product, text } = notice;
   const state = text.slice(product.length + 1);
@@ -65,7 +65,7 @@ function releasesSections({ cluster, node }: TabInput): readonly Section[] {
     : [{ key: 'releases', title: 'Releases', columns: lineColumns, rows, from: [], none: '' }];
 }
 
-/** Problems come first. */
+/** Repeats the problems as notes, so that they appear above all sections. */
 const notesOf = (sections: readonly Section[]): readonly Detail[] =>
   sections.flatMap(({ rows }) =>
     rows.flatMap(({ cells: [what, text], tone }) =>
@@ -75,7 +75,7 @@ const notesOf = (sections: readonly Section[]): readonly Detail[] =>
     ),
   );
 
-/** What protects the machine and what does not, each with its source. */
+/** This tab shows which protections the machine has or lacks, each with its source. */
 export const securityTab: TabDefinition = {
   everyMs: 60_000,
   live: () => [['config', 'info']],

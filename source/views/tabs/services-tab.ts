@@ -21,10 +21,10 @@ const columns: readonly SheetColumn[] = [
 
 const healthWords = { OK: 'healthy', Fail: 'unhealthy', '?': 'not checked' } as const;
 
-/** Finished, or not needed on this node. */
+/** A service is skipped if this node does not need it. */
 const isOver = ({ state }: Service): boolean => state === 'Finished' || state === 'Skipped';
 
-/** Only a current answer is green. */
+/** A service is green only if its data is current and its node responds. */
 function toneOf(service: Service, { facts, contact }: NodeRecord): SheetTone {
   if (isOver(service)) return 'dim';
   if (isDown(service)) return 'warning';
@@ -36,7 +36,7 @@ function stateText(service: Service): string {
   return `${glyph} ${service.state}`;
 }
 
-/** Events of the opened service. Other services get theirs when opened. */
+/** Only the opened service shows all its events. The others show just their last one. */
 function eventDetails({ read, choices, now }: TabInput, { id, message }: Service): readonly Detail[] {
   const last = { label: 'last event', text: message || '–' };
   if (choices.services.opened !== id) {
@@ -72,7 +72,7 @@ function rowOf(service: Service, input: TabInput): SheetRow {
   };
 }
 
-/** Notes if the list is outdated or may not be read. */
+/** Adds a note if the list is outdated or could not be read. */
 function notesOf(node: NodeRecord): readonly Detail[] {
   const { services } = node.facts;
   const contact = contactText(node);
@@ -94,7 +94,6 @@ function notesOf(node: NodeRecord): readonly Detail[] {
   return [{ label: null, text: `▲ ${since}: ${error.message}`, tone: 'warning' }];
 }
 
-/** Why its services could not be read; null if they were. */
 function failureOf({ contact, facts }: NodeRecord): Failure | null {
   if (facts.services.status === 'ok') return null;
   const unanswered: Failure = { kind: 'timeout', message: 'timed out', hint: null };
@@ -104,7 +103,7 @@ function failureOf({ contact, facts }: NodeRecord): Failure | null {
 const recordsOf = ({ cluster, nodes }: ViewInput): readonly NodeRecord[] =>
   nodes.flatMap((address) => cluster.nodes.byId[address] ?? []);
 
-/** `talos-tui services`: a line a service, in the words of talosctl. */
+/** `talos-tui services` prints one line per service, using talosctl's terms. */
 export const servicesReport: Report = {
   head: () => [],
   sections: (input) => [
@@ -146,7 +145,7 @@ export const servicesReport: Report = {
   },
 };
 
-/** The node's services, problems first. Actions on them use the same code as the services pane. */
+/** This tab lists the node's services, problems first. It shares its actions with the services pane. */
 export const servicesTab: TabDefinition = {
   everyMs: 10_000,
   parts: ({ services: { opened } }) => (opened === null ? [] : [want('serviceEvents', opened)]),

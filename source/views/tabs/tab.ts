@@ -8,25 +8,24 @@ import type { PartReading } from '../../state/tabs/tab-store.ts';
 import type { PartName, PartValue, WantedPart } from '../../talosctl/tabs/parts.ts';
 import type { Sheet } from '../sheet.ts';
 
-/** The user's choices in the tabs of the node screen. */
+/** These are the user's choices in the tabs of the node screen. */
 export interface TabChoices {
-  /** The service with all its events shown; null if none. */
+  /** The opened service, if any, shows all its events. */
   readonly services: { readonly opened: string | null };
   readonly containers: { readonly sort: PodSort };
   readonly processes: { readonly sort: 'cpu' | 'memory' | 'pid' | 'command'; readonly isTree: boolean };
   readonly network: {
-    /** Include links that Kubernetes and the kernel created. */
+    /** If this is true, the tab also shows the links that Kubernetes and the kernel created. */
     readonly isWhole: boolean;
     readonly connections: 'port' | 'machine' | 'each';
-    /** Include the programs of connections, which costs the node more. */
+    /** If this is true, the tab shows each connection's program, which puts more load on the node. */
     readonly hasPrograms: boolean;
   };
   /** Secrets stay hidden until the user asks for them, every time. */
   readonly configuration: { readonly showsSecrets: boolean };
   /**
-   * The directory shown, and how: as a list or as disk usage. `measured`: a parent whose usage reading covers this
-   * directory; null if it has its own. `asked`: a file that may contain secrets and opens only when requested a second
-   * time; null if none.
+   * `measured` is the parent directory whose usage reading covers `path`, or null if it has its own. `asked` is a file
+   * that may contain secrets, which opens only if the user requests it a second time.
    */
   readonly files: {
     readonly path: string;
@@ -35,7 +34,7 @@ export interface TabChoices {
     readonly measured: string | null;
     readonly asked: string | null;
   };
-  /** Full name of the shown type; null while the user picks one. `id`: a single resource as YAML. */
+  /** `type` is the shown type's full name, or null while the user picks one. `id` selects one resource as YAML. */
   readonly resources: {
     readonly type: string | null;
     readonly id: string | null;
@@ -45,7 +44,7 @@ export interface TabChoices {
   readonly images: { readonly namespace: 'system' | 'cri'; readonly sort: ImageSort };
 }
 
-/** The choices after leaving a tab: secrets are hidden again. */
+/** Secrets are hidden again whenever the user leaves a tab. */
 export function withSecretsHidden(choices: TabChoices): TabChoices {
   const { configuration, resources, files } = choices;
   if (!configuration.showsSecrets && !resources.showsSecrets && files.asked === null) return choices;
@@ -70,36 +69,33 @@ export const initialChoices: TabChoices = {
 
 export interface TabInput {
   readonly node: NodeRecord;
-  /** The live view. Tabs do not read its data again. */
+  /** This is the state of the live view. Tabs reuse its data instead of reading it again. */
   readonly cluster: ClusterState;
   readonly choices: TabChoices;
-  /** The last reading of a part of the tab. */
+  /** Returns the latest reading of one of the tab's parts. */
   read<K extends PartName>(part: K, words?: readonly string[]): PartReading<PartValue<K>>;
-  /** How its configuration compares with the configuration folder; missing if that is not read. */
+  /** This compares the node with the configuration folder. It is missing if the folder has not been read. */
   readonly comparison?: NodeComparison | undefined;
-  /** The coarse clock, in ms since the epoch, so that the screen does not change every second. */
+  /** This is the coarse clock, in ms since the epoch, so that the screen does not change every second. */
   readonly now: number;
 }
 
-/** A tab of the node screen, and the equivalent command without a screen. */
+/** This defines a tab of the node screen and its equivalent non-interactive command. */
 export interface TabDefinition {
-  /** In the tab bar, if it is not its name. */
+  /** The title in the tab bar defaults to the tab's name. */
   readonly title?: string;
-  /** Refresh interval while the tab is shown, counted from the last response, in ms; null: only on `r`. */
+  /** A visible tab refreshes this long after its last response. If this is null, only `r` refreshes it. */
   readonly everyMs: number | null;
-  /** True if its data must be forgotten when the tab is hidden, because it contains secrets. */
+  /** If this holds, the tab's data is discarded when the tab is hidden, because it contains secrets. */
   readonly forgets?: true | ((choices: TabChoices) => boolean);
-  /** True if it shows rates, which need two readings. */
+  /** This is set if the tab shows rates, which need two readings. */
   readonly hasRates?: true;
-  /**
-   * The parts to read, besides the live view.
-   * @param node - null while unknown
-   */
+  /** Returns the parts to read in addition to the live view. `node` is null while the node is unknown. */
   parts(choices: TabChoices, node: NodeRecord | null): readonly WantedPart[];
-  /** Commands of the live view that it shows, e.g. `['service']`; the tab does not run them itself. */
+  /** Lists the live view's commands whose data the tab shows, e.g. `['service']`. The tab does not run them. */
   live?(input: TabInput): readonly (readonly string[])[];
-  /** Pure: the same input gives the same sheet. */
+  /** This must be pure, so that the same input gives the same sheet. */
   sheet(input: TabInput): Sheet;
-  /** The data for `--json`; by default the values of its parts by name. Never contains hidden secrets. */
+  /** Returns the data for `--json`, without hidden secrets. The default is each part's value by name. */
   json?(input: TabInput): unknown;
 }

@@ -14,7 +14,7 @@ import { resourcesTab } from './resources-tab.ts';
 import { securityTab } from './security-tab.ts';
 import { servicesTab } from './services-tab.ts';
 
-/** The tabs of the node screen, in order. */
+/** The node screen shows the tabs in this order. */
 export const tabs = {
   overview: overviewTab,
   services: servicesTab,
@@ -34,7 +34,6 @@ export const tabs = {
 
 export const tabNames = Object.keys(tabs) as readonly TabName[];
 
-/** As the tab bar has them. */
 export const tabTitles = Object.fromEntries(tabNames.map((name) => [name, tabs[name].title ?? name])) as Readonly<
   Record<TabName, string>
 >;

@@ -7,10 +7,10 @@ export function want(part: PartName, ...words: readonly string[]): WantedPart {
   return { part, words };
 }
 
-/** For `Section.from`. */
+/** Returns the key by which `Section.from` refers to a part. */
 export const wantedKey = (part: PartName, ...words: readonly string[]): string => partKey(want(part, ...words));
 
-/** The talosctl command for the part with this key: "get links", "read /proc/loadavg". */
+/** Returns the talosctl command of the part with this key, e.g. "get links" or "read /proc/loadavg". */
 export function askedText(key: string): string {
   const [part, ...words]: readonly [PartName, ...string[]] = JSON.parse(key);
   return commandOf({ part, words })

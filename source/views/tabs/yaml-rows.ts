@@ -1,7 +1,7 @@
 import { hiddenMark } from '../../domain/tabs/secrets.ts';
 import type { SheetRow } from '../sheet.ts';
 
-/** The keys that lead to each line, e.g. "machine.install.disk", because those above it may have scrolled away. */
+/** Returns each line's key path, e.g. "machine.install.disk", since its parents may have scrolled away. */
 function pathsOf(lines: readonly string[]): readonly string[] {
   let open: readonly { readonly indent: number; readonly key: string }[] = [];
   return lines.map((line) => {
@@ -13,7 +13,6 @@ function pathsOf(lines: readonly string[]): readonly string[] {
   });
 }
 
-/** A row for each line of a YAML text. */
 export function yamlRows(lines: readonly string[]): readonly SheetRow[] {
   const paths = pathsOf(lines);
   return lines.map((line, at) => ({

@@ -9,9 +9,9 @@ import { dateAndMinute, dayAndMinute, entryGlyph, entrySubject, entryText, entry
 
 type Input = ViewInput<Timeline>;
 
-/** Those about the wanted nodes and about the whole cluster, oldest first. */
+/** Returns the entries about the requested nodes or the whole cluster, oldest first. */
 function entriesOf({ own, nodes, cluster }: Input): readonly TimelineEntry[] {
-  // Includes nodes that have left the cluster.
+  // If all nodes are requested, also include the nodes that have left the cluster.
   if (nodes.length >= cluster.nodes.ids.length) return own.entries;
   return own.entries.filter(
     (entry) => entry.nodes.length === 0 || entry.nodes.some(({ address }) => nodes.includes(address)),
@@ -73,7 +73,7 @@ function summaryOf(input: Input): string {
 
 const nothing = 'no events recorded';
 
-/** What happened in the cluster, newest first. */
+/** This view shows what happened in the cluster, newest first. */
 export const timelineView: View<TimelineEntry, Timeline> = {
   title: 'Timeline',
   key: 't',
@@ -122,7 +122,7 @@ const iso = (at: number | null = null): string | null => (at === null ? null : n
 const isAnswered = ({ cluster }: Input): boolean =>
   selectNodes(cluster.nodes).some(({ contact }) => contact.state === 'answering');
 
-/** The same for `talos-tui timeline`, oldest first like a log. */
+/** `talos-tui timeline` prints the same entries oldest first, like a log. */
 export const timelineReport: Report<Timeline> = {
   head: (input) => (entriesOf(input).length === 0 ? [nothing] : []),
   sections: (input) => [{ ...sectionOf(entriesOf(input).map((entry) => printedRow(entry, input))), isList: true }],

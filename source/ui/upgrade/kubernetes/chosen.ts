@@ -7,7 +7,7 @@ import { type PowerNow, powerNow } from '../../power/plan.ts';
 /** A Kubernetes upgrade is planned as an `apply` of new images. */
 export type KubernetesNow = PowerNow & { readonly upgrade: KubernetesUpgrade };
 
-/** The Kubernetes upgrade that the wizard plans; null if it plans one of Talos. */
+/** Returns the Kubernetes upgrade that the wizard is planning, or null if it is planning a Talos upgrade. */
 export function chosenKubernetes(screen: Screen): KubernetesNow | null {
   const task = screen.view.getState().power?.request.task;
   const upgrade = task?.kind === 'apply' ? task.upgrade : undefined;
@@ -15,10 +15,9 @@ export function chosenKubernetes(screen: Screen): KubernetesNow | null {
   return now ? { ...now, upgrade } : null;
 }
 
-/** The plan that the wizard shows. */
 export const wizardPlan = (screen: Screen): Plan | PowerPlan => chosenKubernetes(screen)?.plan ?? screen.plan();
 
-/** Its new configurations are made only once, so the plan is not kept for later. */
+/** The plan is not saved for later, because its new configurations are generated only once. */
 export function forgetKubernetes(screen: Screen): void {
   if (!chosenKubernetes(screen)) return;
   screen.view.setState(({ upgrade }) => ({

@@ -12,7 +12,7 @@ import { chooseTarget, stepPage } from '../commands.ts';
 import { firstKubernetesKey, targetCursor, targetRows } from '../target-page.ts';
 import { nodeVersions, stagesOnPath } from './targets.ts';
 
-/** Why Kubernetes cannot be changed from here; null if it can. It is upgraded as a whole. */
+/** Kubernetes is upgraded as a whole, so a view that is limited to some nodes blocks the upgrade. */
 export function whyNoKubernetes(screen: Screen): string | null {
   const nodes = selectNodes(screen.cluster().nodes);
   const isLimited = nodes.every(({ sources }) => sources.includes('configuration'));
@@ -21,7 +21,7 @@ export function whyNoKubernetes(screen: Screen): string | null {
     : whyNotOpen(screen, 'apply');
 }
 
-/** Makes it the wizard's target, and shows its nodes. */
+/** Makes the upgrade the wizard's target and shows its nodes. */
 export function openKubernetes(screen: Screen, upgrade: KubernetesUpgrade): void {
   const task = {
     kind: 'apply',
@@ -54,7 +54,7 @@ function planPathTo(screen: Screen, goal: string): void {
   else screen.tell(why);
 }
 
-/** @returns false if the selected target is one of Talos */
+/** Returns false if the selected row is a Talos target. */
 export function chooseKubernetes(screen: Screen): boolean {
   const { kubernetes } = targetRows(screen)[targetCursor(screen)] ?? {};
   if (kubernetes === undefined) return false;

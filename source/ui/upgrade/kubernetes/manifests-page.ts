@@ -23,7 +23,7 @@ const headlines: Readonly<Record<ManifestsEnd, string>> = {
   left: 'The manifests may still need an update.',
 };
 
-/** The head has little room, so the question itself is the start of the details. */
+/** The question is shown at the top of the details, because the page header has little space. */
 function questionLines({ text, command }: ManifestsQuestion, columns: number): readonly Line[] {
   return [
     ...text.flatMap((one) => hanging(' ', sanitizeLine(one), columns)),
@@ -32,7 +32,7 @@ function questionLines({ text, command }: ManifestsQuestion, columns: number): r
   ];
 }
 
-/** @param isTyping - the confirmation field is open, so `n` would be a letter */
+/** @param isTyping - whether the confirmation field is open, in which case `n` is typed as a letter */
 function answerLines({ key, word, purpose }: ManifestsQuestion, isTyping: boolean, columns: number): readonly Line[] {
   if (isTyping) return hanging(' ', `Type ${word} below to ${purpose}. Esc cancels.`, columns, 'accent');
   const decline = key === 'delete objects' ? 'delete nothing' : 'leave the manifests as they are';
@@ -40,7 +40,7 @@ function answerLines({ key, word, purpose }: ManifestsQuestion, isTyping: boolea
   return hanging(' ', `${agree}. Press ${userKey('decline', 'n')} to ${decline}.`, columns, 'accent');
 }
 
-/** What is asked, in progress, or the result. */
+/** Shows the open question, the work in progress or the result. */
 function standingLines(screen: Screen, columns: number): readonly Line[] {
   const { question, work, end } = progressOf(screen);
   if (question) return answerLines(question, pageView(screen, 'manifests').field !== null, columns);
@@ -80,7 +80,7 @@ function answer(screen: Screen, isAgreed: boolean): void {
   screen.everyday.manifests.answer(isAgreed);
 }
 
-/** The last part of a Kubernetes upgrade: a preview of the manifests, what to delete, and their update. */
+/** This last page of a Kubernetes upgrade previews the manifests and deletions, then applies them. */
 export const manifestsPage: PageDefinition = {
   first: () => [
     ...wizardPages.map((name, index) => piece(`  ${index + 1} ${name} `, 'dim')),
@@ -101,7 +101,7 @@ function openManifests(screen: Screen): void {
   const { manifests } = screen.everyday;
   const { work, question } = manifests.getState();
   if (work === null && question === null) {
-    // The page and its footer are drawn again when the view changes.
+    // Touching the view state redraws the page and its footer.
     const stop = manifests.subscribe(() => {
       screen.view.setState({});
       if (manifests.getState().end !== null) stop();
@@ -111,7 +111,7 @@ function openManifests(screen: Screen): void {
   openPage(screen, 'manifests');
 }
 
-/** An update that has begun can always be seen. */
+/** An update that is in progress can always be viewed. */
 function whyNoManifests(screen: Screen): string | null {
   if (progressOf(screen).work !== null) return null;
   const task = openSession(screen)?.request.task;

@@ -30,7 +30,7 @@ const optionsIn = ({ request, abilities, plan }: KubernetesNow) =>
     ({ key }) => key !== 'workers' || plan.nodes.some(({ role }) => role === 'worker'),
   );
 
-/** The selected option of the plan; undefined if a node is selected. */
+/** Returns undefined if the cursor is on a node. */
 export function optionAtCursor(screen: Screen): PowerOption | undefined {
   const now = chosenKubernetes(screen);
   if (!now) return undefined;
@@ -39,7 +39,7 @@ export function optionAtCursor(screen: Screen): PowerOption | undefined {
   return options.find(({ key }) => key === cursor) ?? (now.plan.nodes.length === 0 ? options[0] : undefined);
 }
 
-/** The selected node; undefined if an option is selected. */
+/** Returns undefined if the cursor is on an option. */
 export function kubernetesNode(screen: Screen, { plan: { nodes } }: KubernetesNow): PowerNode | undefined {
   const { cursor } = pageView(screen, 'plan');
   return optionAtCursor(screen) ? undefined : (nodes.find(({ address }) => address === cursor) ?? nodes[0]);
@@ -47,7 +47,7 @@ export function kubernetesNode(screen: Screen, { plan: { nodes } }: KubernetesNo
 
 const widestName = 20;
 const markWidth = 3;
-/** Its place in the order, name, role, and its parts. */
+/** The columns are the position in the order, the name, the role and the components. */
 const rowColumns: readonly ColumnLayout[] = [{ align: 'right' }, {}, { dropOrder: 1 }, {}];
 
 function nodeRows(screen: Screen, now: KubernetesNow, columns: number): readonly Line[] {
@@ -110,7 +110,7 @@ function headOf(screen: Screen, { upgrade }: KubernetesNow, columns: number) {
   ];
 }
 
-/** The options, and the nodes with the parts that get a new image. */
+/** Lists the options, then the nodes with the components that get a new image. */
 export function kubernetesNodes(screen: Screen, now: KubernetesNow, columns: number): PageContent {
   const options = optionsIn(now);
   const addresses = now.plan.nodes.map(({ address }) => address);
@@ -126,7 +126,7 @@ export function kubernetesNodes(screen: Screen, now: KubernetesNow, columns: num
   };
 }
 
-/** Each step of the run with its two commands: the trial, and the one that keeps it. */
+/** Each step has two commands: one tries the image, and the other makes it permanent. */
 export function kubernetesCommands(screen: Screen, now: KubernetesNow): readonly StepText[] {
   const steps = stepsOf(screen, now);
   const isDrained = (part: KubernetesPart): boolean => part === 'kubelet' && now.upgrade.drain === true;
@@ -140,7 +140,7 @@ export function kubernetesCommands(screen: Screen, now: KubernetesNow): readonly
   }));
 }
 
-/** For a shell. The run's own commands read a configuration that only talos-tui has. */
+/** Returns a talos-tui command, because the run's commands read a configuration that only talos-tui has. */
 export function kubernetesCommandTexts({ plan, upgrade }: KubernetesNow): readonly string[] {
   const flags = [...(upgrade.drain ? ['--drain'] : []), ...(upgrade.workersInRow ? ['--workers-in-a-row'] : [])];
   return [

@@ -21,7 +21,6 @@ export const stagesOnPath = (screen: Screen, goal: string): readonly Stage[] =>
 const isRunning = (screen: Screen, goal: string): boolean =>
   nodeVersions(screen).kubernetes.every((one) => one !== null && withoutVariant(one) === goal);
 
-/** The cells of a Kubernetes version in the list of targets. */
 export function kubernetesCells(screen: Screen, goal: string): readonly [string, string, string] {
   const stages = stagesOnPath(screen, goal);
   const talos = stages.findLast(({ kind }) => kind === 'talos');
@@ -37,7 +36,7 @@ function stageText(screen: Screen, { kind, to }: Stage): string {
   return `Talos ${to}${range ? `, which supports Kubernetes up to ${range.newest}` : ''}`;
 }
 
-/** What the running Talos supports, and the upgrades that lead to this Kubernetes version. */
+/** Lists the upgrades that lead to this Kubernetes version, and the range that the running Talos supports. */
 export function kubernetesPathLines(screen: Screen, goal: string, columns: number): readonly Line[] {
   const stages = stagesOnPath(screen, goal);
   const supported = [...new Set(nodeVersions(screen).talos.map((one) => minorOf(one ?? '')))].flatMap((minor) => {
