@@ -6,21 +6,21 @@ import { readArguments } from './commands/arguments.ts';
 import { AppError, exitCodes, explained } from './text/errors.ts';
 import { sanitizeText } from './text/sanitize.ts';
 
-/** Errors with a remedy, one paragraph; the rest is our bug, with its stack only when asked for. */
+/** An `AppError` is printed with its remedy. Any other error is a bug, and --debug adds its stack trace. */
 function explain(error: unknown, debug: boolean): string {
   if (error instanceof AppError) return explained(error);
   if (!(error instanceof Error)) return `talos-tui: ${String(error)}`;
   return debug ? (error.stack ?? error.message) : `talos-tui: ${error.message} (--debug shows where)`;
 }
 
-/** Node keeps what it has compiled: the next start is that much quicker. Where it cannot be kept it is not. */
+/** Turns on the compile cache of Node.js, if possible, so that the next start is faster. */
 function keepCompiled(): void {
   try {
     const { XDG_CACHE_HOME: named = '' } = process.env;
     const folder = path.isAbsolute(named) ? named : path.join(homedir(), '.cache');
     enableCompileCache(path.join(folder, 'talos-tui', 'compiled'));
   } catch {
-    // Whoever runs this has no home.
+    // The user has no home directory, so nothing is cached.
   }
 }
 

@@ -19,7 +19,7 @@ import { trust } from './trust/command.ts';
 import { upgrade } from './upgrade/command.ts';
 import { doctor, drift, etcd, services } from './views/command.ts';
 
-/** Every command that can be typed, in the order of the help. */
+/** The commands appear in the help in this order. */
 export const commands: readonly AnyCommand[] = [
   nodes,
   doctor,

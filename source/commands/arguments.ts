@@ -12,15 +12,14 @@ import { view } from './view/command.ts';
 
 type Shared = Values<typeof sharedOptions>;
 
-/** The command line, understood. */
 export interface Arguments {
   readonly command: AnyCommand;
-  /** The help of what was typed; null: that of the whole program. */
+  /** The help page of the typed command, or null for the program's main help. */
   readonly page: HelpPage | null;
-  /** What its command has read from it. */
+  /** The result of the command's own argument parsing. */
   readonly request: unknown;
   readonly program: ProgramOptions;
-  /** What is printed instead; null: the command is run. */
+  /** Names the output to print instead of running the command. If it is null, the command runs. */
   readonly instead: 'help' | 'version' | null;
 }
 
@@ -34,7 +33,7 @@ function demoOf(name: string | undefined): Demo | null {
   );
 }
 
-/** More redraws a second would not help a reader. */
+/** A higher redraw rate would not make the screen easier to read. */
 const usualFramesPerSecond = 2;
 
 function framesPerSecondOf(text: string | undefined): number {
@@ -53,7 +52,7 @@ function commandOf([name]: readonly string[]): AnyCommand {
   throw usage(`unknown command ${JSON.stringify(sanitizeLine(name))}`, commandHint(name, names) ?? undefined);
 }
 
-/** An option that means nothing without its command is a mistake. */
+/** Throws a usage error for an option that belongs only to other commands. */
 function refuseOptionsOfOthers(command: AnyCommand, values: object): void {
   for (const option of Object.keys(values)) {
     const owners = commands.filter((one) => Object.hasOwn(one.options, option));
@@ -98,7 +97,7 @@ function programOf(values: Shared, command: AnyCommand): ProgramOptions {
   };
 }
 
-/** Replaces aliases with what they stand for. There can be several, as in `help dmesg`. */
+/** Expands aliases recursively, because there can be several, as in `help dmesg`. */
 function withoutAliases(argv: readonly string[]): readonly string[] {
   const at = firstWordAt(argv);
   if (at === null) return argv;
@@ -134,7 +133,7 @@ function read(argv: readonly string[], page: HelpPage | null): Arguments {
   return { command, page, request, program: { ...program, flags: flagsOf(values, command) }, instead };
 }
 
-/** @throws AppError `configuration` for wrong usage: exit code 64. */
+/** @throws AppError `configuration` for invalid usage (exit code 64) */
 export function readArguments(typed: readonly string[]): Arguments {
   const argv = withoutAliases(respell(typed));
   const page = pageOf(parseUnfinished(argv).words);

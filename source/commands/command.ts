@@ -1,19 +1,18 @@
 import type { ProgramOptions } from '../program/program-options.ts';
 import type { Shutdown } from '../terminal/shutdown.ts';
 
-/** One option, with its line in the help. */
 export interface Option {
   readonly type: 'string' | 'boolean';
   readonly short?: string;
   readonly multiple?: boolean;
-  /** What the help calls its value, e.g. `NODE,…`. */
+  /** The placeholder for the value in the help, e.g. `NODE,…`. */
   readonly value?: string;
-  /** All values, if they are few: the shell offers them. */
+  /** The allowed values, if there are only a few. Shell completion offers them. */
   readonly choices?: readonly string[];
   readonly help: string;
 }
 
-/** For the commands that have no page on which to override a blocker. */
+/** This option is for commands that have no page on which the user could override a blocker. */
 export const overrideOption = {
   type: 'string',
   multiple: true,
@@ -29,66 +28,64 @@ type ValueOf<T extends Option> = T['type'] extends 'boolean'
     ? readonly string[]
     : string;
 
-/** What was typed for each option. */
 export type Values<T extends Options> = { readonly [K in keyof T]?: ValueOf<T[K]> | undefined };
 
-/** The shared options that every command may read. */
+/** The values of the shared options, which every command may read. */
 export interface SharedValues {
   readonly nodes?: readonly string[] | undefined;
   readonly json?: boolean | undefined;
   readonly once?: boolean | undefined;
 }
 
-/** The headings of the help. */
+/** The help lists commands under these groups. */
 export type CommandGroup = 'cluster' | 'change' | 'machine' | 'setup';
 
-/** What `--help` says of a command. Its examples are in examples.ts. */
+/** The content of `--help` for one command. The examples are in examples.ts. */
 export interface HelpPage<T extends Options = Options> {
   readonly name: string;
-  /** What may follow the name, e.g. `[NODE…]`. */
+  /** The positional arguments in the usage line, e.g. `[NODE…]`. */
   readonly words?: string;
   readonly summary: string;
   readonly options: T;
-  /** Paragraphs for the help of this command alone, one on each line. */
+  /** Extra paragraphs, one per line, that appear only in this command's own help. */
   readonly details?: string;
-  /** Each has its own page, under its full name, e.g. `etcd snapshot`. Their options are among those of the command. */
+  /** Each subcommand has a page under its full name, e.g. `etcd snapshot`. Its options are also in `options`. */
   readonly subcommands?: readonly HelpPage[];
 }
 
 /**
- * A command: its name, its options with their help, and what it does. Its `command.ts` has everything that
- * the command line needs; the code that runs it is loaded only when needed.
+ * Defines a command's name, options, help and behaviour. Each `command.ts` holds only what is needed to parse the
+ * command line, and loads the code that runs the command on demand.
  */
 export interface Command<T extends Options, Request> extends HelpPage<T> {
   readonly group: CommandGroup;
-  /** Words that may follow the name: the shell offers them. */
+  /** The positional arguments that shell completion offers. */
   readonly choices?: readonly string[];
-  /** Why `--once` is wrong here; by default because the command prints once anyway. Null: it is allowed. */
+  /** The reason to reject `--once`, or null to allow it. The default reason is that the command prints once. */
   readonly refusesOnce?: string | null;
-  /** True if `--nodes` names what it changes: the whole cluster is read and checked all the same. */
+  /** If true, `--nodes` selects only the nodes to change, and the whole cluster is still read and checked. */
   readonly checksAllNodes?: boolean;
   /**
-   * @param words - the words after the name.
-   * @throws AppError `configuration` for wrong usage.
+   * @param words - the positional arguments after the command name
+   * @throws AppError `configuration` for invalid usage
    */
   read(values: Values<T> & SharedValues, words: readonly string[]): Request;
-  /** Whether it draws on the terminal, which must then be restored. By default it prints lines. */
+  /** Returns true if the command draws on the terminal, which must then be restored. The default is false. */
   draws?(request: Request): boolean;
   run(program: ProgramOptions, request: Request, shutdown: Shutdown): Promise<void>;
 }
 
-/** A command whose options and request only it knows. */
+/** A command with its option and request types erased. */
 export type AnyCommand = Command<Options, unknown>;
 
-/** Checks a command against the types of its own options. */
+/** Type-checks a command against its own options, then erases those types. */
 export function defineCommand<const T extends Options, Request>(command: Command<T, Request>): AnyCommand {
   return command as unknown as AnyCommand;
 }
 
-/** The page of a command, then those of its subcommands. */
 export const withSubcommands = (page: HelpPage): readonly HelpPage[] => [page, ...(page.subcommands ?? [])];
 
-/** Its options, except those that belong to a subcommand. */
+/** Returns the page's options, except those that belong to a subcommand. */
 export function ownOptions({ options, subcommands = [] }: HelpPage): Options {
   const isOwn = (name: string): boolean => !subcommands.some((one) => Object.hasOwn(one.options, name));
   return Object.fromEntries(Object.entries(options).filter(([name]) => isOwn(name)));

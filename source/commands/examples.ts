@@ -1,15 +1,14 @@
-/** What it does, and the line to type. */
 export type Example = readonly [purpose: string, line: string];
 
-/** For a command that lists something of every node. */
+/** Builds the examples for a command that lists something on every node. */
 const listing = (name: string, what: string): readonly Example[] => [
   [`Show the ${what} of one node`, `talos-tui ${name} ryzen`],
   ['Print them for all nodes, as JSON', `talos-tui ${name} --json`],
 ];
 
 /**
- * The examples of each help page, by its name. They are not in the commands, because only the help needs to load them.
- * The node names are those of the practice cluster.
+ * The examples are separate from the commands, because only the help needs to load them. The node names come from the
+ * practice cluster.
  */
 export const examples: Readonly<Record<string, readonly Example[]>> = {
   view: [

@@ -5,12 +5,11 @@ import { examples } from './examples.ts';
 import { sharedOptions } from './options.ts';
 import { view } from './view/command.ts';
 
-/** The help is read on small terminals, too. */
+/** The help must also fit small terminals. */
 const width = 80;
-/** The column where the explanations start. */
 const column = 27;
 
-/** "  -s, --service NAME,…     services, e.g. kubelet", wrapped below its explanation. */
+/** Formats a term and its description in two columns. The description wraps within its column. */
 function row(term: string, text: string): string {
   const [first = '', ...more] = wrapWords(text, width - column);
   const start = `  ${term}`;
@@ -19,7 +18,7 @@ function row(term: string, text: string): string {
   return [...head, ...more.map((line) => ' '.repeat(column) + line)].join('\n');
 }
 
-/** "-n, --nodes NODE,…" */
+/** Returns a term such as "-n, --nodes NODE,…". */
 export function optionTerm(name: string, { short, value }: Option): string {
   const start = short === undefined ? '' : `-${short}, `;
   const end = value === undefined ? '' : value.startsWith('[') ? value : ` ${value}`;
@@ -42,7 +41,7 @@ const titles: Readonly<Record<CommandGroup, string>> = {
 
 const commandRow = ({ name, words = '', summary }: HelpPage): string => row(`${name} ${words}`.trim(), summary);
 
-/** A heading with its lines and an empty one; nothing without lines. */
+/** Returns a heading, its lines and a blank line. An empty section is left out. */
 const section = (title: string, lines: readonly string[]): readonly string[] =>
   lines.length === 0 ? [] : [title, ...lines, ''];
 
@@ -66,7 +65,6 @@ export const exitCodeTexts: readonly (readonly [string, string])[] = [
   ['74', 'the output could not be written'],
 ];
 
-/** `talos-tui --help`. */
 function programHelp(): string {
   return [
     'talos-tui: a terminal UI for Talos Linux clusters',
@@ -89,7 +87,6 @@ function programHelp(): string {
   ].join('\n');
 }
 
-/** `talos-tui COMMAND --help`. */
 function commandHelp(page: HelpPage): string {
   const { name, words = '', summary, details, subcommands = [] } = page;
   return [
@@ -105,5 +102,5 @@ function commandHelp(page: HelpPage): string {
   ].join('\n');
 }
 
-/** The help of a command; null: of the whole program. */
+/** Returns the help of a command, or of the whole program if `page` is null. */
 export const helpOf = (page: HelpPage | null): string => (page === null ? programHelp() : commandHelp(page));

@@ -4,7 +4,7 @@ import { AppError, exitCodes, explained } from '../text/errors.ts';
 import type { Arguments } from './arguments.ts';
 import { pointingToHelp } from './usage.ts';
 
-/** Child processes keep the program running, so they are ended first, whatever was thrown. */
+/** Every error goes through the shutdown, because child processes would keep the program running. */
 function fail(error: unknown, { page }: Arguments, shutdown: Shutdown): void {
   if (!(error instanceof AppError)) {
     shutdown.begin({ kind: 'bug', error });
@@ -14,10 +14,10 @@ function fail(error: unknown, { page }: Arguments, shutdown: Shutdown): void {
   shutdown.begin({ kind: 'quit', exitCode, message: explained(pointingToHelp(error, page?.name ?? null)) });
 }
 
-/** Runs a command. There is one way out of the program: the shutdown. */
+/** Runs a command. The program exits only through the shutdown. */
 export async function main(args: Arguments): Promise<void> {
   const { command, request, program } = args;
-  // Lines change nothing of the terminal, and no escape sequence may get between them.
+  // Plain output leaves the terminal unchanged, and must not be mixed with escape sequences.
   const restore = command.draws?.(request) ? restoreTerminal : () => true;
   const { debug } = program;
   const shutdown = createShutdown({ process, restoreTerminal: restore, print: printMessage, debug });

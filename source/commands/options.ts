@@ -6,7 +6,7 @@ import { commands } from './all.ts';
 import type { Option, Options, Values } from './command.ts';
 import { usage } from './usage.ts';
 
-/** The options of every command. */
+/** Every command accepts these options. */
 export const sharedOptions = {
   nodes: {
     type: 'string',
@@ -76,25 +76,25 @@ export const sharedOptions = {
   version: { type: 'boolean', short: 'v', help: 'print the version of talos-tui' },
 } as const satisfies Options;
 
-/** An option may stand before its command: all are known at once. */
+/** An option may come before its command, so the parser must know the options of all commands. */
 const options: Options = Object.assign({}, ...commands.map((one) => one.options), sharedOptions);
 
-/** Their values may begin with a minus, as people write "10 minutes ago". */
+/** The values of these options may start with a minus, which people use to mean "ago", as in -10m. */
 const timeOptions: readonly string[] = ['--since', '--until'];
 
-/** Options that mean something without a value, too. */
+/** These options are also valid without a value. */
 const bare: Readonly<Record<string, string>> = { '--demo': '--demo=homelab', '--folder': '--folder=' };
 
 const isBare = (word: string, next: string | undefined): boolean =>
   word === '--demo' || (word === '--folder' && (next === undefined || next.startsWith('-')));
 
-/** Whether this word is the value of the option before it, which parseArgs would not see. */
+/** Returns true if `word` is the value of the preceding option, although parseArgs would not treat it so. */
 const isValueOf = (option: string, word: string): boolean =>
   timeOptions.includes(option) ? /^-\d/.test(word) : option === '--demo' && demoNames.some((name) => name === word);
 
 /**
- * Rewrites what parseArgs cannot express: `--demo` with or without its value, `--folder` at the end of the line or before an
- * option, and times that begin with a minus.
+ * Rewrites the forms that parseArgs cannot express: `--demo` with an optional value, `--folder` without a value, and
+ * times that start with a minus.
  */
 export function respell(argv: readonly string[]): readonly string[] {
   const end = argv.indexOf('--');
@@ -108,7 +108,7 @@ export function respell(argv: readonly string[]): readonly string[] {
   return words;
 }
 
-/** "--level", for `-l` and for `--levle`; several if each could be meant. */
+/** Suggests "--level" for `-l` or `--levle`. It lists several options if any of them could be meant. */
 function nearest(name: string, own: Options): string {
   const names = Object.keys({ ...own, ...sharedOptions });
   const meant = name.length === 1 ? names.filter((one) => one.startsWith(name)) : [didYouMean(name, names)];
@@ -118,14 +118,14 @@ function nearest(name: string, own: Options): string {
 
 interface OptionToken {
   readonly name: string;
-  /** As typed: `-l`, `--level`. */
+  /** The option as it was typed, e.g. `-l` or `--level`. */
   readonly rawName: string;
   readonly value?: string | undefined;
-  /** `--name=value`, `-nvalue` */
+  /** This is true for the forms `--name=value` and `-nvalue`. */
   readonly inlineValue?: boolean | undefined;
 }
 
-/** Wrong usage in words of our own; null for what parseArgs takes. */
+/** Returns a clearer usage error than parseArgs would give, or null if the option is valid. */
 function problemOf({ name, rawName, value, inlineValue }: OptionToken, own: Options): string | null {
   const type = Object.hasOwn(options, name) ? options[name]?.type : undefined;
   if (type === undefined) return `unknown option ${sanitizeLine(rawName)}${nearest(name, own)}`;
@@ -137,18 +137,18 @@ function problemOf({ name, rawName, value, inlineValue }: OptionToken, own: Opti
 }
 
 interface Typed {
-  /** By option: those of all commands. */
+  /** The values by option name, covering the options of all commands. */
   readonly values: Values<Options> & Values<typeof sharedOptions>;
   readonly words: readonly string[];
 }
 
-/** A command line whose last word is incomplete, for the shell. */
+/** A command line whose last word is incomplete, as in shell completion. */
 interface Unfinished {
-  /** The option whose value the last word is; null: it is no value. */
+  /** The option that takes the last word as its value, or null if the last word is not a value. */
   readonly option: Option | null;
-  /** What was typed for the other options. */
+  /** The values of the other options. */
   readonly values: Readonly<Record<string, unknown>>;
-  /** The words that are not part of an option. */
+  /** The positional arguments. */
   readonly words: readonly string[];
 }
 
@@ -162,16 +162,16 @@ export function parseUnfinished(argv: readonly string[]): Unfinished {
   return { option, values: others, words: positionals };
 }
 
-/** The index of the first word that is not part of an option; null if there is none. @param argv - respelled */
+/** Returns null if there is no positional argument. `argv` must have passed through `normalizeArgv`. */
 export function firstWordAt(argv: readonly string[]): number | null {
   const { tokens } = parseArgs({ args: [...argv], options, strict: false, tokens: true });
   return tokens.find(({ kind }) => kind === 'positional')?.index ?? null;
 }
 
 /**
- * @param argv - respelled
- * @param own - the options of its command, which are suggested for a misspelled one
- * @throws AppError `configuration` for an unknown option, or one with a wrong value.
+ * @param argv - the result of `normalizeArgv`
+ * @param own - the command's own options, which are suggested for a misspelt option
+ * @throws AppError `configuration` for an unknown option or an invalid value
  */
 export function parseOptions(argv: readonly string[], own: Options): Typed {
   const config = { args: [...argv], options, allowPositionals: true } as const;

@@ -1,6 +1,6 @@
 import { didYouMean } from '../config/names.ts';
 
-/** Names from talosctl and other tools for commands that only read, with what they stand for here. */
+/** Maps the names of read-only commands in talosctl and other tools to their equivalents here. */
 const aliases: Readonly<Record<string, string>> = {
   help: '--help',
   version: '--version',
@@ -25,7 +25,7 @@ const aliases: Readonly<Record<string, string>> = {
   status: 'nodes',
 };
 
-/** These write a file or change the cluster, so the user must type the real command. */
+/** These commands write a file or change the cluster, so the user must type the real name. */
 const recovery: Readonly<Record<string, readonly [name: string, word: string]>> = {
   backup: ['etcd snapshot', 'PATH'],
   snapshot: ['etcd snapshot', 'PATH'],
@@ -38,7 +38,7 @@ const withTalosctl = (command: string): string => `not a talos-tui command; run 
 const withKubectl = (command: string): string => `not a talos-tui command; run kubectl ${command}`;
 const ours = (words: string): string => `run: talos-tui ${words}`;
 
-/** Commands that people know from talosctl, kubectl and k9s, with what replaces them here. */
+/** Maps commands that people know from talosctl, kubectl and k9s to advice on what to use instead. */
 const elsewhere: Readonly<Record<string, string>> = {
   ...Object.fromEntries(Object.entries(recovery).map(([name, words]) => [name, ours(words.join(' '))])),
   fleet: ours('--demo=fleet'),
@@ -66,16 +66,16 @@ const elsewhere: Readonly<Record<string, string>> = {
 const lookUp = <T>(table: Readonly<Record<string, T>>, name: string): T | null =>
   Object.hasOwn(table, name) ? (table[name] ?? null) : null;
 
-/** The arguments that this word stands for; null if it is not an alias. */
+/** Returns the arguments that the word stands for, or null if it is not an alias. */
 export const aliasFor = (word: string): readonly string[] | null => lookUp(aliases, word)?.split(' ') ?? null;
 
-/** The name of the command whose help explains this word, e.g. `etcd snapshot` for `backup`. */
+/** Returns the name of the command whose help covers this word, e.g. `etcd snapshot` for `backup`. */
 export const explainedBy = (word: string): string | null => lookUp(recovery, word)?.[0] ?? null;
 
-/** A hint for an unknown command; null if nothing is similar. @param commands - the names of those that exist */
+/** Returns null if no known name is similar. `commands` holds the names of the existing commands. */
 export function commandHint(typed: string, commands: readonly string[]): string | null {
   const word = typed.toLowerCase();
-  // Of equally similar names the first wins, so our own commands come first.
+  // The first of equally similar names wins, so talos-tui's own commands come first.
   const known = [...commands, ...Object.keys(aliases), ...Object.keys(elsewhere)];
   const meant = known.includes(word) ? word : didYouMean(word, known);
   if (meant === null) return null;

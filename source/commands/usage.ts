@@ -1,37 +1,37 @@
 import { AppError } from '../text/errors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 
-/** Wrong usage with no better remedy than the help. */
+/** A usage error whose only remedy is to read the help. */
 class SeeHelp extends AppError {}
 
-/** Wrong usage: exit code 64. */
+/** A usage error ends the program with exit code 64. */
 export function usage(message: string, hint?: string): AppError {
   if (hint === undefined) return new SeeHelp('configuration', message, 'see talos-tui --help');
   return new AppError('configuration', message, hint);
 }
 
-/** The same error; if it points to the help, then to that of this command. @param name - null without a command */
+/** If the error points to the general help, points it to the help of the command `name` (null for none). */
 export function pointingToHelp(error: AppError, name: string | null): AppError {
   return error instanceof SeeHelp && name !== null ? usage(error.message, `see talos-tui ${name} --help`) : error;
 }
 
-/** `-n a,b -n c` is three nodes, as with talosctl. */
+/** As with talosctl, `-n a,b -n c` names three nodes. */
 export function listOf(values: readonly string[] | undefined): readonly string[] | undefined {
   return values?.flatMap((value) => value.split(',')).map((value) => value.trim());
 }
 
-/** Nodes after the name of a command. None: all. */
+/** Parses the nodes that follow a command's name. An empty result means all nodes. */
 export function nodesOf(words: readonly string[]): readonly string[] {
   return (listOf(words) ?? []).filter((name) => name !== '');
 }
 
-/** @throws AppError `configuration` if a command gets words that it does not take. */
+/** @throws AppError `configuration` if `words` is not empty */
 export function refuseWords(command: string, words: readonly string[], hint: string): void {
   if (words.length === 0) return;
   throw usage(`${command} does not take ${JSON.stringify(sanitizeLine(words.join(' ')))}${hint}`);
 }
 
-/** @throws AppError `configuration` for a value that is not one of these. */
+/** @throws AppError `configuration` if the value is not in `known` */
 export function oneOf<T extends string>(option: string, given: string | undefined, known: readonly T[]): T | null {
   if (given === undefined) return null;
   const found = known.find((one) => one === given);
@@ -39,10 +39,10 @@ export function oneOf<T extends string>(option: string, given: string | undefine
   return found;
 }
 
-/** Whether a user can answer questions. */
+/** Returns true if a user can answer questions. */
 export const hasTerminal = (): boolean => process.stdin.isTTY === true && process.stdout.isTTY === true;
 
-/** A dumb terminal cannot move its cursor: it gets what a pipe gets. */
+/** A dumb terminal cannot move its cursor, so it gets the same output as a pipe. */
 export const hasCursor = (): boolean => process.env.TERM !== 'dumb';
 
 export function needsTerminal(otherwise: string): void {

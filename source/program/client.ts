@@ -5,18 +5,17 @@ import { readProgramVersion } from '../talosctl/program-version.ts';
 import type { Runner } from '../talosctl/runner.ts';
 import type { Transport } from './way.ts';
 
-/** The way to talosctl, and how it is left. */
 export interface OpenClient {
   readonly client: Client;
-  /** Asks another talosctl program for its version; its child is ended with the others. */
+  /** Reads the version of another talosctl program. Its process is stopped along with the others. */
   readonly readProgramVersion: (path: string, signal: AbortSignal) => ReturnType<typeof readProgramVersion>;
-  /** Ends every child. */
+  /** Stops every child process. */
   stop(): Promise<void>;
 }
 
 /**
- * @param notAfter - when the client certificate expires, in ms since the epoch; null when unknown
- * @param note - writes down a command that may change something; what it throws keeps the command from being run.
+ * @param notAfter - returns when the client certificate expires, in ms since the epoch, or null if unknown
+ * @param note - logs a command that may change something; if it throws, the command does not run
  */
 export function openClient(
   way: Transport,

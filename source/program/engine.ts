@@ -31,10 +31,10 @@ import { readyzThrough } from './readyz.ts';
 import type { RememberedNodes } from './remembered.ts';
 import { dialled, startNodes, type Transport } from './way.ts';
 
-/** How often a watched file is looked at, in ms: a look is one system call. */
+/** Each poll costs only one system call. */
 const intervalMs = 5000;
 
-/** Calls back when the file was changed or replaced, also through a symbolic link. A file that is gone is none. */
+/** Calls back when the file is changed or replaced, even through a symbolic link. Deletion does not count. */
 function onReplaced(path: string, callback: () => void): { stop(): void } {
   const listener = (now: Stats, before: Stats): void => {
     const isSame = now.mtimeMs === before.mtimeMs && now.ino === before.ino && now.size === before.size;
@@ -44,39 +44,39 @@ function onReplaced(path: string, callback: () => void): { stop(): void } {
   return { stop: () => unwatchFile(path, listener) };
 }
 
-/** What keeps the cluster's state true: no part of the screen, and alive without it. */
+/** The engine keeps the cluster's state up to date. It is independent of the UI and runs without it. */
 export interface Engine {
   readonly store: ClusterStore;
   readonly feed: Feed;
   readonly log: LogStore;
-  /** The lines of the logs that are shown. */
+  /** The archive holds the lines of the logs that are shown. */
   readonly archive: LogArchive;
   readonly logTail: LogTail;
-  /** The Kubernetes containers of a node, whose logs can be shown. */
+  /** Lists a node's Kubernetes containers, whose logs can be shown. */
   readonly readContainers: (address: string) => Promise<readonly ContainerName[] | NodeFailure>;
-  /** What a plan of an upgrade needs beyond that; read only between its `start` and `stop`. */
+  /** The survey reads the extra data that an upgrade plan needs, but only between its `start` and `stop`. */
   readonly survey: SurveyReader;
   readonly surveyStore: SurveyStore;
-  /** The admin kubeconfig. Without `keepUp`, talosctl is only asked for it until it has given one. */
+  /** Reads the admin kubeconfig. Without `keepUp`, the first successful result is cached. */
   readonly readKubeconfig: (signal: AbortSignal) => Promise<Result<string>>;
-  /** The nodes that only Kubernetes lists. */
+  /** This tracks the nodes that only Kubernetes lists. */
   readonly kubernetesNodes: KubernetesNodes;
   readonly apiServers: ApiServerWatch;
   readonly storage: StorageWatch;
   readonly client: Client;
-  /** Every command that changes something goes in there. */
+  /** Every command that changes something is recorded in this log. */
   readonly audit: Audit;
-  /** Done before anything is stopped: what comes of that is no news of the cluster. */
+  /** Registers a hook that runs before anything is stopped, so the shutdown is not mistaken for a cluster event. */
   beforeStop(run: () => Promise<void>): void;
-  /** Stops reading and ends every child. */
+  /** Stops reading and ends every child process. */
   stop(): Promise<void>;
 }
 
-/** A cluster of which nothing has been read yet. @throws Error without a talosconfig: look for that first. */
+/** Throws an Error if there is no talosconfig, so callers must check for one first. */
 export function beginCluster(settings: Settings, remembered: RememberedNodes = {}): ClusterState {
   const { context, readOnly, production, endpoints, roles, certificateNotAfter } = settings;
   if (context === null) throw new Error('no talosconfig');
-  // The name goes to the terminal; what talosctl gets is the settings' own.
+  // The name is sanitised for the terminal. talosctl gets the original name from the settings.
   return initialCluster({
     context: sanitizeLine(context),
     clusterKey: settings.talosconfig?.clusterKey ?? null,
@@ -91,7 +91,7 @@ export function beginCluster(settings: Settings, remembered: RememberedNodes = {
   });
 }
 
-/** Reads a talosconfig that was replaced while we run; its certificate is what talosctl uses from then on anyway. */
+/** Rereads a talosconfig that was replaced at run time, since talosctl uses its new certificate from then on anyway. */
 async function reload(store: ClusterStore, feed: Feed, settle: () => Promise<Settings>): Promise<void> {
   try {
     const settings = await settle();
@@ -100,7 +100,7 @@ async function reload(store: ClusterStore, feed: Feed, settle: () => Promise<Set
     update(store, (state) => applyReplaced(state, replaced));
     feed.replaceEndpoints(endpoints);
   } catch (error) {
-    // The file may be half written; the next check reads the rest.
+    // The file may be half written. The next poll will read the rest.
     if (!(error instanceof AppError)) throw error;
     update(store, (state) => ({ ...state, reloadFailure: error.toFailure() }));
   }
@@ -130,14 +130,14 @@ function openLogs(
   return { log, archive, logTail };
 }
 
-/** A similar round-trip time is not an update. */
+/** A similar round-trip time does not count as an update. */
 function isSteady(before: LinkState | undefined, now: LinkState): boolean {
   if (before?.kind !== 'up' || now.kind !== 'up') return false;
   const [then = null, roundTrip] = [before.roundTripMs, now.roundTripMs];
   return then !== null && roundTrip !== null && Math.abs(then - roundTrip) < Math.max(20, then / 3);
 }
 
-/** Keeps in the store how the connection to the jump host stands. */
+/** Mirrors the state of the connection to the jump host into the cluster store. */
 function showJump(store: ClusterStore, { getState, subscribe, wire }: SshLink): () => void {
   const destination = sanitizeLine(wire.host.destination);
   const show = (): void =>
@@ -149,13 +149,13 @@ function showJump(store: ClusterStore, { getState, subscribe, wire }: SshLink): 
   return subscribe(show);
 }
 
-/** Loaded late, because TLS and HTTP are not needed before. */
+/** This is imported lazily, because TLS and HTTP are not needed earlier. */
 const reader = () => import('../kubernetes/read-kubernetes.ts');
 
-/** The storage is only read once Kubernetes has responded, so even a snapshot can afford this. */
+/** Storage is only read once Kubernetes has responded, so even a snapshot can afford this timeout. */
 const storageMs = 10_000;
 
-/** The storage is read with the kubeconfig of a request that Kubernetes has just answered. */
+/** Storage is read with the kubeconfig of a request that Kubernetes has just responded to. */
 function openStorage(store: ClusterStore, { way, settings, showsHealth, readsStorage }: EngineOptions) {
   const storage = watchStorage(store, async (kubeconfig, limits) =>
     (await reader()).readStorage(kubeconfig, dialled(way, limits)),
@@ -172,7 +172,7 @@ function openStorage(store: ClusterStore, { way, settings, showsHealth, readsSto
   return { storage, readStorage, askReadyz };
 }
 
-/** @param isKept - the first one is reused, for a command that reads the cluster once */
+/** @param shouldCache - reuses the first kubeconfig, for a command that reads the cluster only once */
 function openKubeconfigs(survey: SurveyReader, store: ClusterStore, isKept: boolean): Engine['readKubeconfig'] {
   let kept: Result<string> | undefined;
   return async (signal) => {
@@ -182,33 +182,29 @@ function openKubeconfigs(survey: SurveyReader, store: ClusterStore, isKept: bool
   };
 }
 
-/** An API server that has lost etcd takes 2 s to say so. A snapshot also waits this long behind a firewall. In ms. */
+/** An API server that has lost etcd takes 2 s to report it. Behind a firewall, a snapshot waits for the full timeout. */
 const readyzMs = { usual: 8000, snapshot: 3000 };
 
 interface EngineOptions {
   readonly settings: Settings;
   readonly way: Transport;
-  /** Private; journals, locks and the audit log are kept there. */
+  /** Journals, locks and the audit log are saved in this private folder. */
   readonly stateFolder: string;
-  /** Settles the configuration again, for the same talosconfig and context. */
+  /** Resolves the settings again, for the same talosconfig and context. */
   readonly settleAgain: () => Promise<Settings>;
-  /** Awaited before Kubernetes is asked. */
+  /** This is awaited before any request to Kubernetes. */
   readonly beforeKubernetes: () => Promise<void>;
-  /** False for one snapshot: everything is read once only. */
+  /** This is false for a single snapshot, in which everything is read only once. */
   readonly keepUp: boolean;
-  /** The cluster's health is shown: storage is read, and with `keepUp` API servers are asked even if nothing suggests a problem. */
+  /** If true, storage is read, and with `keepUp` the API servers are checked even if nothing suggests a problem. */
   readonly showsHealth?: boolean;
-  /** Storage is read even without `showsHealth`. */
+  /** If true, storage is read even without `showsHealth`. */
   readonly readsStorage?: boolean;
-  /** What the nodes were called the last time. */
+  /** These are the names that the nodes had in the previous session. */
   readonly remembered?: RememberedNodes;
 }
 
-/**
- * Puts the engine together and starts reading at once.
- *
- * @throws Error without a talosconfig.
- */
+/** Assembles the engine and starts reading at once. Throws an Error if there is no talosconfig. */
 export function startEngine(options: EngineOptions): Engine {
   const { settings, way, stateFolder, settleAgain, keepUp } = options;
   const { talosconfig, endpoints, context } = settings;
@@ -300,9 +296,8 @@ export function startEngine(options: EngineOptions): Engine {
 }
 
 /**
- * Waits until everything was read, including nodes that only Kubernetes lists.
- *
- * @returns false if the deadline (ms from now) came first; the store then has partial data.
+ * Waits until everything has been read, including nodes that only Kubernetes lists.
+ * @returns false if the deadline (in ms from now) came first, in which case the store has partial data
  */
 export async function whenWhole(
   { store, kubernetesNodes }: Pick<Engine, 'store' | 'kubernetesNodes'>,
@@ -310,7 +305,7 @@ export async function whenWhole(
 ): Promise<boolean> {
   const until = performance.now() + deadlineMs;
   const settled = whenSettled(store, deadlineMs);
-  // Not after everything else, because Kubernetes may be reached through a machine that is off.
+  // Kubernetes is read early rather than last, because it may be reached through a machine that is off.
   const mayAskKubernetes = whenSettled(
     store,
     deadlineMs,

@@ -28,11 +28,7 @@ function isExecutable(file: string): boolean {
   }
 }
 
-/**
- * Whether the program can be started at all, looked up as execvp would.
- *
- * @returns where it was looked for, when it is nowhere; null when it is there.
- */
+/** Looks the program up as execvp would. Returns null if it can be started, or else the paths that were searched. */
 export function lookForProgram(file: string, searchPath: string | undefined): readonly string[] | null {
   if (file.includes('/')) return isExecutable(file) ? null : [file];
   const places = (searchPath ?? '')
@@ -42,51 +38,51 @@ export function lookForProgram(file: string, searchPath: string | undefined): re
   return places.some(isExecutable) ? null : places;
 }
 
-/** The other clusters of the same talosconfig. */
+/** Gives access to the other clusters in the same talosconfig. */
 export interface OtherContexts {
-  /** How this cluster would be reached; connects to nothing. @throws AppError if it cannot be opened */
+  /** Works out how to reach this cluster, without connecting. Throws an AppError if it cannot be opened. */
   look(context: string): Promise<{ readonly settings: Settings; readonly way: Transport }>;
-  /** Opens it, as at the start of the program. @throws AppError */
+  /** Opens the cluster in the same way as at startup. Throws an AppError on failure. */
   open(context: string): Promise<ClusterSetup>;
 }
 
-/** What is needed to ask anything: whom, and with which program. */
+/** Holds everything needed to make requests: which cluster to contact, and with which program. */
 export interface ClusterSetup {
-  /** With addresses in place of host names. */
+  /** Host names in these settings have been replaced with addresses. */
   readonly settings: Settings;
-  /** What the user has called these nodes, by address; empty if by their addresses. */
+  /** Maps each address to the name that the user gave for it. It is empty if the user gave only addresses. */
   readonly typedNames: ReadonlyMap<string, string>;
   readonly way: Transport;
-  /** talosctl on this machine. */
+  /** This is the local talosctl. */
   readonly program: Program;
-  /** Connects to the jump host, also before there is a cluster; null without one. @throws AppError */
+  /** Connects to the jump host, even before a cluster exists, or throws an AppError. It is null without a jump host. */
   readonly openLink: FoundByJump['openLink'];
-  /** The talosconfig that a new cluster is added to. */
+  /** A new cluster is added to this talosconfig. */
   readonly ownTalosconfig: string;
-  /** Settles the configuration again: the talosconfig has changed, but neither its place nor the context in use. */
+  /** Resolves the settings again after the talosconfig has changed, keeping its path and the context in use. */
   readonly settleAgain: () => Promise<Settings>;
-  /** To be awaited before Kubernetes is asked: the practice cluster's API starts only then. */
+  /** Await this before any request to Kubernetes, because the practice cluster's API only starts then. */
   readonly beforeKubernetes: () => Promise<void>;
-  /** How the practice cluster is broken and mended; null with a real one. */
+  /** This injects and repairs faults in the practice cluster. It is null for a real cluster. */
   readonly faults: Faults | null;
-  /** Where journals, locks, snapshots and reports are kept: a practice cluster has its own. */
+  /** Journals, locks, snapshots and reports are saved here. A practice cluster has its own folder. */
   readonly stateFolder: string;
-  /** What the console of a practice machine shows; null with real ones. */
+  /** Returns the fingerprint that a practice machine's console shows. This is null for real machines. */
   readonly practiceFingerprint: ((address: string) => string | null) | null;
-  /** The folder with the machine configurations of the practice cluster; null with a real one. */
+  /** This is the folder with the practice cluster's machine configurations, or null for a real cluster. */
   readonly practiceConfiguration: string | null;
-  /** The Image Factory of a practice cluster. */
+  /** This stands in for the Image Factory in a practice cluster. */
   readonly practiceFactory?: Download;
-  /** The same again, with what the talosconfig has now: it may name another cluster. */
+  /** Resolves the setup again from the talosconfig's current content, which may name another cluster. */
   readonly reopen: () => Promise<ClusterSetup>;
   readonly others: OtherContexts;
-  /** Ends the connection to the jump host before another context is opened. A practice cluster stays. */
+  /** Closes the connection to the jump host before another context is opened. A practice cluster is left in place. */
   readonly leave: () => void | Promise<void>;
-  /** Takes the practice cluster's folder away again, or ends the connection to the jump host. */
+  /** Deletes the practice cluster's folder, or closes the connection to the jump host. */
   readonly remove: () => void | Promise<void>;
 }
 
-/** What is not there, and where it was looked for. */
+/** Describes what is missing and where it was searched for. */
 export interface Missing extends Failure {
   readonly lookedFor: readonly TalosconfigSearch[];
 }
@@ -94,25 +90,24 @@ export interface Missing extends Failure {
 export const practiceHint = 'No cluster yet? `talos-tui --demo` starts a practice cluster.';
 
 /**
- * The configured cluster, or that practice cluster.
- *
+ * Sets up the configured cluster, or the practice cluster if `demo` is set.
  * @param handOver - lends the terminal to ssh while it connects to a jump host
- * @throws AppError for a mistake in the configuration, and for a jump host that refuses.
+ * @throws AppError if the configuration is invalid or the jump host refuses the connection
  */
 export async function find(wanted: ProgramOptions, demo: Demo | null, handOver: HandOver): Promise<ClusterSetup> {
   const places = userPlaces();
   const found =
     demo === null
       ? await findReal(wanted, places, handOver, null)
-      : // Its machines are not needed with a real cluster.
+      : // The simulator is imported lazily, because a real cluster does not need it.
         await (await import('./practice/find-practice.ts')).findPractice(wanted, demo, places);
-  // Commands also name keys of the live view.
+  // The output of CLI commands also mentions keys of the live view.
   setOwnKeys(found.settings.keys);
   if (demo !== null) nameInCommands(null);
   return found;
 }
 
-/** What looks names up is loaded only if a node has one. */
+/** The name resolver is only loaded if a node is given by name. */
 async function addressed(settings: Settings, way: Transport, places: Places): Promise<Addressed> {
   if (settings.nodes.every((node) => isAddress(hostOf(node)))) return { settings, typedNames: new Map() };
   const { withAddresses } = await import('./machine-names.ts');
@@ -120,7 +115,7 @@ async function addressed(settings: Settings, way: Transport, places: Places): Pr
   return withAddresses({ settings, way, remembered });
 }
 
-/** @param origin - what the program was started with, if another context is opened now */
+/** @param origin - the program's startup options, if another context is being opened now */
 async function findReal(
   wanted: ProgramOptions,
   places: Places,
@@ -136,13 +131,13 @@ async function findReal(
     settle,
     openLink,
   } = await findByJump({ ...places, flags, newTalosconfig }, handOver, isInstalled);
-  // With a jump host it may be the path of the talosctl there.
+  // In remote mode, `talosctlPath` may be a path on the jump host.
   const own = typed.jumpHost?.mode === 'remote' ? 'talosctl' : typed.talosctlPath;
   const program = { file: own, leadingArguments: [], environment: {} };
   const way = throughOmni(typed, byJump ?? wayHere(typed, program));
   nameInCommands({
     settings: typed,
-    // Only a talosconfig has one, and the first deployment starts without.
+    // This is a getter because only a talosconfig has an identity, and the first deployment starts without one.
     get identity() {
       return way.identity;
     },
@@ -178,7 +173,7 @@ async function findReal(
   };
 }
 
-/** Whether there is a talosconfig, and a talosctl that can be started; null when both are there. */
+/** Returns null if there is both a talosconfig and a talosctl that can be started. */
 export function whatIsMissing({ settings, way }: ClusterSetup): Missing | null {
   if (!settings.talosconfig) {
     const message = 'No talosconfig was found.';
@@ -188,7 +183,7 @@ export function whatIsMissing({ settings, way }: ClusterSetup): Missing | null {
   return missingProgram(way.file);
 }
 
-/** Where talosctl was looked for; null if it can be started. */
+/** Returns null if talosctl can be started, or else a failure that says where it was searched for. */
 export function missingProgram(file: string): Missing | null {
   const places = lookForProgram(file, process.env.PATH);
   if (!places) return null;
@@ -206,14 +201,13 @@ export function missingProgram(file: string): Missing | null {
   };
 }
 
-/** For the user to read, a line each. */
 export function missingLines({ message, hint, lookedFor }: Missing): readonly string[] {
   const places = lookedFor.map((looked) => `- ${lookedText(looked)}`);
   const lines = [message, 'Searched, in this order:', ...places, ...(hint === null ? [] : [hint])];
   return lines.map(sanitizeLine);
 }
 
-/** The warnings of the configuration, and what is worth knowing before the first answer comes. */
+/** Returns the configuration's warnings, and anything else worth knowing before the first response arrives. */
 export function warningsOf(settings: Settings, now: number): readonly string[] {
   const { warnings, certificateNotAfter, talosconfig } = settings;
   if (certificateNotAfter === null || certificateNotAfter > now) return warnings;

@@ -6,7 +6,7 @@ import { askedFirst } from '../state/opening.ts';
 import type { Answer, Call, Runner } from '../talosctl/runner.ts';
 import { startNodes, type Transport } from './way.ts';
 
-/** What an engine with these settings asks first (state/opening.ts). */
+/** Lists the first calls that an engine with these settings makes (state/opening.ts). */
 export function firstCalls(settings: Settings): readonly [Call, ...Call[]] {
   const { nodes } = startNodes(settings);
   const { machineStatus, services, members } = askedFirst(nodes);
@@ -17,7 +17,7 @@ export function firstCalls(settings: Settings): readonly [Call, ...Call[]] {
     endpoint: endpoints.for(asked[0] ?? ''),
     timeoutMs,
   });
-  // A node alone has its own time limit.
+  // A call to a single node has its own timeout.
   const limit = machineStatus.length === 1 ? settings.poll.probeTimeout : dialledMs;
   return [
     call(['get', 'machinestatus', '-o', 'json'], machineStatus, limit),
@@ -30,19 +30,18 @@ const keyOf = ({ command, nodes, endpoint, timeoutMs }: Call): string =>
   JSON.stringify([command, nodes, endpoint, timeoutMs]);
 
 export interface Started {
-  /** Whoever makes one of the calls for the first time gets its answer; any other call is made as usual. */
+  /** The first use of a prefetched call gets its response. Any other call runs as usual. */
   readonly runner: Runner;
-  /** That of the first call. */
+  /** This is the response to the first call. */
   readonly firstAnswer: Promise<Answer>;
 }
 
-/** Starts these calls now. */
 export function startCalls(runner: Runner, calls: readonly [Call, ...Call[]]): Started {
   const started = new Map<string, { readonly answer: Promise<Answer>; readonly abort: AbortController }>();
   const answers = calls.map((call) => {
     const abort = new AbortController();
     const answer = runner.run({ ...call, signal: abort.signal });
-    // A call that is refused is refused again when it is made.
+    // A rejected call is forgotten, because it will be rejected again when it is really made.
     answer.catch(() => started.delete(keyOf(call)));
     started.set(keyOf(call), { answer, abort });
     return answer;
@@ -62,18 +61,18 @@ export function startCalls(runner: Runner, calls: readonly [Call, ...Call[]]): S
   return { runner: taking, firstAnswer: answers[0] as Promise<Answer> };
 }
 
-/** The way for one engine, and what the machines say of themselves. */
+/** Holds the transport for one engine, and the pending machine status response. */
 export interface FirstAsked {
   readonly way: Transport;
   readonly machineStatus: Promise<Answer>;
 }
 
-/** Has talosctl work on the first questions while the rest of the program is loaded, which takes longer. */
+/** Starts the first talosctl calls while the rest of the program loads, which takes longer. */
 export async function askFirst(way: Transport, settings: Settings): Promise<FirstAsked> {
   const calls = firstCalls(settings);
   const { runner, firstAnswer } = startCalls(way.open(settings.talosctlPath), calls);
   let first: Runner | null = runner;
-  // Each starts in a turn of its own.
+  // Each call starts in its own turn of the event loop.
   for (const _ of calls) await setImmediate();
   const once: Transport = {
     ...way,

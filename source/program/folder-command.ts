@@ -6,16 +6,16 @@ import { isCommandTrusted, trustCommand } from '../config/trust.ts';
 import { AppError } from '../text/errors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 
-/** The command that prints machine configurations, and where it would be run. */
+/** Holds the command that prints machine configurations, and the folder in which it would run. */
 export interface FolderCommand {
   readonly folder: string;
   readonly command: readonly string[];
   readonly isTrusted: boolean;
-  /** Allows it there. @throws AppError when that cannot be noted */
+  /** Allows the command in this folder. Throws an AppError if that cannot be saved. */
   trust(): Promise<void>;
 }
 
-/** @throws AppError `configuration` if neither config.json nor the folder names one, or the folder is missing */
+/** @throws AppError `configuration` if neither config.json nor the folder names a command, or the folder is missing */
 export async function findFolderCommand(flags: Flags): Promise<FolderCommand> {
   const places = userPlaces();
   const { config, warnings } = await loadConfig(places, flags.config);

@@ -4,7 +4,7 @@ import { readChanges } from '../state/audit.ts';
 import type { ClusterState } from '../state/cluster.ts';
 import type { ClusterSetup } from './find.ts';
 
-/** What this program has changed in the cluster, oldest first. `placeChanges` finds the machines of today in it. */
+/** Reads the changes that talos-tui made to the cluster, oldest first. `placeChanges` maps them to current machines. */
 export function readHistory(
   { stateFolder, settings }: Pick<ClusterSetup, 'stateFolder' | 'settings'>,
   { clusterName }: Pick<ClusterState, 'clusterName'>,

@@ -5,20 +5,20 @@ import type { Flags } from '../config/settings.ts';
 import { hash } from '../domain/hash.ts';
 import { type KeptNodes, parseRemembered, type RememberedNodes } from './remembered.ts';
 
-/** What the last start with the same command line, in the same place, has asked first, and what it showed. */
+/** Records the first request and the nodes of the last start with the same flags and working directory. */
 export interface LastStart {
   readonly context: string;
   readonly nodes: readonly string[];
   readonly remembered: RememberedNodes;
-  /** The first talosctl: it asks how the machines are. */
+  /** `file` and `args` are the first talosctl call, which reads the machines' status. */
   readonly file: string;
   readonly args: readonly string[];
 }
 
-/** Each file that decides about the settings, as it was. */
+/** Lists each file that affects the settings, with its stamp at the time. */
 type Sources = readonly (readonly [path: string, state: string])[];
 
-/** The same as it is kept in a file. */
+/** This is the form in which a `LastStart` is saved to disk. */
 export interface KeptStart extends Omit<LastStart, 'remembered'> {
   readonly format: 1;
   readonly names: KeptNodes;
@@ -26,10 +26,10 @@ export interface KeptStart extends Omit<LastStart, 'remembered'> {
   readonly sources: Sources;
 }
 
-/** So many files at most: another start with the same number takes the place of the one before. */
+/** A start whose key hashes to the same file replaces the earlier one. */
 const places = 64;
 const mostBytes = 200_000;
-/** What decides, with the flags, which configuration is read. */
+/** Together with the flags, these variables decide which configuration is read. */
 const variables = ['TALOS_TUI_CONFIG', 'TALOSCONFIG', 'TALOS_HOME', 'XDG_CONFIG_HOME', 'PATH'] as const;
 
 export function startKey(at: Places, flags: Flags): string {
@@ -40,7 +40,7 @@ export function startKey(at: Places, flags: Flags): string {
 export const fileOf = (at: Places, key: string): string =>
   path.join(stateFolder(at), 'starts', `${hash(key) % places}.json`);
 
-/** Another one if the file has changed. */
+/** Returns a string that changes whenever the file does. */
 export function startStampOf(file: string): string {
   const found = statSync(file, { throwIfNoEntry: false });
   return found ? [found.mtimeMs, found.size, found.ino].join(' ') : 'missing';
@@ -49,7 +49,7 @@ export function startStampOf(file: string): string {
 const isText = (value: unknown): value is string => typeof value === 'string';
 const areTexts = (value: unknown): value is readonly string[] => Array.isArray(value) && value.every(isText);
 
-/** Null if there was none, or if its configuration has changed since. */
+/** Returns null if no such start was saved, or if its configuration has changed since. */
 export function readLastStart(at: Places, flags: Flags): LastStart | null {
   try {
     const key = startKey(at, flags);

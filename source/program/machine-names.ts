@@ -13,24 +13,23 @@ import { isCalled, nearestName, nodeNamesText, onlyNode } from './node-names.ts'
 import type { RememberedNodes } from './remembered.ts';
 import { dialled, type Transport } from './way.ts';
 
-/** Another endpoint is asked, too, after this long without an answer. In ms. */
+/** The next endpoint is tried in parallel after this long without a response. */
 const nextMs = 700;
-/** Names are looked up before anything else is read, so nothing may take longer. In ms. */
+/** This is short because names are resolved before anything else is read. */
 const longestMs = 5000;
 const longestLookupMs = 1000;
-/** Of the nodes that are known, so many are asked. */
 const mostKnown = 3;
 
 export interface NameSources {
   readonly settings: Settings;
   readonly way: Transport;
-  /** What the machines were called the last time. */
+  /** These are the machines' names from the last start. */
   readonly remembered: RememberedNodes;
 }
 
 /**
- * Whom to ask through which endpoint. An endpoint may be a tunnel or a load balancer, which no machine can reach as a node:
- * then a known node is asked.
+ * An endpoint may be a tunnel or load balancer, which cannot be addressed as a node. Known nodes are therefore queried
+ * through it too.
  */
 function tellersOf({ settings, remembered }: NameSources): readonly (readonly [string, string])[] {
   const { endpoints, nodes, talosconfig } = settings;
@@ -42,7 +41,7 @@ function tellersOf({ settings, remembered }: NameSources): readonly (readonly [s
   return endpoints.some(isNode) ? [...direct, ...through] : [...through, ...direct];
 }
 
-/** As the first of them tells it that answers: every control plane has the same lists. */
+/** Returns the first response, because every control plane has the same lists. */
 async function ask<T>(sources: NameSources, read: (node: string, via: Via) => Promise<Reading<T>>): Promise<T | null> {
   const done = new AbortController();
   const answers = tellersOf(sources).map(async ([endpoint, node], index) => {
@@ -67,7 +66,7 @@ async function readKubernetes(client: Client, sources: NameSources): Promise<rea
   return listMachines(kubeconfig, dialled(way, limits)).catch(() => null);
 }
 
-/** Of a name that this machine's DNS knows, as a machine need not have the host name that DNS has for it. */
+/** A machine's name in this computer's DNS may differ from its own host name. */
 async function lookUp(name: string): Promise<string | null> {
   const answer = lookup(hostOf(name)).catch(() => null);
   return (await Promise.race([answer, pause(longestLookupMs)]))?.address ?? null;
@@ -83,7 +82,7 @@ function machinesOf(lists: Lists, { endpoints }: Settings): readonly NodeRecord[
   return ids.flatMap((id) => byId[id] ?? []);
 }
 
-/** The machine may be off, and in no list any more. Its old address may be another machine's by now. */
+/** A machine that is off may be in no list. Its old address is used only if no other machine has it now. */
 function rememberedAddress(name: string, remembered: RememberedNodes, machines: readonly NodeRecord[]): string | null {
   const called = Object.entries(remembered)
     .map(([address, one]) => ({ ...newNode(address, []), announced: { ...one, addresses: [] } }))
@@ -94,17 +93,16 @@ function rememberedAddress(name: string, remembered: RememberedNodes, machines: 
 }
 
 export interface FoundMachines {
-  /** By name, as typed. An address is its own. */
+  /** The keys are the names as typed. An address maps to itself. */
   readonly addresses: ReadonlyMap<string, string>;
-  /** What the cluster lists; none if its lists were not needed, or could not be read. */
+  /** This is empty if the cluster's node lists were not needed or could not be read. */
   readonly machines: readonly NodeRecord[];
 }
 
 /**
- * The addresses of the machines that are meant by these names: talosctl would have them looked up by the machine that it
- * connects to, which often has no DNS server that knows them.
- *
- * @throws AppError `configuration` for a name that several machines have.
+ * Resolves machine names to addresses. talosctl would leave that to the endpoint, which often has no DNS server that
+ * knows them.
+ * @throws AppError `configuration` if several machines share a name
  */
 export async function findMachines(names: readonly string[], sources: NameSources): Promise<FoundMachines> {
   const { settings, way, remembered } = sources;
@@ -150,11 +148,11 @@ export async function findMachines(names: readonly string[], sources: NameSource
 
 export interface Addressed {
   readonly settings: Settings;
-  /** What the user has called these nodes, by address. */
+  /** Maps each node's address to the name that the user typed for it. */
   readonly typedNames: ReadonlyMap<string, string>;
 }
 
-/** The settings with addresses in place of host names. A name that nobody knows stays: talosctl says what is wrong. */
+/** Replaces host names in the settings with addresses. Unknown names stay, so that talosctl reports them. */
 export async function withAddresses(sources: NameSources): Promise<Addressed> {
   const { settings } = sources;
   const { addresses, machines } = await findMachines(settings.nodes, sources);

@@ -8,11 +8,11 @@ import type { ClusterSetup } from './find.ts';
 type Setup = Pick<ClusterSetup, 'stateFolder' | 'settings'>;
 type Cluster = Pick<ClusterState, 'clusterKey' | 'context'>;
 
-/** Without a CA, as with Omni, only its context tells a cluster from others. */
+/** A cluster without a CA, as with Omni, can be identified only by its context. */
 const mutedFile = ({ stateFolder }: Setup, { clusterKey, context }: Cluster): string =>
   path.join(stateFolder, 'muted', `${clusterKey ?? `context-${hash(context).toString(16)}`}.json`);
 
-/** The IDs of the findings that were muted on the screen. A file that is missing or damaged mutes nothing. */
+/** Returns the IDs of the findings muted on the screen. A missing or damaged file mutes nothing. */
 export function readMutedIds(setup: Setup, cluster: Cluster): readonly string[] {
   try {
     const { findings } = JSON.parse(readFileSync(mutedFile(setup, cluster), 'utf8'));
@@ -22,14 +22,14 @@ export function readMutedIds(setup: Setup, cluster: Cluster): readonly string[] 
   }
 }
 
-/** @throws what the file system says */
+/** @throws any file system error */
 export async function writeMutedIds(setup: Setup, cluster: Cluster, findings: readonly string[]): Promise<void> {
   const file = mutedFile(setup, cluster);
   await makePrivateFolder(path.dirname(file));
   await replaceFile(file, (opened) => opened.writeFile(`${JSON.stringify({ findings })}\n`));
 }
 
-/** The names from config.json, and the IDs of single findings. */
+/** Returns the names muted in config.json and the IDs of individually muted findings. */
 export const readMuted = (setup: Setup, cluster: Cluster): readonly string[] => [
   ...setup.settings.doctor.muted,
   ...readMutedIds(setup, cluster),

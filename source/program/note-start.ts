@@ -11,11 +11,11 @@ import { startNodes, type Transport } from './way.ts';
 
 export interface NotedStart {
   readonly file: string;
-  /** All but the names, which are not known yet. */
+  /** The node names are left out because they are not known yet. */
   readonly kept: Omit<KeptStart, 'names'>;
 }
 
-/** What the next start with these flags can do before it has read its configuration; null with a jump host or Omni. */
+/** The entry lets the next start work before it reads its configuration. It is null with a jump host or Omni. */
 export function describeStart(at: Places, flags: Flags, settings: Settings, way: Transport): NotedStart | null {
   const { context, talosconfig, configFile } = settings;
   if (!talosconfig || context === null || way.link !== null || talosconfig.isOmni) return null;
@@ -40,7 +40,7 @@ export function describeStart(at: Places, flags: Flags, settings: Settings, way:
   return { file: fileOf(at, key), kept };
 }
 
-/** @param kept - the names of the whole cluster; only those that are shown first are needed */
+/** Saves only the names of the nodes that are shown first, out of those of the whole cluster. */
 export function noteStart({ file, kept }: NotedStart, { at, nodes }: KeptNodes): Promise<void> {
   const names = { at, nodes: nodes.filter(([address]) => kept.nodes.includes(address)) };
   return keepForNextStart(file, { ...kept, names });

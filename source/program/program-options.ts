@@ -1,51 +1,50 @@
 import type { Flags } from '../config/settings.ts';
 import type { Order } from '../domain/preflight/plan.ts';
 
-/** The practice clusters. */
+/** These are the names of the built-in practice clusters. */
 export const demoNames = ['homelab', 'storage', 'fleet', 'aged', 'bare', '1.14'] as const;
 
 type DemoName = (typeof demoNames)[number];
 
-/** A practice cluster by its name, or one with the nodes of a snapshot: a file that `--json` has printed. */
+/** Selects a built-in practice cluster, or one built from a snapshot file that `--json` printed. */
 export type Demo = DemoName | { readonly snapshot: string };
 
-/** The options that every command has, as typed. */
+/** These options are common to all commands, and hold the values as typed. */
 export interface ProgramOptions {
   readonly flags: Flags;
-  /** The most paints of new data a second. */
+  /** New data is painted at most this many times a second. */
   readonly framesPerSecond: number;
-  /** One snapshot instead of the screen; `json` implies it. */
+  /** Prints one snapshot instead of opening the screen. `json` implies this. */
   readonly once: boolean;
   readonly json: boolean;
-  /** The practice cluster instead of a real one; null without. */
+  /** Selects a practice cluster. This is null for a real cluster. */
   readonly demo: Demo | null;
-  /** Faults of the practice cluster, as typed. */
+  /** These are the faults to inject into the practice cluster, as typed. */
   readonly faults: readonly string[];
   readonly debug: boolean;
   /** The command creates the talosconfig if it is missing. */
   readonly createsTalosconfig?: true;
 }
 
-/** Which upgrade is wanted, as typed. Nodes are names or addresses. */
+/** Holds the upgrade options as typed. Nodes are given by name or address. */
 export interface WantedUpgrade {
-  /** A version, or a minor for its latest patch. */
+  /** This is a full version, or a minor version that stands for its latest patch. */
   readonly to: string | null;
   readonly image: string | null;
-  /** Those that are upgraded. None: all. */
+  /** Lists the nodes to upgrade. An empty list means all nodes. */
   readonly nodes: readonly string[];
   readonly leaveOut: readonly string[];
   readonly canary: string | null;
-  /** Null: as configured. */
+  /** If this is null, the configured order is used. */
   readonly order: Order | null;
 }
 
-/** Machines to deploy. */
 export interface WantedDeployment {
-  /** Their addresses. */
+  /** Lists the addresses of the machines to deploy. */
   readonly deploy: readonly string[];
-  /** The first one replaces a control plane that is dead. */
+  /** If true, the first machine replaces a dead control plane. */
   readonly replacesControlPlane?: boolean;
 }
 
-/** What the screen opens with, if it is not the live view: the upgrade wizard, or a deployment. */
+/** The screen can open on the upgrade wizard or a deployment instead of the live view. */
 export type FirstPage = { readonly upgrade: WantedUpgrade } | WantedDeployment;

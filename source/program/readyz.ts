@@ -1,7 +1,7 @@
 import type { ServerAskerOptions } from '../state/health/ask-servers.ts';
 import { dialled, type Transport } from './way.ts';
 
-/** Asks one API server whether it serves, through the jump host if there is one. TLS and HTTP are loaded only then. */
+/** Checks whether one API server is ready, through the jump host if any. TLS and HTTP load on first use. */
 export const readyzThrough =
   (way: Transport): ServerAskerOptions['askReadyz'] =>
   async (kubeconfig, server, limits) =>

@@ -7,22 +7,22 @@ import { type KeptNodes, parseRemembered, type RememberedNodes } from './remembe
 
 const mostBytes = 200_000;
 
-/** Each cluster has a file of its own; another one under the same name has other endpoints. */
+/** Each cluster has its own file. Clusters with the same context name are told apart by their endpoints. */
 function fileOf(stateFolder: string, { context, endpoints }: Pick<Settings, 'context' | 'endpoints'>): string {
   const cluster = createHash('sha256').update(JSON.stringify([context, ...endpoints]));
   return path.join(stateFolder, 'names', `${cluster.digest('hex').slice(0, 16)}.json`);
 }
 
-/** What the live view of a cluster has again at the next start. */
+/** The live view restores this state at the next start. */
 export interface RememberedCluster {
   readonly nodes: RememberedNodes;
-  /** Sort order, filter and the like, unchecked: the screen knows what it can use. */
+  /** Holds the sort order, filter and similar settings. The screen validates them. */
   readonly view: Readonly<Record<string, unknown>>;
 }
 
 const nothing: RememberedCluster = { nodes: {}, view: {} };
 
-/** A file that is missing, broken or not ours says nothing. */
+/** A missing, damaged or foreign file is treated as empty. */
 export function readRemembered(stateFolder: string, settings: Settings): RememberedCluster {
   try {
     const file = fileOf(stateFolder, settings);
@@ -34,17 +34,17 @@ export function readRemembered(stateFolder: string, settings: Settings): Remembe
   }
 }
 
-/** Writes a file that only helps the next start: a home that cannot be written is no error. */
+/** The file only helps the next start, so a failure to write it is not an error. */
 export async function keepForNextStart(file: string, kept: object): Promise<void> {
   try {
     await makePrivateFolder(path.dirname(file));
     await replaceFile(file, (opened) => opened.writeFile(JSON.stringify(kept)));
   } catch {
-    // A full disk, or a home that is read-only.
+    // The disk may be full, or the home directory read-only.
   }
 }
 
-/** @param now.before - the names at the start; they stay if no node has told its name since */
+/** @param now.before - the names loaded at startup, which are saved again if no node has reported its name */
 export function writeRemembered(
   stateFolder: string,
   settings: Settings,

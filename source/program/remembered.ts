@@ -2,12 +2,12 @@ import { hostnameOf, type Remembered, type Role, roleOfNode } from '../domain/no
 import type { ClusterState } from '../state/cluster.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 
-/** What the nodes of a cluster were called the last time, by address. Never how they were. */
+/** Holds the nodes' names from the last start, by address. Their status is never remembered. */
 export type RememberedNodes = Readonly<Record<string, Remembered>>;
 
-/** The same as it is kept in a file. */
+/** This is the form in which `RememberedNodes` is saved to disk. */
 export interface KeptNodes {
-  /** In ms since the epoch. */
+  /** This is in ms since the epoch. */
   readonly at: number;
   readonly nodes: readonly (readonly [address: string, hostname: string, role: Role | null])[];
 }
@@ -24,7 +24,7 @@ function readEntry(entry: unknown, at: number): readonly [string, Remembered] | 
   return name === '' ? null : [address, { hostname: name, role: role as Role | null, at }];
 }
 
-/** @param kept - from a file: what is broken or not ours says nothing */
+/** The input comes from a file, so anything damaged or unrecognised is ignored. */
 export function parseRemembered(kept: unknown): RememberedNodes {
   const { at, nodes } = (kept ?? {}) as Readonly<Record<string, unknown>>;
   if (typeof at !== 'number' || !(at <= Date.now()) || !Array.isArray(nodes)) return {};
@@ -32,7 +32,6 @@ export function parseRemembered(kept: unknown): RememberedNodes {
   return Object.fromEntries(entries.filter((entry) => entry !== null));
 }
 
-/** What there is to keep of this cluster. */
 export function toKeep({ nodes: { ids, byId } }: ClusterState, now: number): KeptNodes {
   const nodes = ids.slice(0, mostNodes).flatMap((id) => {
     const node = byId[id];

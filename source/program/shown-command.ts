@@ -11,13 +11,13 @@ import { buildArguments, type Identity } from '../talosctl/commands.ts';
 type Words = readonly string[];
 type Flag = readonly [name: string, value: string | null | undefined];
 
-/** Appends the flags that have a value and are not there yet. */
+/** Appends the flags that have a value and are not already present. */
 const withFlags = (words: Words, flags: readonly Flag[]): Words => [
   ...words,
   ...flags.flatMap(([name, value]) => (value && !words.includes(name) ? [name, value] : [])),
 ];
 
-/** What another talos-tui needs to open the same cluster. */
+/** Another talos-tui process needs these flags to open the same cluster. */
 let ownFlags: readonly Flag[] = [];
 
 /** `trust --folder` may have no value, so that flag stays last. */
@@ -30,20 +30,20 @@ function talosTui(words: Words): string {
 const kubectlIn = (context: string, words: Words): string =>
   quoteForShell(['kubectl', ...withFlags(words, [['--context', context]])]);
 
-/** The copy on a jump host is deleted when the program ends. */
+/** Prefers the original file, because the copy on a jump host is deleted when the program exits. */
 const lastingTalosconfig = ({ talosconfig, jump }: Identity): string => jump?.sentFrom ?? talosconfig;
 
-/** talos-tui finds a talosconfig on the jump host through config.json; its flag names a file here. */
+/** Returns null for a talosconfig on the jump host, which only config.json can name; the flag takes local files. */
 const talosconfigHere = (identity: Identity): string | null =>
   identity.jump?.mode === 'remote' && identity.jump.sentFrom === undefined ? null : lastingTalosconfig(identity);
 
 const socksPort = 1080;
 
-/** The line that runs a talosctl command from this machine, also if the cluster is behind a jump host. */
+/** Returns a line that runs talosctl from this machine, even if the cluster is behind a jump host. */
 function talosctlFromHere([program = '', ...words]: Words, { jump }: Identity): string {
   const here = quoteForShell([program, ...words]);
   if (!jump) return here;
-  // These read or edit the talosconfig itself.
+  // These subcommands read or edit the talosconfig itself.
   const isOfFile = words[0] === 'config' && words[1] !== 'new';
   if (jump.mode === 'forward') {
     // The tunnel closes after a minute, or once talosctl has finished with it.
@@ -51,7 +51,7 @@ function talosctlFromHere([program = '', ...words]: Words, { jump }: Identity): 
     return isOfFile ? here : `${tunnel}; HTTPS_PROXY=socks5://127.0.0.1:${socksPort} ${here}`;
   }
   const { ssh, sentFrom } = jump;
-  // The shell there expands "~/" only outside of quotes.
+  // The remote shell expands "~/" only outside quotes.
   const there = (args: Words): string =>
     program.startsWith('~/') ? `~/${quoteForShell([program.slice(2), ...args])}` : quoteForShell([program, ...args]);
   if (sentFrom === undefined) return quoteForShell(['ssh', ...ssh, there(words)]);
@@ -62,7 +62,7 @@ function talosctlFromHere([program = '', ...words]: Words, { jump }: Identity): 
   return `${quoteForShell(['ssh', ...ssh, script])} < ${quoteForShell([sentFrom])}`;
 }
 
-/** The words of a planned command, the program first. */
+/** The first word is the program. */
 export function shownWords(
   { program, command, endpoint, node }: PlannedCommand,
   identity: Identity,
@@ -79,13 +79,13 @@ export function shownWords(
   return [program, ...buildArguments(command, { endpoint, nodes: [node] }, lasting)];
 }
 
-/** A planned command as a line for a shell. It also works after the program has ended. */
+/** Returns a shell command line that still works after this program has exited. */
 export function shownCommand(command: PlannedCommand, identity: Identity): string {
   const words = shownWords(command, identity);
   return command.program === ownProgram ? quoteForShell(words) : talosctlFromHere(words, identity);
 }
 
-/** The file that talosctl uses without a flag. */
+/** Returns the file that talosctl uses when no flag is given. */
 function usualTalosconfig(places: Places): string {
   const named = variable(places, 'TALOSCONFIG');
   return named ? expandPath(named, places.workingDirectory, places.homeDirectory) : ownTalosconfig(places);
@@ -105,9 +105,8 @@ const ownFiles = ({ flags, settings }: NamedCluster): readonly Flag[] => [
 ];
 
 /**
- * Makes the commands in all advice name this cluster, with only the flags that they need.
- *
- * @param cluster - null if there is none that another program could reach, e.g. a practice cluster
+ * Makes every suggested command target this cluster, with only the flags that it needs.
+ * @param cluster - null if no other program could reach it, as with a practice cluster
  */
 export function nameInCommands(cluster: NamedCluster | null): void {
   if (!cluster?.settings.talosconfig) {
@@ -115,7 +114,7 @@ export function nameInCommands(cluster: NamedCluster | null): void {
     setCommandLines({
       talosTui,
       talosctl: (words) => quoteForShell(['talosctl', ...words]),
-      // Without a context, a command from a practice cluster would change a real one.
+      // Without a context, a command copied from a practice cluster would change a real one.
       kubectl: (words) => kubectlIn(cluster === null ? 'practice' : 'CONTEXT', words),
     });
     return;
@@ -137,7 +136,7 @@ export function nameInCommands(cluster: NamedCluster | null): void {
     ...ownFiles(cluster),
   ];
   const ofTalosctl: readonly Flag[] = [['--talosconfig', isUsual && !isRemote ? null : file], context, endpoints];
-  // The addresses behind a jump host may belong to other machines here.
+  // An address behind a jump host may belong to a different machine on the local network.
   const addresses = identity.jump ? [] : [...listed, ...nodes];
   let ofKubectl: string | undefined;
   setCommandLines({

@@ -29,10 +29,10 @@ import { openPodReports } from './tabs/pod-reports.ts';
 import { openTimeline } from './timeline/timeline.ts';
 import type { OpenUpgrade } from './upgrade/upgrade.ts';
 
-/** In these, a node has another configuration than before. */
+/** In these conditions, a node's configuration differs from what it was before. */
 const changed: readonly Condition[] = ['configured', 'staged', 'on trial', 'reverted'];
 
-/** How many nodes have got a configuration, by address and condition. */
+/** Returns a string that changes whenever a run changes a node's configuration. */
 function changesOf(view: RunView): string {
   if (view.kind !== 'ours' || view.run.state.plan.task.kind !== 'apply') return '';
   const { plan, nodes } = view.run.state;
@@ -41,11 +41,7 @@ function changesOf(view: RunView): string {
     .join();
 }
 
-/**
- * Compares the nodes with the folder again when a run has given one of them a configuration: nothing else tells.
- *
- * @returns ends that
- */
+/** Calls `compare` whenever a run changes a node's configuration, as nothing else signals that. Returns a stop function. */
 export function compareAfterApply(
   { getState, subscribe }: Pick<RunSource, 'getState' | 'subscribe'>,
   compare: () => void,
@@ -58,7 +54,7 @@ export function compareAfterApply(
   });
 }
 
-/** What the tabs of the node screen show; it ends with the engine at the latest. */
+/** Provides the data for the tabs of the node screen. It stops with the engine at the latest. */
 function openTabs(engine: Engine, found: ClusterSetup): TabsSource {
   const { store: cluster, feed: channel, client, beforeStop } = engine;
   const { settings } = found;
@@ -88,10 +84,10 @@ function openTabs(engine: Engine, found: ClusterSetup): TabsSource {
   };
 }
 
-/** Jobs may save snapshots while the live view is open. */
+/** Scheduled jobs may save snapshots while the live view is open. */
 const lookEveryMs = 60_000;
 
-/** Drawing never waits for a disk, which may be far away: it gets what was read last. */
+/** Rendering gets the last value read, so that it never waits for a slow or remote disk. */
 function readNewest({ store }: Pick<Engine, 'store'>, snapshots: Pick<Snapshots, 'newest'>) {
   let newest: NewestBackup | null | undefined;
   let lookedAt = 0;
@@ -101,7 +97,7 @@ function readNewest({ store }: Pick<Engine, 'store'>, snapshots: Pick<Snapshots,
       newest = found;
     });
   };
-  // They are found by the name of the cluster.
+  // Snapshots are found by cluster name, so the first check waits for that name.
   const stop = store.subscribe(({ clusterName }) => {
     if (clusterName.status === 'loading') return;
     stop();
@@ -116,7 +112,7 @@ function readNewest({ store }: Pick<Engine, 'store'>, snapshots: Pick<Snapshots,
   };
 }
 
-/** Snapshots of etcd and support bundles, written to files of this machine, and the tasks that save or restore snapshots. */
+/** Provides the sources that write local files, such as snapshots and support bundles, and the recovery tasks. */
 function openFiles(
   engine: Engine,
   found: ClusterSetup,
@@ -141,7 +137,7 @@ function openFiles(
   };
 }
 
-/** Why a node is busy: a run is working on it. */
+/** A node is busy while a run is working on it. */
 function whyBusy({ upgrade }: OpenUpgrade, address: string): string | null {
   const view = upgrade.run.getState();
   if (view.kind !== 'ours' || view.run.state.phase !== 'working') return null;
@@ -152,7 +148,7 @@ function whyBusy({ upgrade }: OpenUpgrade, address: string): string | null {
     : null;
 }
 
-/** What the daily commands work with. @param onContext - opens another cluster in place of this one */
+/** @param onContext - opens another cluster in place of this one */
 export function openEveryday(
   engine: Engine,
   found: ClusterSetup,
@@ -192,7 +188,7 @@ export function openEveryday(
     manifests: createManifestsSource(async (guide) => {
       const { offerManifests } = await import('./upgrade-k8s/manifests.ts');
       const end = await offerManifests({ engine, found, upgrade: opened.upgrade, guide }, 'Kubernetes');
-      // The nodes have a new image of kube-proxy, and the folder may not.
+      // The nodes now have a new kube-proxy image, which the folder may lack.
       if (end === 'updated') reader.again();
       return end;
     }, Date.now),

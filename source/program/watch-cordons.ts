@@ -6,10 +6,8 @@ import type { RunDriver } from '../state/run/runner.ts';
 import type { Engine } from './engine.ts';
 
 /**
- * Keeps in the survey which cordons are left from runs of ours, until they are seen to be gone: whoever cordons the node after that
- * means it.
- *
- * @returns ends it
+ * Tracks in the survey the cordons that our runs left behind. Once one is seen to be lifted, a later cordon of that
+ * node counts as deliberate. Returns a stop function.
  */
 export function watchCordons(
   { store, surveyStore }: Pick<Engine, 'store' | 'surveyStore'>,
@@ -22,7 +20,7 @@ export function watchCordons(
       survey.ownCordons.join() === addresses.join() ? survey : { ...survey, ownCordons: addresses },
     );
 
-  /** A run that continues cordons and uncordons by itself. */
+  /** An active run cordons and uncordons nodes by itself. */
   function isAtWork(): boolean {
     const view = runner.getState();
     return view.kind === 'looking' || (view.kind !== 'none' && !('run' in view && view.run?.report));
@@ -46,9 +44,9 @@ export function watchCordons(
     try {
       noteOwnCordons(stateFolder, id, Object.fromEntries(lifted.map((address) => [address, false])));
     } catch {
-      // It is tried again by the next program.
+      // The next talos-tui process tries again.
     }
-    // What Kubernetes has listed before would make it an administrator's cordon now.
+    // The older Kubernetes reading is updated too, or its cordon would now look like an administrator's.
     updateSurvey(surveyStore, (survey) => ({
       ...survey,
       ownCordons: known.filter((address) => !lifted.includes(address)),

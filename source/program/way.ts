@@ -11,47 +11,42 @@ import { fileArgument } from '../talosctl/private-file.ts';
 import { createProcessRunner } from '../talosctl/process-runner.ts';
 import type { Runner, Target } from '../talosctl/runner.ts';
 
-/** The way to the cluster: talosctl on this machine, on a jump host, or through one. */
+/** Defines how the cluster is reached: by talosctl on this machine, on a jump host, or through one. */
 export interface Transport {
-  /** What is started on this machine; it may not be there. */
+  /** This is the program that is started on this machine. It may not be installed. */
   readonly file: string;
-  /** @throws Error without a talosconfig: look for that first. So do `open` and `step`. */
+  /** @throws Error if there is no talosconfig, so check that first; `open` and `step` throw it too */
   readonly identity: Identity;
-  /** Starts this talosctl: the configured one, or that of a minor. @param path - where it runs */
+  /** Creates a runner for the talosctl at `path`, which is a path on the machine where talosctl runs. */
   open(path: string): Runner;
-  /** What the supervisor of a step starts. @throws AppError for a command that must not be run */
+  /** Returns the command for a step's supervisor to start. @throws AppError for a forbidden command */
   step(path: string, command: readonly string[], target: Target): StepCommand;
-  /** How the Kubernetes API is reached; null: directly. */
+  /** Connects to the Kubernetes API. If this is null, the connection is direct. */
   readonly dial: Dial | null;
-  /** The connection to the jump host; null without one. */
+  /** This is the connection to the jump host, or null if there is none. */
   readonly link: SshLink | null;
   /** A practice cluster's names and addresses mean nothing in the real network. */
   readonly isPractice?: true;
 }
 
-/** @throws Error without a talosconfig: look for that first. */
+/** @throws Error if there is no talosconfig, so check that first */
 export function talosIdentityOf({ talosconfig, context }: Settings): Identity {
   if (!talosconfig || context === null) throw new Error('no talosconfig');
   return { talosconfig: talosconfig.path, context };
 }
 
-/** What every talosctl for this cluster has in its environment. */
 export const environmentOf = ({ talosconfig }: Settings): Program['environment'] =>
   talosconfig?.isOmni ? withoutBrowser : {};
 
-/** With a context of Omni, calls wait for one sign-in. */
+/** With an Omni context, all calls wait for a single sign-in. */
 export const throughOmni = ({ talosconfig }: Settings, way: Transport): Transport =>
   talosconfig?.isOmni ? { ...way, open: (path) => omniRunner(way.open(path)) } : way;
 
-/** Whether the step reads a file that has no name. */
+/** Sets `hasInput` if the step reads an unnamed file. */
 export const stepInputOf = (command: readonly string[]): Pick<StepCommand, 'hasInput'> =>
   command.includes(fileArgument) ? { hasInput: true } : {};
 
-/**
- * talosctl on this machine.
- *
- * @param program - what is started for the configured talosctl: a practice cluster has a stand-in
- */
+/** @param program - is started for the configured talosctl; for a practice cluster it is the simulator */
 export function wayHere(settings: Settings, program: Program): Transport {
   const programAt = (path: string): Program => {
     const own = path === settings.talosctlPath ? program : { file: path, leadingArguments: [], environment: {} };
@@ -78,12 +73,12 @@ export function wayHere(settings: Settings, program: Program): Transport {
   };
 }
 
-/** Limits of a question to the Kubernetes API, with the way to it. */
+/** Adds the transport's `dial` function to the limits of a Kubernetes API request. */
 export function dialled<L extends object>({ dial }: Transport, limits: L): L & { readonly dial?: Dial } {
   return dial === null ? limits : { ...limits, dial };
 }
 
-/** Nodes the user named; else the endpoints stand in until the cluster tells its members. */
+/** Returns the nodes that the user named, or else the endpoints until the cluster reports its members. */
 export function startNodes(settings: Settings): {
   readonly nodes: readonly string[];
   readonly source: NodeSource;

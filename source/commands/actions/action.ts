@@ -12,7 +12,7 @@ import type { ActionsSource } from '../../ui/core/data-sources.ts';
 import type { RequestedChange } from './command.ts';
 import { type ActionJob, blockedPreview, nothingToDo, previewOfStep } from './preview.ts';
 
-/** What the live view does with the services and the Node object of a node. */
+/** A change to a node's services or its Kubernetes Node object. It runs as an action of the live view. */
 type ShortChange = Exclude<RequestedChange, { readonly kind: 'reboot' }>;
 
 function requestFor(change: ShortChange, address: string): ActionRequest {
@@ -26,7 +26,7 @@ function requestFor(change: ShortChange, address: string): ActionRequest {
   }
 }
 
-/** Why there is nothing to do; null if there is. Like kubectl, this is no error. */
+/** Explains why there is nothing to do, or returns null. As with kubectl, this is not an error. */
 function alreadyWords({ kind }: ShortChange, { target, engine }: ActionJob): string | null {
   const record = engine.store.getState().nodes.byId[target.address];
   const isCordoned = record && lastValue(record.facts.kubernetes)?.cordoned;
@@ -34,7 +34,7 @@ function alreadyWords({ kind }: ShortChange, { target, engine }: ActionJob): str
   return kind === 'uncordon' && isCordoned === false ? `${target.name} is not cordoned` : null;
 }
 
-/** What is in progress if the program ends now, and how to look at it. */
+/** Describes what is still in progress if the program exits now, and how to check on it. */
 function leftWords(change: ShortChange, name: string, phase: string | null): readonly string[] {
   if (phase !== 'working' && phase !== 'watching') return ['left: nothing was changed'];
   switch (change.kind) {
@@ -50,31 +50,30 @@ function leftWords(change: ShortChange, name: string, phase: string | null): rea
   }
 }
 
-/** How to read the log of a service without the live view. */
 export const logCommandHint = (service: string, node: string): string =>
   `for its log, run: ${talosTuiLine('logs', node, '-s', service)}`;
 
-/** From now on the cordon of the node is the user's, and not that of an interrupted run. */
+/** Records that the node's cordon now belongs to the user, not to an interrupted run. */
 function forgetOwnCordon({ found, target }: ActionJob, clusterId: string | null): void {
   if (clusterId === null) return;
   try {
     noteOwnCordons(found.stateFolder, clusterId, { [target.address]: false });
   } catch {
-    // The next run reads it from the cluster.
+    // The next run reads the cordon state from the cluster.
   }
 }
 
-/** A run that was interrupted may have left the node as it is, or be at work on it in another talos-tui. */
+/** Warns of an unfinished run, which may have left the node in this state or be active in another talos-tui. */
 function unfinishedWords({ engine, found }: ActionJob, clusterId: string | null): readonly string[] {
   const { clusterName, context } = engine.store.getState();
   const words = unfinishedRun(found.stateFolder, lastValue(clusterName) ?? context, clusterId);
   return words === null ? [] : [words];
 }
 
-/** After this much silence, in ms, the last words are repeated. */
+/** The last progress line is repeated if nothing has been printed for this long. */
 const silenceMs = 60_000;
 
-/** Prints what the step waits for, and its result. @returns ends it */
+/** Prints the step's progress and its result. Returns a function that stops the reporting. */
 function tellProgress(actions: ActionsSource, { target: { name }, voice }: ActionJob): () => void {
   const linesNow = (): readonly string[] => {
     const words = actions.getState()?.progress[0]?.words ?? null;
@@ -98,7 +97,7 @@ function tellProgress(actions: ActionsSource, { target: { name }, voice }: Actio
   };
 }
 
-/** Shows the step once it was checked, until it is confirmed. @returns the exit code if it is not done; else null */
+/** Previews the checked step. Returns null once it is confirmed, or the exit code if it will not run. */
 async function whenConfirmed(
   { found, agree }: ActionJob,
   actions: ActionsSource,
@@ -113,12 +112,12 @@ async function whenConfirmed(
       ? blockedPreview(asked.progress[0]?.words ?? 'it cannot be done')
       : previewOfStep(step, (command) => shownCommand(command, found.way.identity), warnings);
     const exitCode = await agree(preview);
-    // If the check is too old by now, it is made again.
+    // If the check has expired in the meantime, it is repeated.
     if (exitCode !== null || actions.confirm(asked.ticket, step.word)) return exitCode;
   }
 }
 
-/** Restarts a service; or cordons, drains or uncordons a node. @returns the exit code */
+/** Restarts a service, or cordons, drains or uncordons a node. Returns the exit code. */
 export async function changeByAction(job: ActionJob, change: ShortChange): Promise<number> {
   const { target, engine, found, onLeave, agree } = job;
   const already = alreadyWords(change, job);

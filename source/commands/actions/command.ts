@@ -25,7 +25,6 @@ const ofReboot = {
   override: overrideOption,
 } as const;
 
-/** What is done to the node. */
 export type RequestedChange =
   | {
       readonly kind: 'reboot';
@@ -36,7 +35,7 @@ export type RequestedChange =
   | { readonly kind: 'restart'; readonly service: string }
   | { readonly kind: 'cordon' | 'drain' | 'uncordon' };
 
-/** What typing the name of the node does. */
+/** These phrases complete the prompt "Type NAME to …". */
 export const purposes: Readonly<Record<RequestedChange['kind'], string>> = {
   reboot: 'reboot it',
   restart: 'restart the service',
@@ -47,16 +46,16 @@ export const purposes: Readonly<Record<RequestedChange['kind'], string>> = {
 
 export interface ChangeRequest {
   readonly change: RequestedChange;
-  /** Its name or address, as typed. */
+  /** The node's name or address, as the user typed it. */
   readonly node: string;
-  /** The name that confirms it; null: it is asked for. */
+  /** The node name given with `--yes`. If it is null, the user is prompted for the name. */
   readonly yes: string | null;
   readonly dryRun: boolean;
 }
 
 type Typed = SharedValues & { readonly yes?: string | undefined; readonly 'dry-run'?: boolean | undefined };
 
-/** @param words - nodes; there may be more in `--nodes` */
+/** `words` holds the nodes given as positional arguments. `--nodes` may name more. */
 function requestOf(change: RequestedChange, values: Typed, words: readonly string[], example: string): ChangeRequest {
   const { yes = null, 'dry-run': dryRun = false } = values;
   const [node, ...others] = nodesOf([...words, ...(values.nodes ?? [])]);
@@ -66,7 +65,7 @@ function requestOf(change: RequestedChange, values: Typed, words: readonly strin
   return { change, node, yes, dryRun };
 }
 
-/** Ends the program where nobody could confirm it. */
+/** Fails with a usage error if the change needs a confirmation and there is no terminal to ask on. */
 async function run(...[program, request, shutdown]: Parameters<AnyCommand['run']>): Promise<void> {
   const wanted = request as ChangeRequest;
   const { change, yes, dryRun } = wanted;
@@ -137,7 +136,6 @@ function schedulingCommand(kind: 'cordon' | 'drain' | 'uncordon', summary: strin
   });
 }
 
-/** The commands that change one node. */
 export const nodeChanges: readonly AnyCommand[] = [
   reboot,
   restart,

@@ -12,17 +12,17 @@ interface Finding {
   readonly status: 'blocked' | 'warning';
   readonly reason: string;
   readonly remedy: string | null;
-  /** Only for a blocker that can be overridden. Once it is, it counts as a warning. */
+  /** This is set only if the blocker can be overridden. An overridden blocker counts as a warning. */
   readonly key?: string;
 }
 
-/** What a command would do to its node, as it is shown before. */
+/** Describes what a command would do to its node. It is shown before the user confirms. */
 export interface Preview {
-  /** `reading`: not all could be read in time. */
+  /** `reading` means that some data could not be read in time. */
   readonly verdict: 'ready' | 'blocked' | 'reading' | 'nothing to do';
-  /** As typed into a shell; null if there is none. */
+  /** The command as it would be typed into a shell, or null if there is none. */
   readonly command: string | null;
-  /** What happens, one sentence each. */
+  /** Each entry is one sentence that describes an effect of the command. */
   readonly does: readonly string[];
   readonly findings: readonly Finding[];
 }
@@ -35,7 +35,6 @@ const found = (status: Finding['status'], reason: string, remedy: string | null 
   remedy,
 });
 
-/** Of a reboot. */
 export function previewOfPlan({ nodes, checks, verdict }: PowerPlan, shown: Shown): Preview {
   const [node] = nodes;
   const reading = checks.flatMap(({ status, summary }) =>
@@ -57,7 +56,7 @@ export function previewOfPlan({ nodes, checks, verdict }: PowerPlan, shown: Show
   };
 }
 
-/** Of a short command. @param others - warnings that are not about the step itself */
+/** `extraWarnings` are warnings that do not concern the step itself. */
 export function previewOfStep(
   { command, instead, does, blocked, warnings }: ActionStep,
   shown: Shown,
@@ -88,13 +87,12 @@ export const blockedPreview = (reason: string, remedy: string | null = null): Pr
   findings: [found('blocked', reason, remedy)],
 });
 
-/** The node as it is called, and how it is reached. */
 export interface ActionTarget {
   readonly name: string;
   readonly address: string;
 }
 
-/** E.g. "restart kubelet on intel (192.168.1.102)". */
+/** Returns a heading such as "restart kubelet on intel (192.168.1.102)". */
 function headingOf(change: RequestedChange, { name, address }: ActionTarget): string {
   const what = change.kind === 'restart' ? `restart ${change.service} on` : change.kind;
   return `${what} ${name}${name === address ? '' : ` (${address})`}`;
@@ -105,13 +103,13 @@ function findingLine({ status, reason, remedy, key }: Finding): string {
   return `${status}: ${reason}${remedy === null ? '' : `; ${remedy}`}${overrideOffer(key)}`;
 }
 
-/** What happens, the exact command, and what blocks it or is risky. */
+/** Lists the effects of the change, the exact command, and any blockers and warnings. */
 export function previewLines(
   change: RequestedChange,
   target: ActionTarget,
   { verdict, command, does, findings }: Preview,
 ): readonly string[] {
-  // A Node object is changed through the Kubernetes API, without kubectl.
+  // A Node object is changed through the Kubernetes API, so the kubectl command is only an equivalent.
   const label = change.kind === 'reboot' || change.kind === 'restart' ? 'command' : 'same as';
   return [
     headingOf(change, target),
@@ -121,37 +119,34 @@ export function previewLines(
   ];
 }
 
-/** One JSON object: docs/dev/json.md lists the fields. */
+/** Formats the preview as one JSON object, whose fields are listed in docs/dev/json.md. */
 export function previewJson({ kind }: RequestedChange, { name, address }: ActionTarget, preview: Preview): string {
   const { verdict, command, does, findings } = preview;
   return jsonText({ action: kind, verdict, node: { name, address }, command, does, findings });
 }
 
-/** Prints lines, and gets the confirmation. */
+/** Prints lines and asks the user for confirmation. */
 export interface Prompter extends Pick<Dialogue, 'say' | 'saidAt' | 'setStanding'> {
   /**
-   * Resolves once the name was typed, or at once if it was given with `--yes`.
-   *
+   * Resolves when the user has typed the name, or immediately if it was given with `--yes`.
    * @param purpose - e.g. "reboot it"
    */
   confirm(name: string, purpose: string): Promise<void>;
   /**
-   * Asks for a text; null if the user does without.
-   *
-   * @param wanted - e.g. "the address of the new machine"
-   * @param without - e.g. "add it later"
+   * Asks the user for text. Resolves with null if the user skips the question.
+   * @param description - e.g. "the address of the new machine"
+   * @param skipLabel - e.g. "add it later"
    */
   request(wanted: string, without: string): Promise<string | null>;
 }
 
-/** What a change works with. */
 export interface ActionJob {
   readonly target: ActionTarget;
   readonly engine: Engine;
   readonly found: ClusterSetup;
   readonly voice: Prompter;
-  /** Sets what is said if the program is ended from now on: what continues, and how to look at it. */
+  /** Sets the lines to print if the program is interrupted. They say what continues and how to check on it. */
   readonly onLeave: (words: () => readonly string[]) => void;
-  /** Shows what would be done. @returns the exit code if that is all; null if it is to be done, and was confirmed */
+  /** Shows the preview. Resolves with null if the change is confirmed, and otherwise with the exit code. */
   readonly agree: (preview: Preview) => Promise<number | null>;
 }

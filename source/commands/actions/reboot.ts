@@ -22,24 +22,24 @@ type Reboot = Extract<RequestedChange, { readonly kind: 'reboot' }>;
 
 const hasBegun = (state: RunState): boolean => state.phase === 'working' || isInFinalCheck(state);
 
-/** True for the reboot of this node alone, if it has begun. */
+/** Returns true if the run has started and reboots only this node. */
 function isRebootOf(state: RunState, address: string): boolean {
   const { plan } = state;
   const [node, ...others] = plan.nodes;
   return plan.task.kind === 'reboot' && hasBegun(state) && node?.address === address && others.length === 0;
 }
 
-/** The control planes may be slow to answer while one of them reboots. In ms. */
+/** The timeout is long because the control planes may respond slowly while one of them reboots. */
 const clusterIdMs = 120_000;
 
-/** The cluster ID, which the survey reads as soon as a control plane answers; null if none does in time. */
+/** Waits for the survey to read the cluster ID. Returns null if no control plane responds in time. */
 async function whenIdentified({ surveyStore }: Engine): Promise<string | null> {
   const id = (): string | null => lastValue(surveyStore.getState().cluster.clusterId);
   await whenIs(surveyStore, () => id() !== null, AbortSignal.timeout(clusterIdMs));
   return id();
 }
 
-/** What an earlier talos-tui has left unfinished: this very reboot, or something that is in its way. */
+/** Returns 'same' if an earlier talos-tui left this reboot unfinished, or a blocked preview for another run. */
 async function earlierRun({ engine, found, target }: ActionJob, run: RunSource): Promise<'same' | Preview | null> {
   const { clusterName, context } = engine.store.getState();
   const words = run.unfinished(lastValue(clusterName) ?? context);
@@ -47,21 +47,21 @@ async function earlierRun({ engine, found, target }: ActionJob, run: RunSource):
   const clusterId = await whenIdentified(engine);
   const earlier = clusterId === null ? null : findRun(found.stateFolder, clusterId);
   if (earlier?.kind === 'run' && isRebootOf(earlier.state, target.address)) return 'same';
-  // It was one of another cluster with this name, or has ended without a report.
+  // The run belonged to another cluster with the same name, or it ended without a report.
   if (earlier?.kind === 'none' || (earlier?.kind === 'run' && earlier.state.phase === 'ended')) return null;
-  // By now it is known whether it is this cluster's.
+  // The description is read again, because it is now known whether the run belongs to this cluster.
   const whole = run.unfinished(lastValue(clusterName) ?? context) ?? words;
   return blockedPreview(whole, `finish or watch it first: ${talosTuiLine('upgrade', '--plain')}`);
 }
 
 /**
- * Answers the questions of a run. Its only node was confirmed already, so that it is asked again only if `news` has
- * something to say; and a failure ends the run, because nobody is asked what to do about it.
+ * Answers a run's questions automatically. The node is already confirmed, so the user is asked again only if
+ * `listChanges` returns something. A failure ends the run, because nobody is asked how to handle it.
  */
 function answersOf({ voice, target: { name } }: ActionJob, run: RunSource, news: () => readonly string[]): RunDialogue {
   let key: string | null = null;
 
-  /** The answer that ends a run that cannot continue without the user. */
+  /** Returns true for the answer that ends a run which cannot continue without the user. */
   function isEnding(intent: Intent): boolean {
     const view = run.getState();
     if (view.kind !== 'ours') return false;
@@ -100,9 +100,8 @@ function answersOf({ voice, target: { name } }: ActionJob, run: RunSource, news:
 }
 
 /**
- * What was found since the node was confirmed: other risks, or another way to it.
- *
- * @param before - null if it was not confirmed here: then the command is always news
+ * Lists new warnings, and the command if it has changed since the user confirmed the node.
+ * @param before - null if the node was not confirmed in this process, so the command is always listed
  */
 function newsSince(before: Preview | null, { run, shown }: UpgradeSource): readonly string[] {
   const view = run.getState();
@@ -116,7 +115,7 @@ function newsSince(before: Preview | null, { run, shown }: UpgradeSource): reado
   ];
 }
 
-/** What continues if the program ends now, and how to look at it. A reboot that has not begun is given up. */
+/** Aborts a reboot that has not started. Returns lines on what continues after exit and how to watch it. */
 function leave(run: RunSource, name: string): readonly string[] {
   const view = run.getState();
   const state = view.kind === 'ours' ? view.run.state : null;
@@ -131,7 +130,7 @@ function leave(run: RunSource, name: string): readonly string[] {
   ];
 }
 
-/** Reboots a node as the live view does, with the journal and the supervisor of a run. @returns the exit code */
+/** Reboots a node as the live view does, with a run's journal and supervisor. Returns the exit code. */
 export async function changeByRun(job: ActionJob, { mode, drain, overrides = [] }: Reboot): Promise<number> {
   const { engine, found, target, voice, onLeave, agree } = job;
   const { upgrade, power } = openUpgrade(engine, found, null);

@@ -26,7 +26,7 @@ import {
 } from './preview.ts';
 import { changeByRun } from './reboot.ts';
 
-/** Lines for a script: nobody is asked. */
+/** Creates a prompter for scripts, which prints lines and never asks anything. */
 export function openQuietVoice(shutdown: Shutdown): Prompter {
   const print = openPrint(shutdown);
   let saidAt = Date.now();
@@ -43,10 +43,9 @@ export function openQuietVoice(shutdown: Shutdown): Prompter {
   };
 }
 
-/** Lines and a question on a terminal. */
 export function openVoice(shutdown: Shutdown): Prompter {
   const dialogue = openDialogue(shutdown);
-  // After the last words, which are registered later.
+  // The dialogue must stop after the exit notice is printed, whose clean-up is registered later.
   shutdown.onCleanUp('processes', dialogue.stop);
   let questions = 0;
   return {
@@ -86,14 +85,14 @@ const guarded: Readonly<Record<RequestedChange['kind'], GuardedCommand>> = {
   uncordon: 'uncordon',
 };
 
-/** The name that confirms a change: the address where another node has the same name. */
+/** Returns the name that confirms a change, or the address if another node has the same name. */
 function wordFor(node: NodeRecord, { nodes }: ClusterState): string {
   const name = nodeName(node);
   const isOnly = selectNodes(nodes).filter((one) => nodeName(one) === name).length === 1;
   return isOnly ? name : node.address;
 }
 
-/** @throws AppError `configuration` for a node that is not there, and for a confirmation of another one */
+/** @throws AppError `configuration` if the node does not exist, or if `--yes` names a different node */
 function targetOf({ node, yes }: ChangeRequest, state: ClusterState): ActionTarget {
   const [record] = whileAnswered(state, () => namedNodes([node], state));
   if (!record) throw usage(`no node ${JSON.stringify(sanitizeLine(node))}`);
@@ -143,7 +142,7 @@ async function changeFound(
   shutdown.onCleanUp('screen', async () => {
     if (isOver) return;
     const words = leftWords();
-    // Ctrl+C leaves "^C" on its line.
+    // The empty line is needed because Ctrl+C leaves "^C" on the current line.
     await voice.say(['', ...(found.faults === null ? words : ['the practice cluster is discarded on exit'])]);
   });
   const onLeave = (words: () => readonly string[]): void => {
@@ -156,9 +155,8 @@ async function changeFound(
 }
 
 /**
- * Changes one node, and waits until that is really done.
- *
- * @throws AppError `configuration` for wrong usage, and without a talosconfig
+ * Changes one node and waits until the change has taken effect.
+ * @throws AppError `configuration` for invalid usage, or if there is no talosconfig
  */
 export async function runChange(program: ProgramOptions, request: ChangeRequest, shutdown: Shutdown): Promise<void> {
   await withCluster(program, shutdown, (found) => changeFound(program, request, found, shutdown));

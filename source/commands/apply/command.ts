@@ -15,7 +15,7 @@ const options = {
   plain: { type: 'boolean', help: 'has no effect: apply always prints lines' },
 } as const;
 
-/** What the server takes, in seconds. */
+/** The range of trial durations that the server accepts, and the default. */
 const trials = { shortest: 30, longest: 600, usual: 120 } as const;
 
 function trialOf(text: string | undefined): number {
@@ -26,17 +26,15 @@ function trialOf(text: string | undefined): number {
   throw usage('--trial takes 30s to 10m');
 }
 
-/** What was asked for. */
 export interface ApplyRequest {
-  /** Empty: all nodes. */
+  /** An empty list means all nodes. */
   readonly nodes: readonly string[];
   readonly trial: number;
   readonly kubernetes: boolean;
   readonly removes: boolean;
   readonly dryRun: boolean;
-  /** The keys of the blockers to override. */
   readonly overrides?: readonly string[] | undefined;
-  /** An upgrade of Kubernetes instead of what the folder says; `to` is null for the newest patch. */
+  /** If set, Kubernetes is upgraded instead of applying the folder. `to` is null for the latest patch. */
   readonly upgrade?: { readonly to: string | null; readonly drain: boolean; readonly workersInRow: boolean };
 }
 

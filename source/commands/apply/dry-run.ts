@@ -16,14 +16,14 @@ import { withAllNodes } from '../shared/read-cluster.ts';
 import type { ApplyRequest } from './command.ts';
 import { planLines, readPlan } from './plan.ts';
 
-/** What could not be read, so that nothing is applied; null if all was read. */
+/** Explains which unread data blocks the change. Returns null if everything was read. */
 const missingOf = (standing: ChangeStanding | undefined): string | null =>
   standing?.kind === 'blocked' && standing.isUnread ? standing.reason : null;
 
 const removedFrom = (standing: ChangeStanding | undefined): readonly string[] =>
   standing?.kind === 'ready' ? removalsIn(standing.change).map(placeText) : [];
 
-/** The plan as JSON; docs/dev/json.md lists the fields. */
+/** The fields are listed in docs/dev/json.md. */
 function planJson(
   { nodes, checks, verdict, request: { task } }: PowerPlan,
   changes: Readonly<Record<string, ChangeStanding>>,
@@ -64,9 +64,8 @@ function planJson(
 }
 
 /**
- * `talos-tui apply --dry-run`: what would change on which node. Only reads.
- *
- * @throws AppError `configuration` without a talosconfig
+ * Runs `talos-tui apply --dry-run`, which only prints what would change on each node.
+ * @throws AppError `configuration` if there is no talosconfig
  */
 export async function planApply(program: ProgramOptions, wanted: ApplyRequest, shutdown: Shutdown): Promise<void> {
   await withCluster(program, shutdown, async (given) => {

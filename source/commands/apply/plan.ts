@@ -15,21 +15,20 @@ import { namedNodes } from '../shared/read-cluster.ts';
 import { whenPlanned } from '../shared/when-planned.ts';
 import type { ApplyRequest } from './command.ts';
 
-/** Nodes that are away are waited for, but not for long. */
+/** This limits how long the plan waits for unreachable nodes. */
 const settleMs = 30_000;
 
 interface ReadPlan {
   readonly request: PowerRequest;
   readonly plan: PowerPlan;
-  /** What is known about the new configuration of each node, by address. */
+  /** The status of each node's new configuration, by address. */
   readonly changes: Readonly<Record<string, ChangeStanding>>;
-  /** Only for an upgrade of Kubernetes. */
+  /** This is null unless Kubernetes is being upgraded. */
   readonly outlook: KubernetesOutlook | null;
 }
 
 /**
- * The next step to a version of Kubernetes: it may be some minors away, with upgrades of Talos in between.
- *
+ * Plans the next step to a Kubernetes version, which may be several minors and Talos upgrades away.
  * @throws AppError `configuration` if there is no such version
  */
 async function upgradeFor(
@@ -39,7 +38,7 @@ async function upgradeFor(
 ): Promise<{ readonly upgrade: KubernetesUpgrade; readonly outlook: KubernetesOutlook }> {
   const nodes = selectNodes(store.getState().nodes);
   const kubernetes = nodes.map(kubernetesVersionOf);
-  // Only a command that would fail without the new list waits for it.
+  // The command waits for a fresh release list only if it would fail without one.
   if ('problem' in kubernetesTarget(typed, kubernetes, releases)) await releaseList?.refresh();
   const target = kubernetesTarget(typed, kubernetes, releases);
   if ('problem' in target) {
@@ -51,9 +50,8 @@ async function upgradeFor(
 }
 
 /**
- * The plan, once everything that it follows from was read, or after a time limit.
- *
- * @throws AppError `configuration` for a name that no node has
+ * Returns the plan once all of its inputs have been read, or after a timeout.
+ * @throws AppError `configuration` for an unknown node name
  */
 export async function readPlan(
   engine: Engine,
@@ -72,7 +70,6 @@ export async function readPlan(
   };
   upgrade.start();
   power.prepare(request);
-  // One node may block the plan while others are still being read.
   const read = await whenPlanned(engine, power, request, ({ changes = {} }) =>
     addresses.every((address) => changes[address]),
   );
@@ -96,7 +93,7 @@ function checkLines({ title, status, findings, summary }: PowerCheck): readonly 
   });
 }
 
-/** How the user gets from here to the version that was asked for. */
+/** Lists the commands that remain to reach the requested Kubernetes version. */
 function wayLines({ task }: PowerRequest): readonly string[] {
   const way = task.kind === 'apply' ? task.upgrade?.way : undefined;
   return way
@@ -104,9 +101,8 @@ function wayLines({ task }: PowerRequest): readonly string[] {
     : [];
 }
 
-/** Which nodes can be changed without those that block the plan; none if something else does. */
+/** Suggests changing only the nodes that are not blocked, unless a blocker affects the whole plan. */
 function withoutBlocked({ nodes, checks, verdict, request: { task } }: PowerPlan): readonly string[] {
-  // Kubernetes is upgraded as a whole.
   const isForAll = task.kind === 'apply' && task.upgrade;
   if (verdict !== 'blocked' || isForAll) return [];
   const blocking = checks
@@ -119,7 +115,7 @@ function withoutBlocked({ nodes, checks, verdict, request: { task } }: PowerPlan
     : [`To change only the others, name them: ${others.join(' ')}`];
 }
 
-/** The plan as lines: what changes on each node, with the exact command, and what stands in the way. */
+/** Lists the changes to each node with the exact command, followed by any blockers. */
 export function planLines(plan: PowerPlan, shown: (command: PlannedCommand) => string): readonly string[] {
   const { nodes, checks, verdict, afterwards } = plan;
   if (nodes.length === 0) {

@@ -20,9 +20,8 @@ import { planLines, readPlan } from './plan.ts';
 
 /**
  * Shows the plan and starts it.
- *
- * @param isDone - the upgrade was finished just now: that nothing is left is no news
- * @returns the exit code if nothing was started; null if a run has begun
+ * @param isUpgradeFinished - true if the upgrade has just finished, so an empty plan is not reported
+ * @returns the exit code if nothing was started, or null if a run has started
  */
 async function begin(
   talk: PlainSession,
@@ -74,9 +73,8 @@ async function begin(
 }
 
 /**
- * Finishes the run that was interrupted, if there is one.
- *
- * @returns the exit code if another cannot begin now; else whether that was an upgrade that is complete
+ * Finishes an interrupted run, if there is one.
+ * @returns the exit code if no new run can start now, or else whether that run completed an upgrade
  */
 async function finishFirst(
   { engine, opened, dialogue }: PlainSession,
@@ -116,9 +114,8 @@ async function applyFound(found: ClusterSetup, wanted: ApplyRequest, shutdown: S
 }
 
 /**
- * `talos-tui apply` as lines and questions. An interrupted run is finished first.
- *
- * @throws AppError `configuration` without a talosconfig
+ * Runs `talos-tui apply` with plain output and prompts. An interrupted run is finished first.
+ * @throws AppError `configuration` if there is no talosconfig
  */
 export async function runApply(program: ProgramOptions, wanted: ApplyRequest, shutdown: Shutdown): Promise<void> {
   await withCluster(program, shutdown, (found) =>

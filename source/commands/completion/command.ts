@@ -3,7 +3,7 @@ import { refuseWords, usage } from '../usage.ts';
 
 const shells = ['bash', 'zsh', 'fish'] as const;
 
-/** The shell that gets its script; or what it asks then: how a command line can go on whose last word is incomplete. */
+/** Requests either a shell's completion script, or completions for a line whose last word is incomplete. */
 export type CompletionRequest = { readonly shell: (typeof shells)[number] } | { readonly line: readonly string[] };
 
 export const completion: AnyCommand = defineCommand({

@@ -9,20 +9,19 @@ import { openPrint } from '../shared/print.ts';
 import { view } from '../view/command.ts';
 import type { CompletionRequest } from './command.ts';
 
-/** A way to complete a word. */
 interface Candidate {
   readonly word: string;
-  /** Empty: the word says it all. */
+  /** This is empty if the word needs no explanation. */
   readonly help: string;
 }
 
-/** Names that files on this machine know. No cluster is asked. */
+/** Provides context and node names from local files, without contacting the cluster. */
 export interface CompletionNames {
   contexts(typed: Readonly<Record<string, unknown>>): Promise<readonly string[]>;
   nodes(typed: Readonly<Record<string, unknown>>): Promise<readonly string[]>;
 }
 
-/** What the help calls a value says what can stand there: `NODE,…`, `[NODE…]`. */
+/** Lists the names that fit a placeholder of the help, such as `NODE,…` or `[NODE…]`. */
 async function namesFor(
   placeholder: string,
   known: CompletionNames,
@@ -42,7 +41,7 @@ async function namesFor(
 
 const plain = (words: readonly string[]): readonly Candidate[] => words.map((word) => ({ word, help: '' }));
 
-/** `-n a,b,` goes on with a third node. */
+/** Completes the last item of a comma-separated list, e.g. the third node in `-n a,b,`. */
 function inList(names: readonly string[], current: string): readonly string[] {
   const before = current.slice(0, current.lastIndexOf(',') + 1);
   const given = before.split(',');
@@ -56,10 +55,9 @@ const optionsOf = (command: AnyCommand | undefined): readonly Candidate[] =>
   }));
 
 /**
- * How a command line can go on.
- *
+ * Lists the completions for a command line.
  * @param line - the words after `talos-tui`; the last one is incomplete, and may be empty
- * @returns none where only a file could stand: the shell knows those
+ * @returns an empty list if only a file name fits, because the shell completes those itself
  */
 export async function complete(line: readonly string[], known: CompletionNames): Promise<readonly Candidate[]> {
   const current = line.at(-1) ?? '';
@@ -75,7 +73,7 @@ export async function complete(line: readonly string[], known: CompletionNames):
     if (words.length <= 1) return commands.map(({ name, summary }) => ({ word: name, help: summary }));
     if (words.length === 2 && command?.choices) return plain(command.choices);
     const { words: placeholders = '' } = command ?? {};
-    // `NODE SERVICE` has one for each word, `[NODE…]` one for all.
+    // `NODE SERVICE` has a placeholder for each word, while `[NODE…]` covers all words.
     const placeholder = placeholders.split(' ')[words.length - 2] ?? placeholders;
     return plain(inList(await namesFor(placeholder, known, values), current));
   };
@@ -85,11 +83,11 @@ export async function complete(line: readonly string[], known: CompletionNames):
 type Shell = Extract<CompletionRequest, { shell: string }>['shell'];
 
 /**
- * Each script asks talos-tui how the line can go on, and gets a word and its explanation a line. Without any, the shell offers
- * files.
+ * Each script calls talos-tui, which prints one candidate and its description per line. If there are no candidates, the
+ * shell offers file names.
  */
 export const scripts: Readonly<Record<Shell, string>> = {
-  // bash replaces only what stands behind the last = : or @ of a word ($2). It is 3.2 on macOS.
+  // bash replaces only the part of a word after the last =, : or @ ($2). macOS ships bash 3.2.
   bash: `_talos_tui() {
   local line=\${COMP_LINE:0:COMP_POINT} word words before
   read -ra words <<<"$line"
@@ -129,13 +127,13 @@ complete -c talos-tui -f -a '(__talos_tui)'
 
 type Typed = Parameters<CompletionNames['nodes']>[0];
 
-/** The options that name other files or another context. */
+/** Picks the options that select other configuration files or another context. */
 function flagsOf(typed: Typed) {
   const text = (name: string) => (typeof typed[name] === 'string' ? typed[name] : undefined);
   return { config: text('config'), talosconfig: text('talosconfig'), context: text('context') };
 }
 
-/** Reading the configuration takes longer than all the rest. */
+/** The configuration code is imported on demand, because reading the configuration is the slowest part. */
 const known: CompletionNames = {
   async contexts(typed) {
     const { contextNames } = await import('../../config/resolve.ts');
@@ -147,12 +145,12 @@ const known: CompletionNames = {
   },
 };
 
-/** `talos-tui completion`: the script for a shell; or the answer to it. */
+/** Runs `talos-tui completion`, which prints a shell's script or the completions that the script requests. */
 export async function runCompletion(request: CompletionRequest, shutdown: Shutdown): Promise<void> {
   const print = openPrint(shutdown);
   if ('shell' in request) await print(scripts[request.shell]);
   else {
-    // Whatever is wrong with the configuration is told when the command runs.
+    // Configuration errors are ignored here, because they are reported when the command runs.
     const found = await complete(request.line, known).catch(() => []);
     await print(found.map(({ word, help }) => `${sanitizeLine(word)}\t${help}\n`).join(''));
   }

@@ -3,7 +3,7 @@ import { defineCommand, type SharedValues, type Values } from '../command.ts';
 
 import { hasTerminal, listOf, refuseWords, usage } from '../usage.ts';
 
-/** The names in source/domain/convert/rules.ts, which a test compares: the start must not load the rules. */
+/** These names are copied from source/domain/convert/rules.ts, which start-up must not load. A test compares them. */
 export const subsystemNames = [
   'hostname',
   'resolver',
@@ -65,12 +65,12 @@ const options = {
 } as const;
 
 export interface ConvertRequest {
-  /** null: all of them. */
+  /** The subsystems to convert, or null for all of them. */
   readonly only: readonly string[] | null;
-  /** Of all machines; null: they are asked. */
+  /** The Talos version to assume for all machines. If it is null, the version is read from each machine. */
   readonly talosVersion: string | null;
   readonly dryRun: boolean;
-  /** The nodes to compare with before the conversion, by name; empty for all. null: the folder is converted. */
+  /** The nodes to compare with their state before the conversion (empty for all), or null to convert the folder. */
   readonly verify: readonly string[] | null;
 }
 

@@ -23,7 +23,7 @@ import { conversionJson } from './text.ts';
 
 const word = 'convert';
 
-/** One line of standard input; empty when it ends without one. */
+/** Reads one line from standard input. Returns an empty string if the input ends first. */
 function ask(question: string): Promise<string> {
   process.stdout.write(question);
   const lines = createInterface({ input: process.stdin, terminal: false });
@@ -45,13 +45,13 @@ const nextLines = (): readonly string[] => [
   `  ${talosTuiLine('convert', '--verify', 'NODE')}`,
 ];
 
-/** The machines of a practice end with this command. */
+/** A practice cluster is discarded when this command exits, so the user is pointed to the live view. */
 const practiceLines = (): readonly string[] => [
   'To practise the rest, including the reboot that verifies it: talos-tui --demo=1.14',
   `There, ${userKey('compare', 'c')} opens the page of differences, and ${userKey('convert', 'D')} converts.`,
 ];
 
-/** Asks, and writes the files. @returns the exit code */
+/** Returns the exit code. */
 async function write(
   { shown, ...conversion }: OpenConversion,
   print: Print,
@@ -68,7 +68,7 @@ async function write(
     if (error instanceof AppError) throw error;
     throw new AppError('other', `The files could not be written: ${fileWords(error).why}.`);
   });
-  // Ctrl+C ends the program after the last file, not between two.
+  // On Ctrl+C the program finishes writing all files before it exits.
   shutdown.onCleanUp('files', () => writing);
   const copies = await writing;
   await print([
@@ -79,7 +79,7 @@ async function write(
   return exitCodes.healthy;
 }
 
-/** Without an answer, the conversion goes on with cautious guesses. */
+/** If the user does not answer, the conversion continues with cautious guesses. */
 async function settleGuesses(engine: Engine, found: ClusterSetup, shutdown: Shutdown): Promise<void> {
   const open = await unconfirmedPatches(engine, found);
   if (!open?.patches.some(isGuessed)) return;
@@ -108,9 +108,8 @@ async function convert(
 }
 
 /**
- * `talos-tui convert`: the folder of machine configurations in the form of Talos 1.14.
- *
- * @throws AppError `configuration` without a talosconfig, unless the user says what the machines run
+ * Runs `talos-tui convert`, which converts the configuration folder to the Talos 1.14 format.
+ * @throws AppError `configuration` if there is no talosconfig and the user gave no Talos version
  */
 export async function runConvert(
   program: ProgramOptions,

@@ -2,7 +2,7 @@ import type { ShownConversion } from '../../domain/convert/conversion.ts';
 import { firstWithout } from '../../domain/convert/lines.ts';
 import { jsonText } from '../shared/print.ts';
 
-/** docs/dev/json.md lists the fields. */
+/** The fields are listed in docs/dev/json.md. */
 export function conversionJson(shown: ShownConversion): string {
   const { folder, files, machines, mistakes, unexamined, guesses, unread, others } = shown;
   return jsonText({
@@ -18,7 +18,7 @@ export function conversionJson(shown: ShownConversion): string {
       stays,
       byHand,
     })),
-    // Scripts may read `differs`. What would differ stays in the old form, so there is never any.
+    // Scripts may read `differs`. It is always empty, because settings that would differ are not converted.
     machines: machines.map((machine) => ({ ...machine, differs: [] })),
     mistakes,
     unexamined,

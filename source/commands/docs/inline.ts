@@ -2,12 +2,12 @@ import { stripVTControlCharacters } from 'node:util';
 import { displayWidth } from '../../text/width.ts';
 import { pageNamed } from './pages.ts';
 
-/** How emphasis is shown: with escape sequences, or without any. */
+/** Functions that style each kind of Markdown emphasis, with or without escape sequences. */
 export interface Pen {
   readonly heading: (text: string) => string;
   readonly bold: (text: string) => string;
   readonly dim: (text: string) => string;
-  /** null: code keeps its backticks. */
+  /** If this is null, code keeps its backticks. */
   readonly code: ((text: string) => string) | null;
 }
 
@@ -22,7 +22,7 @@ export const colourPen: Pen = {
 };
 export const plainPen: Pen = { heading: asItIs, bold: asItIs, dim: asItIs, code: null };
 
-/** A link cannot be clicked, so it says how to get there. Files that an installation lacks are only named. */
+/** Links cannot be clicked, so this adds the URL or command. A file that is not installed is only named. */
 function linkText(text: string, target: string): string {
   if (/^https?:/.test(target)) return text === target ? text : `${text} (${target})`;
   const file = target.replace(/#.*/, '');
@@ -44,7 +44,7 @@ const replacing = (text: string, pattern: RegExp, by: (groups: Groups, whole: st
 /** Each word is styled separately, so that a line can break at any space. */
 export const eachWord = (text: string, style: (text: string) => string): string => text.split(' ').map(style).join(' ');
 
-/** One paragraph or cell of Markdown, without its markup and images. */
+/** Renders one paragraph or table cell of Markdown, dropping its markup and images. */
 export function inlineText(markdown: string, pen: Pen): string {
   const unlinked = replacing(markdown, links, ({ image, text = '', target }, whole) => {
     if (target === undefined) return whole;
@@ -56,7 +56,7 @@ export function inlineText(markdown: string, pen: Pen): string {
   }).trim();
 }
 
-/** The columns that styled text takes. */
+/** Returns the width of the text in columns, ignoring escape sequences. */
 export const styledWidth = (text: string): number => displayWidth(stripVTControlCharacters(text));
 
 /** Breaks styled text at spaces. A word is never split, so that paths and addresses can be copied. */

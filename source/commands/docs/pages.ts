@@ -1,4 +1,4 @@
-/** The pages for users, in the order to read them. An installation has no docs/, so messages name `talos-tui docs`. */
+/** The user manual's pages, in reading order. docs/ is not installed, so messages refer to `talos-tui docs`. */
 export const manualPages = [
   'install',
   'tour',
@@ -21,7 +21,7 @@ export const manualPages = [
 
 export type ManualPage = (typeof manualPages)[number];
 
-/** Topics that were pages of their own in earlier versions. */
+/** These topics had their own pages in earlier versions. */
 const topics: Readonly<Record<string, ManualPage>> = {
   omni: 'install',
   health: 'screen',
@@ -37,7 +37,7 @@ const topics: Readonly<Record<string, ManualPage>> = {
   'upgrade-checks': 'troubleshooting',
 };
 
-/** The page with this name, file name or topic; null if there is none. */
+/** Finds a page by its name, file name or former topic. Returns null if there is none. */
 export function pageNamed(typed: string): ManualPage | null {
   const name = typed.replace(/^docs\/|\.md$/g, '');
   if (Object.hasOwn(topics, name)) return topics[name] ?? null;

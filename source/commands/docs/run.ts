@@ -5,7 +5,7 @@ import { colourPen, plainPen } from './inline.ts';
 import type { ManualPage } from './pages.ts';
 import { typeset } from './typeset.ts';
 
-/** Written by scripts/build.ts, beside the bundle: also the executable has it. */
+/** scripts/build.ts writes this file next to the bundle. The standalone executable also contains it. */
 const bundled = new URL('./manual.js', import.meta.url).href;
 
 /** Pipes and files get the Markdown unchanged. */

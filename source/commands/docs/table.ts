@@ -16,7 +16,7 @@ const cellsOf = (line: string, pen: Pen): Row =>
 const widest = (texts: readonly string[]): number => Math.max(0, ...texts.map(styledWidth));
 const sum = (numbers: readonly number[]): number => numbers.reduce((total, one) => total + one, 0);
 
-/** Narrows the widest columns until the table fits; null if it cannot. */
+/** Narrows the widest columns until the table fits. Returns null if it cannot fit. */
 function columnWidths(rows: readonly Row[], columns: number): readonly number[] | null {
   const limits = (rows[0] ?? []).map((_, at) => {
     const cells = rows.map((row) => row[at] ?? '');
@@ -43,7 +43,7 @@ function rowLines(row: Row, widths: readonly number[]): readonly string[] {
   );
 }
 
-/** A row as its first cell, and a labelled line for each of the others. */
+/** Renders a row as its first cell, followed by a labelled line for each other cell. */
 function recordLines([first = '', ...others]: Row, header: Row, columns: number, pen: Pen): readonly string[] {
   const labelled = others.flatMap((cell, at) => {
     const label = others.length > 1 && header[at + 1] ? `${eachWord(`${header[at + 1]}:`, pen.dim)} ` : '';
@@ -55,13 +55,13 @@ function recordLines([first = '', ...others]: Row, header: Row, columns: number,
 const spaced = (groups: readonly (readonly string[])[]): readonly string[] =>
   groups.flatMap((lines) => ['', ...lines]).slice(1);
 
-/** A Markdown table in columns that wrap; as one record for each row if the terminal is too narrow for that. */
+/** Renders a Markdown table in wrapping columns, or with stacked cells if the terminal is too narrow. */
 export function markdownTableLines(lines: readonly string[], columns: number, pen: Pen): readonly string[] {
   const [header = [], , ...rows] = lines.map((line) => cellsOf(line, pen));
   const widths = columnWidths([header, ...rows], columns);
   if (widths === null) return spaced(rows.map((row) => recordLines(row, header, columns, pen)));
   const body = rows.map((row) => rowLines(row, widths));
-  // Without space between them, one cannot see where a row of several lines ends.
+  // Multi-line rows need blank lines between them to show where each row ends.
   const isCrowded = body.filter(({ length }) => length > 1).length > body.length / 3;
   return [
     ...rowLines(

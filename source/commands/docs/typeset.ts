@@ -1,7 +1,7 @@
 import { eachWord, inlineText, type Pen, styledWidth, wrapAfter, wrapStyled } from './inline.ts';
 import { markdownTableLines } from './table.ts';
 
-/** Longer lines of prose are hard to read, however wide the terminal is. Tables and code use all of it. */
+/** Longer lines of prose are hard to read. Tables and code still use the terminal's full width. */
 const longestProse = 100;
 
 const fence = /^\s*```/;
@@ -23,7 +23,7 @@ function kindOf(line: string): Block['kind'] {
 const continues = ({ kind }: Block, next: Block['kind']): boolean =>
   kind === 'table' ? next === 'table' : next === 'paragraph' && kind !== 'heading';
 
-/** A block of code keeps its opening fence, which has its indentation. */
+/** A code block keeps its opening fence, because the fence gives its indentation. */
 function blocksOf(markdown: string): readonly Block[] {
   const blocks: Block[] = [];
   let open = null as Block | null;
@@ -38,7 +38,7 @@ function blocksOf(markdown: string): readonly Block[] {
   return blocks;
 }
 
-/** A comment that does not fit moves above its command. Code is never broken, so that it can be copied. */
+/** A comment that does not fit moves above its command. Code is never wrapped, so that it can be copied. */
 function codeLines([opening = '', ...lines]: readonly string[], columns: number, pen: Pen): readonly string[] {
   const margin = opening.indexOf('`');
   const indent = ' '.repeat(margin + 2);
@@ -77,7 +77,7 @@ function blockLines({ kind, lines }: Block, columns: number, pen: Pen): readonly
   return text === '' ? [] : wrapAfter(first, text, width);
 }
 
-/** A page of the manual, laid out for a terminal of this width. It knows only the Markdown that the manual uses. */
+/** Lays out a manual page for the given width. Only the Markdown that the manual uses is supported. */
 export function typeset(markdown: string, columns: number, pen: Pen): string {
   const blocks = blocksOf(markdown)
     .map((block) => ({ kind: block.kind, lines: blockLines(block, columns, pen) }))

@@ -31,7 +31,10 @@ import { runPlain } from '../upgrade/plain/run.ts';
 import { type Adjusted, runUpgrade } from '../upgrade/run.ts';
 import type { ExtensionsRequest } from './command.ts';
 
-/** Looks the typed names up on the nodes and in the factory's list. @throws AppError `configuration` for an unknown name */
+/**
+ * Looks up the typed names on the nodes and in the Image Factory's list.
+ * @throws AppError `configuration` for an unknown name
+ */
 async function editsOf(
   factory: ImageFactory,
   typed: readonly SchematicEdit[],
@@ -57,12 +60,12 @@ async function editsOf(
   });
 }
 
-/** The new schematics of the chosen nodes, and the version to install; that is null if it stays. */
+/** Returns the new schematics of the chosen nodes, and the version to install (null if unchanged). */
 async function proposalFor(request: ExtensionsRequest, found: ClusterSetup, engine: Engine, choices: Choices) {
   await whenWhole(engine, settleDeadlineMs);
   const factory = imageFactoryOf(found);
   const nodes = selectNodes(engine.store.getState().nodes).filter(({ address }) => !choices.leftOut.includes(address));
-  // A target in config.json is meant for upgrades.
+  // A target version in config.json applies only to upgrades, so it is ignored here.
   const version = request.to === null ? null : choices.target.version;
   const edits = await editsOf(factory, request.edits, nodes, version ?? newestVersion(nodes));
   const proposal = await propose(factory, nodes, edits);
@@ -97,7 +100,7 @@ async function forDryRun(
   };
 }
 
-/** Shows the new schematics and registers them. @returns the choices for the wizard, or the exit code if it is not needed */
+/** Shows and registers the new schematics. Returns the wizard's choices, or an exit code to skip the wizard. */
 async function forRun(
   request: ExtensionsRequest,
   found: ClusterSetup,
@@ -127,7 +130,7 @@ async function forRun(
   const sent = await sendProposal(factory, proposal);
   if (!('problem' in sent)) return choicesFor(sent, given, version);
   await dialogue.say([sent.problem]);
-  // The dialogue would drop the indentation, which the YAML needs.
+  // This bypasses the dialogue, which would drop the indentation of the YAML.
   await written(
     process.stdout,
     `${proposalLines(proposal, true)

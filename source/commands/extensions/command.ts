@@ -21,9 +21,9 @@ const options = {
 
 export interface ExtensionsRequest {
   readonly nodes: readonly string[];
-  /** The words to search the factory's list for; null if it is not searched. */
+  /** The search terms for the Image Factory's list, or null if this is not a search. */
   readonly search: readonly string[] | null;
-  /** With the names as they were typed. If there are none, the command only prints. */
+  /** The edits hold the names as the user typed them. Without edits, the command only prints. */
   readonly edits: readonly SchematicEdit[];
   readonly to: string | null;
   readonly dryRun: boolean;

@@ -34,7 +34,7 @@ async function search(
   };
 }
 
-/** Prints the extensions of the nodes, or searches those of the factory. */
+/** Prints the extensions of the nodes, or searches those of the Image Factory. */
 export function listExtensions(program: ProgramOptions, request: ExtensionsRequest, shutdown: Shutdown): Promise<void> {
   return withCluster(program, shutdown, async (found) => {
     const { engine, nodes } = await readNodes(found, request.nodes, shutdown);

@@ -14,7 +14,7 @@ const glyphs: Readonly<Record<HealthState, string>> = {
 
 const stateWidth = 'not allowed'.length;
 
-/** The command that shows more. @param nodeName - the name of the node with this address */
+/** Returns the talos-tui command that shows more about a finding. */
 function commandFor(lookAt: LookAt, nodeName: (address: string) => string): string {
   if (lookAt.kind === 'etcd') return talosTuiLine('etcd');
   const name = nodeName(lookAt.address);
@@ -22,7 +22,7 @@ function commandFor(lookAt: LookAt, nodeName: (address: string) => string): stri
   return lookAt.kind === 'service' ? talosTuiLine('services', name) : talosTuiLine('nodes');
 }
 
-/** Findings are shown below their check, with what to do or what to check. */
+/** Each finding appears below its check, with its remedy and the command that shows more. */
 export function checkLines(check: HealthCheck, nodeName: (address: string) => string): readonly string[] {
   const { state, title, summary, findings } = check;
   const before = `${glyphs[state]} ${state.padEnd(stateWidth)}  `;
@@ -36,16 +36,15 @@ export function checkLines(check: HealthCheck, nodeName: (address: string) => st
   return [`${before}${own}`, ...told];
 }
 
-/** The health of the cluster, as reported. */
 export interface HealthOutcome {
   readonly cluster: string;
   readonly context: string;
-  /** Whether any node has answered. */
+  /** This is true if at least one node has responded. */
   readonly isAnswered: boolean;
   readonly talos: readonly HealthCheck[];
-  /** null if it was not wanted. */
+  /** This is null if `talosctl health` was skipped. */
   readonly talosctl: {
-    /** The control plane that it ran on; null if it was not run. */
+    /** The control plane that `talosctl health` ran on, or null if it did not run. */
     readonly node: string | null;
     readonly steps: readonly HealthCheck[];
     readonly error: Failure | null;
@@ -63,7 +62,7 @@ export function healthExitCode(outcome: HealthOutcome): number {
   return verdictOf(outcome) === 'failed' ? exitCodes.notHealthy : exitCodes.healthy;
 }
 
-/** "1 failed, 2 warnings, 22 passed". */
+/** Returns a summary such as "1 failed, 2 to check, 22 passed". */
 export function healthSummary({ talos, talosctl }: HealthOutcome): string {
   const checks = [...talos, ...(talosctl?.steps ?? [])];
   const count = (state: HealthState, word: string): string[] => {
@@ -79,7 +78,7 @@ export function healthSummary({ talos, talosctl }: HealthOutcome): string {
   ].join(', ');
 }
 
-/** One JSON object: documented in docs/dev/json.md. */
+/** The fields are listed in docs/dev/json.md. */
 export function healthJson(outcome: HealthOutcome): string {
   const { cluster, context, talos, talosctl } = outcome;
   return jsonText({ cluster: { name: cluster, context }, verdict: verdictOf(outcome), talos, talosctl });

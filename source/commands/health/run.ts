@@ -16,7 +16,7 @@ import { checkLines, type HealthOutcome, healthExitCode, healthJson, healthSumma
 
 type Talosctl = NonNullable<HealthOutcome['talosctl']>;
 
-/** Runs `talosctl health` until it ends. @param onPassed - each step that has passed, as it does */
+/** Runs `talosctl health` to its end, and calls `onPassed` as soon as each step passes. */
 async function runTalosctl(engine: Engine, onPassed: (check: HealthCheck) => void): Promise<Talosctl> {
   const health = openHealth(engine);
   const told = new Set<string>();
@@ -42,11 +42,11 @@ async function runTalosctl(engine: Engine, onPassed: (check: HealthCheck) => voi
 interface Job {
   readonly engine: Engine;
   readonly talosOnly: boolean;
-  /** Lines of text, as they come; null for JSON, which is printed whole. */
+  /** Prints lines as they become available. It is null for JSON, which is printed once at the end. */
   readonly say: ((lines: readonly string[]) => void) | null;
 }
 
-/** Both parts; the lines of each check are printed as soon as its result is known. */
+/** Runs the Talos checks, then `talosctl health`. Each check is printed as soon as its result is known. */
 async function check({ engine, talosOnly, say }: Job): Promise<HealthOutcome> {
   const state = engine.store.getState();
   const nameOf = selectNodeNames(state);
@@ -68,7 +68,7 @@ async function check({ engine, talosOnly, say }: Job): Promise<HealthOutcome> {
   return { ...outcome, talosctl };
 }
 
-/** Prints the lines in order; the program ends once nobody reads them. */
+/** Prints lines in order, and ends the program when standard output is closed. */
 function createSayer(
   print: Print,
   shutdown: Shutdown,
@@ -89,9 +89,8 @@ function createSayer(
 }
 
 /**
- * `talos-tui health`: what Talos reports, then talosctl health, check by check on standard output.
- *
- * @throws AppError `configuration` without a talosconfig.
+ * Runs `talos-tui health`, which prints the health that Talos reports and then each `talosctl health` check.
+ * @throws AppError `configuration` if there is no talosconfig
  */
 export async function runHealthCommand(program: ProgramOptions, talosOnly: boolean, shutdown: Shutdown): Promise<void> {
   const { found, missing } = await findPlainly(program, shutdown);

@@ -21,18 +21,17 @@ function read(values: Values<typeof options>, words: readonly string[]) {
   const problem = contextName === null ? null : nameProblem(contextName);
   if (problem !== null) throw usage(`--context-name: ${problem}`);
   return {
-    /** Null: the user's own kubeconfig. */
+    /** If the path is null, the user's own kubeconfig is used. */
     path,
     merge,
     print,
-    /** Existing entries may be replaced. */
+    /** This allows existing entries to be replaced. */
     force,
-    /** Null: as Talos names it. */
+    /** If the name is null, the context keeps the name that Talos gives it. */
     contextName,
   };
 }
 
-/** Where `talos-tui kubeconfig` writes to, as typed. */
 export type KubeconfigFlags = Readonly<ReturnType<typeof read>>;
 
 export const kubeconfig = defineCommand({

@@ -25,7 +25,7 @@ import type { KubeconfigFlags } from './command.ts';
 
 const nothing = (exitCode: number): Output => ({ text: '', exitCode });
 
-/** @throws AppError `configuration` for a path that must be named */
+/** @throws AppError `configuration` if no path is given for a practice cluster */
 function requestOf(wanted: KubeconfigFlags, { faults }: ClusterSetup): KubeconfigRequest {
   const { path, merge, force, contextName } = wanted;
   const places = userPlaces();
@@ -42,7 +42,7 @@ function requestOf(wanted: KubeconfigFlags, { faults }: ClusterSetup): Kubeconfi
   };
 }
 
-/** What blocks it, with the options that override it. */
+/** Prints why the file cannot be written, and which options override that. */
 function blockedOutput(plan: KubeconfigPlan, reason: string): Output {
   warn(reason);
   if (isAllThere(plan)) return nothing(exitCodes.healthy);
@@ -128,10 +128,8 @@ async function run(
 }
 
 /**
- * `talos-tui kubeconfig`: merges it into a file, writes a separate one, or prints it; messages go to standard
- * error.
- *
- * @throws AppError `configuration` for wrong usage, and without a talosconfig.
+ * Runs `talos-tui kubeconfig`, which merges, writes or prints a kubeconfig. Messages go to standard error.
+ * @throws AppError `configuration` for invalid usage, or if there is no talosconfig
  */
 export async function runKubeconfig(
   program: ProgramOptions,

@@ -9,10 +9,9 @@ import type { Client } from '../../talosctl/client.ts';
 import type { Reading } from '../../talosctl/reading.ts';
 
 /**
- * The same readings; if no endpoint works, their errors say so, and what to do.
- *
- * @param endpoints - as configured.
- * @param nodes - the nodes to read.
+ * Wraps a channel so that, if no endpoint works, the errors of its readings say so and give a remedy.
+ * @param endpoints - the configured endpoints
+ * @param nodes - the nodes to read
  */
 export function explainedChannel(
   channel: Channel,
@@ -20,7 +19,7 @@ export function explainedChannel(
   nodes: readonly Pick<NodeRecord, 'sources'>[],
 ): Channel {
   function explain<T>(reading: Reading<T>): Reading<T> {
-    // This failure is returned only after each endpoint was tried.
+    // This failure is returned only after every endpoint has been tried.
     if (!reading.endpointFailure?.certain) return reading;
     const { message, hint } = endpointTrouble(reading.endpointFailure, endpoints, nodes);
     const errors = [...reading.errors].map(([node, error]) => [node, { ...error, message, hint }] as const);
@@ -33,24 +32,23 @@ export function explainedChannel(
   };
 }
 
-/** A cluster that reads only what is requested, because each reading starts a talosctl, which takes time. */
+/** A connection that reads only on request, because each reading starts a talosctl process, which is slow. */
 export interface LoggedCluster {
   readonly client: Client;
-  /** Readings through whichever endpoint works. */
+  /** The channel reads through whichever endpoint works. */
   readonly channel: Channel;
-  /** Ends every child. */
+  /** Ends all child processes. */
   stop(): Promise<void>;
 }
 
-/** Only reads: a command that would change something is not run. */
 function refuse(): never {
   throw new Error('logs only reads');
 }
 
-/** @param named - the nodes that were named on the command line. */
+/** `named` lists the nodes that were given on the command line. */
 export function openCluster(settings: Settings, way: Transport, named: readonly string[]): LoggedCluster {
   const { client, stop } = openClient(way, settings.talosctlPath, () => settings.certificateNotAfter, refuse);
-  // The reading itself reports errors to the caller.
+  // No listener is needed, because each reading reports its errors to the caller.
   const unheard = { onAnswer: () => {}, onTrouble: () => {} };
   const isNamed = named.length > 0 || settings.nodesFrom !== 'none';
   const channel = createChannel(client, createEndpoints(settings.endpoints), unheard);

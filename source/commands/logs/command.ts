@@ -38,7 +38,7 @@ const options = {
   raw: { type: 'boolean', help: 'do not format the lines, even on a terminal' },
 } as const;
 
-/** The services of Talos itself; extensions add others. */
+/** Extensions can add further services. */
 export const talosServices: readonly string[] = [
   ...['apid', 'auditd', 'containerd', 'cri', 'dashboard', 'etcd'],
   ...['kubelet', 'machined', 'syslogd', 'trustd', 'udevd'],
@@ -46,7 +46,7 @@ export const talosServices: readonly string[] = [
 
 type Typed = Values<typeof options> & SharedValues;
 
-/** The words that name services, as in `talosctl logs kubelet -n ryzen`. If an option chooses the log, all words are nodes. */
+/** Picks the words that name services, as in `logs kubelet -n ryzen`. If an option selects the log, none do. */
 function servicesAmong(words: readonly string[], values: Typed): readonly string[] {
   if (values.service || values.container || values.dmesg || values.events || values.previous) return [];
   if (values.nodes) return words;
@@ -58,10 +58,10 @@ function read(values: Typed, typed: readonly string[]) {
   const words = listOf(typed) ?? [];
   const services = servicesAmong(words, values);
   return {
-    /** Names or addresses. None: all nodes. */
+    /** These are node names or addresses. An empty list means all nodes. */
     nodes: words.filter((word) => !services.includes(word)),
     services: listOf(values.service) ?? services,
-    /** IDs of Kubernetes containers, or parts of them. */
+    /** These are full or partial IDs of Kubernetes containers. */
     containers: listOf(values.container) ?? [],
     kernel: values.dmesg === true,
     previous: values.previous === true,
@@ -76,7 +76,6 @@ function read(values: Typed, typed: readonly string[]) {
   };
 }
 
-/** Which lines `talos-tui logs` prints, as typed. */
 export type LogsRequest = Readonly<ReturnType<typeof read>>;
 
 export const logs = defineCommand({

@@ -12,27 +12,26 @@ function logName(source: LogSource): string {
   return sourceKey({ ...source, address: '' });
 }
 
-/** Failures of a log that another node has: a worker has no etcd. */
+/** Finds the readings whose log exists only on other nodes. For example, a worker has no etcd log. */
 function absentElsewhere(readings: readonly LogReading[]): ReadonlySet<LogReading> {
   const there = new Set(readings.filter(({ failure }) => failure === null).map(({ source }) => logName(source)));
   return new Set(readings.filter((reading) => hasNoLog(reading) && there.has(logName(reading.source))));
 }
 
-/** The readings that failed, without those of a log that another node has. */
+/** Returns the failed readings, except those whose log exists only on other nodes. */
 export function failedOf(readings: readonly LogReading[]): readonly LogReading[] {
   const absent = absentElsewhere(readings);
   return readings.filter((reading) => reading.failure !== null && !absent.has(reading));
 }
 
-/** More nodes are only counted. */
 const mostNamed = 5;
 
-/** "intel, m1mac", or how many they are. */
+/** Lists the nodes ("intel, m1mac"), or only counts them if there are many. */
 export function nodesText(nodes: readonly string[]): string {
   return nodes.length > mostNamed ? `${nodes.length} nodes` : nodes.join(', ');
 }
 
-/** One line for each log that no node has, with the most similar name. */
+/** Returns one message for each log that no node has, and suggests the most similar name. */
 function nowhereNotes(
   nowhere: readonly LogReading[],
   readings: readonly LogReading[],
@@ -53,11 +52,7 @@ function nowhereNotes(
   });
 }
 
-/**
- * The messages about logs that could not be read.
- *
- * @param readServices - reads the names of all services; called if no node has a log.
- */
+/** `readServices` reads the names of all services. It is called only if some log exists on no node. */
 export async function failureNotes(
   readings: readonly LogReading[],
   nodeNames: (address: string) => string,

@@ -10,20 +10,18 @@ import { shortName } from './format.ts';
 import type { Merger } from './merger.ts';
 import type { Printer } from './printer.ts';
 
-/** A log that is followed, as it is now. */
 export interface FollowedRing {
   readonly ring: LogRing;
   readonly status: FollowedLog['status'];
 }
 
-/** The past of a log comes in pieces: it is taken to be there when nothing came since the last look, or after this. In ms. */
+/** A log's backlog arrives in chunks. It is complete if a check finds no new lines, or after this timeout. */
 const patienceMs = 2000;
 
 /**
- * Says which logs can be printed: at the start not before the past of all is there, so that it is merged as a whole;
- * later each as soon as its own past is.
- *
- * @returns to be called from time to time, with the time on the monotonic clock (ms).
+ * Decides which logs can be printed. At the start, it waits for all backlogs so that they are merged together. Later,
+ * each log is ready as soon as its own backlog has arrived.
+ * @returns a function to call periodically with the monotonic time in ms
  */
 export function createReadiness(): (logs: readonly FollowedRing[], now: number) => readonly LogRing[] {
   const begun = new Map<LogRing, { readonly at: number; readonly next: number }>();
@@ -48,7 +46,7 @@ export function createReadiness(): (logs: readonly FollowedRing[], now: number) 
   };
 }
 
-/** Lines that arrive within this time are sorted. In ms. */
+/** Lines that arrive within this interval are sorted together. */
 const collectMs = 250;
 
 export interface FollowOptions {
@@ -57,19 +55,19 @@ export interface FollowOptions {
   readonly merger: Merger;
   readonly printer: Printer;
   readonly nodeNames: (address: string) => string;
-  /** For standard error. */
+  /** Prints a message to standard error. */
   readonly note: (text: string) => void;
   readonly signal: AbortSignal;
 }
 
-/** What is wrong with logs of one name, on some nodes. */
+/** One error that affects the same log on one or more nodes. */
 interface Trouble {
   readonly name: string;
   readonly error: string;
   readonly nodes: readonly string[];
 }
 
-/** Reports why logs are not followed for now: each reason once, with all nodes that it affects. */
+/** Reports why logs cannot be followed at the moment. Each reason is printed once, with all affected nodes. */
 function createTroubles(nodeNames: (address: string) => string, note: (text: string) => void) {
   const told = new Map<string, string>();
   let untold = new Map<string, Trouble>();
@@ -98,7 +96,7 @@ function createTroubles(nodeNames: (address: string) => string, note: (text: str
   };
 }
 
-/** If nothing was ever read, reports the reason once; the endpoint may be wrong. */
+/** If no node has ever responded, reports the reason once, because the endpoint may be wrong. */
 function createStartTrouble(store: ClusterStore, note: (text: string) => void): () => void {
   let isOver = false;
   return () => {
@@ -111,7 +109,7 @@ function createStartTrouble(store: ClusterStore, note: (text: string) => void): 
   };
 }
 
-/** Prints the existing lines, then new ones, until the signal comes or nobody reads any more. */
+/** Prints the existing lines and then new ones, until the signal aborts or the output is closed. */
 export async function followAll(options: FollowOptions): Promise<void> {
   const { engine, sources, merger, printer, nodeNames, note, signal } = options;
   const { archive, log, logTail } = engine;

@@ -8,20 +8,19 @@ import { displayWidth, padEnd } from '../../text/width.ts';
 import { levelColours } from '../../ui/core/theme.ts';
 import { mostOfSource, nameSources } from '../../ui/logs/source-names.ts';
 
-/** How lines are printed. */
 export interface LineStyle {
-  /** By address. */
+  /** Returns the name of the node with this address. */
   readonly nodeNames: (address: string) => string;
-  /** For scripts, raw, or in columns as on the screen. */
+  /** `json` is for scripts, `raw` leaves lines unchanged, and `columns` matches the live view. */
   readonly kind: 'json' | 'raw' | 'columns';
   readonly colours: boolean;
-  /** There is only one log, so its lines need no prefix. */
+  /** If true, only one log is printed, so its lines need no prefix. */
   readonly isOne: boolean;
-  /** Times of another day show their date. The current time, in ms since the epoch. */
+  /** Returns the current time in ms since the epoch. Times from another day are shown with their date. */
   readonly clock: () => number;
 }
 
-/** One line of a log as it is printed, without a line feed. */
+/** Formats one log line, without a trailing line feed. */
 export type LineFormat = (place: LinePlace) => string;
 
 type Colour = Parameters<typeof styleText>[0];
@@ -31,19 +30,19 @@ function coloured(colour: Colour | null, text: string): string {
   return colour === null ? text : styleText(colour, text, { validateStream: false });
 }
 
-/** A container without the hash, which is new with each start; of others the name. */
+/** Returns the log's name. A container's name omits the hash, which changes with each start. */
 export function shortName({ kind, name }: LogSource): string {
   if (kind !== 'container') return name;
   const { pod, container } = containerParts(name);
   return container === null ? pod : `${pod}:${container}`;
 }
 
-/** "ryzen kubelet": the prefix of a line, and of a note about its log. */
+/** Returns a label such as "ryzen kubelet", which prefixes a log's lines and messages about it. */
 export function sourceLabel(source: LogSource, nodeNames: (address: string) => string): string {
   return `${nodeNames(source.address)} ${shortName(source)}`;
 }
 
-/** RFC 3339 in UTC; null without a time, or if it is not a valid one. */
+/** Formats the time as RFC 3339 in UTC. Returns null if the time is missing or invalid. */
 function isoTime(time: number | null): string | null {
   const date = new Date(time ?? Number.NaN);
   return Number.isNaN(date.getTime()) ? null : date.toISOString();
@@ -70,7 +69,7 @@ function jsonFormat(nodeNames: (address: string) => string): LineFormat {
   };
 }
 
-/** The prefix for the lines of each log; '' if there is only one. */
+/** Returns a function that gives each log's line prefix, which is empty if there is only one log. */
 function prefixesOf(
   sources: readonly LogSource[],
   { nodeNames, colours, isOne }: LineStyle,
@@ -88,7 +87,7 @@ function prefixesOf(
   return (source) => (isOne ? '' : (prefixes.get(sourceKey(source)) ?? ''));
 }
 
-/** "ryzen kubelet: " and the line as it was written. */
+/** Prints each line unchanged, after a prefix such as "ryzen kubelet: ". */
 function rawFormat(sources: readonly LogSource[], style: LineStyle): LineFormat {
   const prefix = prefixesOf(sources, style, (source) => `${sourceLabel(source, style.nodeNames)}:`);
   return ({ ring, line }) => {
@@ -97,7 +96,7 @@ function rawFormat(sources: readonly LogSource[], style: LineStyle): LineFormat 
   };
 }
 
-/** "04:58:06.551 W ryzen message  rest": times in the local zone, names as short as they can be. */
+/** Prints lines like "04:58:06.551 W ryzen message  rest", with local times and the shortest possible names. */
 function columnFormat(sources: readonly LogSource[], style: LineStyle): LineFormat {
   const { nodeNames, colours, clock } = style;
   const widest = Math.max(...[...nameSources(sources, nodeNames).values()].map(({ text }) => displayWidth(text)));

@@ -4,42 +4,41 @@ import { type LinePlace, walkOn } from '../../domain/logs/order.ts';
 import { chunkIndex, firstLineFrom, type LogMark, type LogRing } from '../../domain/logs/ring.ts';
 import { scanLines } from '../../domain/logs/scan.ts';
 
-/** What comes next: a line that passes, something that happened to its log, or lines that were dropped unseen. */
+/** A matching line, a mark for an event in its log, or a count of lines that were dropped unread. */
 export type Entry =
   | { readonly kind: 'line'; readonly place: LinePlace }
   | { readonly kind: 'mark'; readonly ring: LogRing; readonly mark: LogMark }
   | { readonly kind: 'dropped'; readonly ring: LogRing; readonly count: number };
 
-/** Returns the lines of several rings once each, ordered by time, as they arrive. */
+/** Merges the lines of several rings by time as they arrive, and returns each line once. */
 export interface Merger {
-  /** Admits the lines that this ring has now. Later lines wait for the next call. */
+  /** Makes the ring's current lines available to `take`. Later lines wait for the next call. */
   admit(ring: LogRing): void;
   /**
-   * The next admitted entries, at most this many; none when all were returned. A gap that turns out to be a
-   * reboot is given again, as that. Read their texts at once, because a line may be dropped at any time.
+   * Returns up to `maxEntries` admitted entries, or none if all have been taken. A gap that turns out to be a reboot is
+   * returned again as a reboot. Read the text at once, because a line may be dropped at any time.
    */
   take(most: number): readonly Entry[];
 }
 
 export interface MergerOptions {
   readonly test: LineTest;
-  /** Skips lines before this time, in ms since the epoch; null: none. */
+  /** If set, lines before this time (ms since the epoch) are skipped. */
   readonly since: number | null;
-  /** Skips lines after this time; null: none. */
+  /** If set, lines after this time are skipped. */
   readonly until: number | null;
   /**
-   * How many of the lines that a ring has when it is first admitted are given; null: all. It applies to kernel messages,
-   * and to every log if `isFiltered`. For other logs talosctl has applied it already, and further lines are new.
+   * How many of a ring's initial lines to return, or null for all. It applies to kernel messages, and to every log if
+   * `isFiltered`. For other logs talosctl has already applied it, so any further lines are new.
    */
   readonly tail: number | null;
-  /** The whole of each log was read, and `tail` counts the lines that pass. */
+  /** If true, each log was read in full, and `tail` counts only the matching lines. */
   readonly isFiltered?: boolean;
 }
 
-/** Looked at in one go. */
 const stepLines = 2000;
 
-/** The first of the last `tail` lines. */
+/** Returns the number of the first of the last `tail` lines. */
 function startOfTail(ring: LogRing, options: MergerOptions): number {
   const { tail, test, isFiltered } = options;
   if (tail === null) return 0;
@@ -53,7 +52,7 @@ function startOfTail(ring: LogRing, options: MergerOptions): number {
   return passing.at(-tail) ?? 0;
 }
 
-/** Where a ring starts to be given. Lines that were dropped before are missed unless they were not asked for. */
+/** Returns the first line to output. Lines already dropped count as missed, unless they were not requested. */
 function firstWanted(ring: LogRing, options: MergerOptions): number {
   const { since } = options;
   const byTail = startOfTail(ring, options);
@@ -62,12 +61,12 @@ function firstWanted(ring: LogRing, options: MergerOptions): number {
   return Math.max(0, byTail, bySince);
 }
 
-/** So far the lines of a ring are given that are there now. */
+/** Returns the exclusive end of the ring's current lines to output. */
 function lastWanted(ring: LogRing, { until }: MergerOptions): number {
   return until === null ? ring.next : firstLineFrom(ring, until, true);
 }
 
-/** Those of the lines [from, to) of a chunk that are given: what passes the test in time, and marks. */
+/** Lists the marks in [from, to) of a chunk, and the lines there that pass the test and `since`. */
 function givenLines({ test, since }: MergerOptions, chunk: LogChunk, from: number, to: number): readonly number[] {
   const lines: number[] = [];
   scanLines(test, chunk, from, to, (line) => {
@@ -83,11 +82,11 @@ function givenLines({ test, since }: MergerOptions, chunk: LogChunk, from: numbe
 
 interface Lane {
   readonly ring: LogRing;
-  /** So far it was admitted. */
+  /** Lines up to this number (exclusive) have been admitted. */
   end: number;
-  /** Where the lines begin that were neither given nor passed over. */
+  /** The first line that has been neither returned nor skipped. */
   cut: number;
-  /** The first wanted line at or after this one; null: none for now. Lines are asked for in order. */
+  /** Returns the first matching line at or after `line`, or null if there is none yet. Calls must be in order. */
   atOrAfter(line: number): number | null;
 }
 
@@ -122,7 +121,7 @@ function createLane(ring: LogRing, options: MergerOptions): Lane {
   };
 }
 
-/** Goes on behind lines that were dropped before they were given. */
+/** Moves the cursor past lines that were dropped before they could be returned. */
 function skipDropped(lane: Lane): readonly Entry[] {
   const { ring, cut } = lane;
   if (cut >= ring.first) return [];
@@ -133,7 +132,7 @@ function skipDropped(lane: Lane): readonly Entry[] {
 export function createMerger(options: MergerOptions): Merger {
   const lanes = new Map<LogRing, Lane>();
 
-  /** The last gap of a ring that was given: why there is one may show later. */
+  /** The last gap returned for each ring is remembered, because its cause may become known later. */
   const gaps = new Map<LogRing, number>();
 
   function entryOf(ring: LogRing, line: number): Entry {

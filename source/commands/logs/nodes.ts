@@ -13,10 +13,10 @@ import { AppError } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { LoggedCluster } from './cluster.ts';
 
-/** The first nodes are control planes, the last ones workers: so many of each have all services there are. */
+/** Control planes are listed first and workers last, so this many nodes from each end cover all services. */
 const tellersOfEach = 4;
 
-/** The logs of services that there are, as some of the nodes tell; none if none of them answers. */
+/** Reads the available service logs from a sample of the nodes. The list is empty if none responds. */
 export async function serviceNames(
   { channel }: LoggedCluster,
   nodes: readonly { readonly address: string }[],
@@ -31,26 +31,25 @@ export async function serviceNames(
   return names.size === 0 ? [] : [...new Set([...names, ...logsWithoutService])].toSorted();
 }
 
-/** A node with logs to print. */
 export interface NamedNode {
-  /** As passed to `-n`. */
+  /** The address as it is passed to `-n`. */
   readonly address: string;
-  /** Its name in the output: as typed; else its host name, if known. */
+  /** The name in the output. It is the name that the user typed, or else the host name if that is known. */
   readonly name: string;
-  /** According to the member list; null for a node that the user named: it is always read. */
+  /** The role from the member list. It is null for a node that the user named, which is always read. */
   readonly role: Role | null;
 }
 
-/** At most this many nodes are asked for the member list at once; the first answer is enough. */
+/** The member list is requested from this many nodes in parallel, and the first response is used. */
 const mostTellers = 3;
 
 interface Known {
   readonly nodes: readonly NodeRecord[];
-  /** Why the member list could not be read; null if it was. */
+  /** The reason the member list could not be read, or null on success. */
   readonly failure: NodeFailure | null;
 }
 
-/** The members as reported by the first node that responds, or why none did. */
+/** Returns the members that the first responding node reports, or the failure if none responds. */
 async function readMembers(
   { channel, client }: LoggedCluster,
   tellers: readonly string[],
@@ -88,7 +87,7 @@ async function readNodes(settings: Settings, cluster: LoggedCluster, isFixed: bo
   };
 }
 
-/** The nodes with their names: without discovery, only they know them. */
+/** Reads missing host names from the nodes, because without discovery only a node knows its own name. */
 async function withNames({ channel }: LoggedCluster, nodes: readonly NodeRecord[]): Promise<readonly NodeRecord[]> {
   const unnamed = nodes.filter(({ announced }) => announced.hostname === null);
   if (unnamed.length === 0) return nodes;
@@ -102,7 +101,6 @@ async function withNames({ channel }: LoggedCluster, nodes: readonly NodeRecord[
   });
 }
 
-/** What to suggest for an unknown name. */
 function whatThereIs(name: string, nodes: readonly NodeRecord[], services: readonly string[]): string {
   const said = sanitizeLine(name);
   if (services.includes(name)) return `; ${said} is a service: -s ${said}`;
@@ -146,12 +144,11 @@ async function findNamed(
 }
 
 /**
- * The nodes that the user means. Addresses and configured names are used as they are. For other names, the
- * member list is read.
- *
- * @param typedNames - what the user called the nodes of the settings on the command line; null: they were not named there
- * @param warn - called with problems that do not stop the command.
- * @throws AppError `configuration` for a name that no node has, or several have; of another kind where names cannot be read.
+ * Resolves the requested nodes. Addresses and configured names are used as they are, and other names are looked up in
+ * the member list.
+ * @param typedNames - the command-line name of each node in the settings, or null if none was named there
+ * @param warn - called with problems that do not stop the command
+ * @throws AppError `configuration` for an unknown or ambiguous name, or another kind if names cannot be read
  */
 export async function resolveNodes(
   named: readonly string[],

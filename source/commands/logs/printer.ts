@@ -5,15 +5,15 @@ import { written } from '../shared/print.ts';
 import { type LineFormat, sourceLabel } from './format.ts';
 import type { Entry, Merger } from './merger.ts';
 
-/** Standard output, as long as somebody reads it. */
+/** Writes to standard output for as long as it has a reader. */
 export interface LogOutput {
-  /** Resolves once the text was written; waits for slow readers. False: write nothing more. */
+  /** Resolves when the text has been written, however slow the reader is. False means stop writing. */
   write(text: string): Promise<boolean>;
 }
 
 /**
- * @param signal - stops all writing.
- * @param onLost - called once with the reason, when nothing more can be written.
+ * @param signal - stops all writing
+ * @param onLost - called once with the error when the output can no longer be written
  */
 export function createOutput(
   stdout: Pick<WriteStream, 'write' | 'on'>,
@@ -21,7 +21,7 @@ export function createOutput(
   onLost: (error: NodeJS.ErrnoException) => void,
 ): LogOutput {
   let isLost = false;
-  // The callback of the write still runs.
+  // Errors are ignored here, because the write callback still receives them.
   stdout.on('error', () => {});
   return {
     async write(text) {
@@ -35,11 +35,11 @@ export function createOutput(
   };
 }
 
-/** Prints what a merger gives: lines to the output, what happened between them as notes. */
+/** Prints a merger's lines to the output, and reports marks and dropped lines as messages. */
 export interface Printer {
-  /** Prints everything that is there now. Waits for slow readers; false: print nothing more. */
+  /** Prints all available entries, waiting for slow readers. False means stop printing. */
   print(): Promise<boolean>;
-  /** Marks and dropped lines that were told. */
+  /** The number of messages printed about marks and dropped lines. */
   readonly notes: number;
 }
 
@@ -48,13 +48,12 @@ interface PrinterOptions {
   readonly format: LineFormat;
   readonly output: LogOutput;
   readonly nodeNames: (address: string) => string;
-  /** For standard error. */
+  /** Prints a message to standard error. */
   readonly note: (text: string) => void;
-  /** Why lines may be dropped before they are printed. */
+  /** The reason given to the user when lines are dropped before they are printed. */
   readonly whyDropped: string;
 }
 
-/** Lines are read and written in batches. */
 const batchLines = 1000;
 
 export function createPrinter(options: PrinterOptions): Printer {
@@ -70,7 +69,7 @@ export function createPrinter(options: PrinterOptions): Printer {
     tell(source, `${count} ${count === 1 ? 'line was' : 'lines were'} dropped, because ${whyDropped}`);
   }
 
-  /** The line that is printed for it; none if it is a note. */
+  /** Returns the output line for an entry. Marks and dropped lines are reported as messages instead. */
   function printed(entry: Entry): readonly string[] {
     if (entry.kind === 'line') return [`${format(entry.place)}\n`];
     const { source } = entry.ring;

@@ -16,25 +16,25 @@ import {
   type Taking,
 } from './read-log.ts';
 
-/** The result of reading the same log of several nodes. */
+/** The result of reading the same log from several nodes. */
 interface GroupReading {
   readonly done: readonly LogReading[];
-  /** Logs that may be incomplete: read each of them alone. */
+  /** These logs may be incomplete, so each must be read again on its own. */
   readonly open: readonly Taking[];
 }
 
-/** What one process tells: a log that is in neither is not certain. */
+/** Sorts the logs that one process read by outcome. A log that appears in no field is still undecided. */
 interface Told {
   readonly whole: readonly Taking[];
-  /** Of these it says itself, or by the address that was dialled, why not. */
+  /** The process reported an error for these logs, naming either the node or the dialled address. */
   readonly failed: readonly Taking[];
-  /** Their nodes have no such log. */
+  /** The nodes of these captures have no such log. */
   readonly absent: ReadonlyMap<Taking, NodeFailure>;
 }
 
 /**
- * Talos says "was not registered" without saying where (recorded: healthy/logs-nosuch): it is on those nodes that
- * printed nothing, where there are as many of them as it was said.
+ * Talos reports "was not registered" without naming the node (recorded: healthy/logs-nosuch). The errors are attributed
+ * to the nodes that printed nothing, if there are as many such nodes as errors.
  */
 function absentOf(
   others: readonly Taking[],
@@ -51,7 +51,7 @@ function absentOf(
 function toldOf(takings: readonly Taking[], endpoint: string, { end }: Run): Told {
   const { byNode, unnamed, ofEndpoint } = readErrors(end.stderr);
   const none: Told = { whole: [], failed: [], absent: new Map() };
-  // An endpoint that cannot be reached may be one of the nodes: then nothing is known of the others.
+  // An unreachable endpoint may itself be one of the nodes. In that case nothing is known about the others.
   if (ofEndpoint.some(({ dialled }) => dialled === hostOf(endpoint))) return none;
   const hosts = new Set(takings.map(({ source }) => hostOf(source.address)));
   const dialled = new Set(unnamed.map((failure) => failure.dialled));
@@ -67,7 +67,7 @@ function toldOf(takings: readonly Taking[], endpoint: string, { end }: Run): Tol
   return { whole: others.filter((taking) => !absent.has(taking)), failed, absent };
 }
 
-/** Reads the same log of several nodes with one process, through the next endpoint where one fails. */
+/** Reads the same log from several nodes with one process, and tries the next endpoint if one fails. */
 async function readGroup(takings: readonly Taking[], options: ReadLogOptions): Promise<GroupReading> {
   const nodes = takings.map(({ source }) => source.address);
   let told: Told = { whole: [], failed: [], absent: new Map() };
@@ -79,7 +79,7 @@ async function readGroup(takings: readonly Taking[], options: ReadLogOptions): P
     const parse = () => ({ values, unreadable: new Map(), unnamed: false, garbage: false });
     const answer = { ...run.end, stdout: '' };
     const { reading } = attribute(answer, nodes, endpoint, { fan: 'proxied', parse }, Date.now());
-    // Whatever failed then, it was not the endpoint for all of them: each is read alone.
+    // If any lines arrived, the endpoint works, so the logs that failed are read individually.
     const hasLines = takings.some((taking) => taking.track().hasLines);
     return hasLines ? { ...reading, endpointFailure: null, endpointAnswered: true } : reading;
   }
@@ -100,14 +100,13 @@ async function readGroup(takings: readonly Taking[], options: ReadLogOptions): P
   };
 }
 
-/** At most this many processes run at once. */
 const readingsAtOnce = 8;
-/** So many nodes are asked with one process where the processes at once are too few for all. */
+/** Nodes share a process only if there are more of them than `maxConcurrentProcesses`. */
 const groupNodes = 25;
 
 /**
- * Which logs are read with one process. Only those of services: a container is on one node, events have no end, and
- * the lines of kernels may be torn apart by those of another node (intake.ts).
+ * Only service logs can share a process. A container is on one node, events never end, and the kernel lines of
+ * different nodes may cut into each other (see intake.ts).
  */
 function groupsOf(sources: readonly LogSource[]): readonly (readonly LogSource[])[] {
   const alike = Map.groupBy(sources, (source) =>
@@ -121,10 +120,10 @@ function groupsOf(sources: readonly LogSource[]): readonly (readonly LogSource[]
   });
 }
 
-/** Reads each log once, into the archive. In the order of the sources. */
+/** Reads each log once into the archive. The results are in the order of `sources`. */
 export async function readAll(sources: readonly LogSource[], options: ReadLogOptions): Promise<readonly LogReading[]> {
   const limit = pLimit(readingsAtOnce);
-  // The order in which they are opened decides where times are the same.
+  // The order in which the logs are opened breaks ties between equal timestamps.
   for (const source of sources) options.archive.open(source);
 
   async function readSome(group: readonly LogSource[]): Promise<readonly LogReading[]> {

@@ -11,14 +11,14 @@ import type { NodeFailure, Reading, Via } from '../../talosctl/reading.ts';
 import type { StreamEnd } from '../../talosctl/runner.ts';
 import type { LoggedCluster } from './cluster.ts';
 
-/** talosctl prints without pauses: after this much silence, it or its network has stalled. In ms. */
+/** talosctl prints without pauses, so this much silence means that it or the network has stalled. */
 const silenceMs = 10_000;
-/** Events have no end: after this much silence, all existing ones were printed. In ms. */
+/** The event stream never ends, so this much silence means that all existing events have been printed. */
 const eventsEndMs = 1000;
 
-/** Calls back once, when nothing has come for a while. */
+/** Starts a timer that calls back once if no data arrives for a while. */
 type Silence = (onSilence: () => void) => {
-  /** Something has come. */
+  /** Restarts the timer because data has arrived. */
   broken(): void;
   stop(): void;
 };
@@ -35,30 +35,30 @@ function createSilence(firstMs: number, nextMs: () => number, onSilence: () => v
   };
 }
 
-/** Of one log: at first longer, as talosctl has to dial. */
+/** The first timeout for a single log is longer, because talosctl has to connect. */
 function silenceOf(kind: LogKind): Silence {
   const nextMs = kind === 'events' ? eventsEndMs : silenceMs;
   return (onSilence) => createSilence(dialledMs + silenceMs / 2, () => nextMs, onSilence);
 }
 
-/** Of several nodes: those that respond are silent while another one is still dialled. */
+/** With several nodes, the responsive ones stay silent while talosctl is still dialling another. */
 export const groupSilence: Silence = (onSilence) => {
   const dialledAt = performance.now() + dialledMs + silenceMs / 2;
   const nextMs = (): number => Math.max(silenceMs, dialledAt - performance.now());
   return createSilence(nextMs(), nextMs, onSilence);
 };
 
-/** One log in the archive, for one process after another: each reads it from the beginning. */
+/** Collects one log in the archive. Each new process reads the log from the beginning. */
 export interface Taking {
   readonly source: LogSource;
   track(): Track;
-  /** Where a process puts it that has read something: what the one before has read goes. */
+  /** Returns the track for a process that has received data, discarding what the previous process read. */
   begin(): Track;
 }
 
 interface TakingOptions {
   readonly archive: LogArchive;
-  /** The last lines; null: all. */
+  /** The number of final lines to read, or null for all. */
   readonly tail: number | null;
 }
 
@@ -85,17 +85,15 @@ export function createTaking(source: LogSource, { archive, tail }: TakingOptions
   };
 }
 
-/** How the reading of one log went. */
 export interface LogReading {
   readonly source: LogSource;
-  /** What kept it from being read, or from being read whole; null: nothing. */
+  /** The reason the log could not be read completely, or null on success. */
   readonly failure: NodeFailure | null;
 }
 
-/** One process, as it went. */
 export interface Run {
   readonly end: StreamEnd;
-  /** When something came last, in ms since the epoch, where it was ended because nothing came any more. */
+  /** If the process was stopped for inactivity, this is when data last arrived, in ms since the epoch. */
   readonly silentSince: number | null;
 }
 
@@ -104,7 +102,7 @@ export interface ReadLogOptions extends TakingOptions {
   readonly signal: AbortSignal;
 }
 
-/** One process, over one node or several: what it prints replaces what an earlier one has printed. */
+/** Runs one talosctl process for one or more nodes. Its output replaces that of any earlier process. */
 export async function readLogOnce(
   takings: readonly Taking[],
   endpoint: string,
@@ -134,9 +132,8 @@ export async function readLogOnce(
 }
 
 /**
- * Reads one log, as it is now, into the archive: through the next endpoint where one fails, and past a stall.
- *
- * @param taking - of an earlier process that has not brought it to its end.
+ * Reads a log's current content into the archive, trying other endpoints and recovering from a stall.
+ * @param capture - the capture of an earlier process that did not finish the log
  */
 export async function readLog(
   source: LogSource,
@@ -158,14 +155,14 @@ export async function readLog(
   }
 
   const reading = await cluster.channel.ask(address, read);
-  // What stands behind the line that stalls talosctl can be had from the other end.
+  // The lines after the one that stalls talosctl can still be read from the end of the log.
   if (stalledSince !== null && kind !== 'kernel') {
     await recover(taking.track(), cluster.channel.follow, stalledSince, signal);
   }
   return { source, failure: reading.errors.get(address) ?? null };
 }
 
-/** Reads the previous boot from the node's file, through the next endpoint where one fails. */
+/** Reads the previous boot's log from the node's file, and tries the next endpoint if one fails. */
 async function readPrevious(taking: Taking, { cluster, tail, signal }: ReadLogOptions): Promise<LogReading> {
   const { source } = taking;
   const { address } = source;

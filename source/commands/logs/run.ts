@@ -22,11 +22,10 @@ import { readAll } from './read-all.ts';
 import { nothingChosen, sourcesOf } from './sources.ts';
 import { isTailFiltered, type LogsWanted, readWanted, requestsHidden } from './wanted.ts';
 
-/** Memory for lines that wait to be printed; while following it also is what new lines are joined up with. In megabytes. */
+/** The buffer holds lines that wait to be printed. While following, new lines are also matched up with it. */
 const memory = { once: 256, follow: 64 } as const;
 const bytesPerMegabyte = 1_000_000;
 
-/** What is printed, and how. */
 interface Job {
   readonly wanted: LogsWanted;
   readonly nodes: readonly NamedNode[];
@@ -51,7 +50,7 @@ function openStandardOutput(shutdown: Shutdown, signal: AbortSignal): LogOutput 
   });
 }
 
-/** Reads each log once, and prints all of them as one. */
+/** Reads each log once and prints them merged. Returns the exit code. */
 async function printOnce(job: Job, cluster: LoggedCluster): Promise<number> {
   const { wanted, nodes, sources, nodeNames, format, output, signal } = job;
   const { test, since, until, tail } = wanted;
@@ -72,12 +71,11 @@ async function printOnce(job: Job, cluster: LoggedCluster): Promise<number> {
   return isNothing ? exitCodes.nothingRead : exitCodes.notHealthy;
 }
 
-/** How much of the past is wanted of each log; -1 for all of it. */
+/** Returns how many existing lines to read from each log, or -1 for all of them. */
 function pastLines({ tail, since }: LogsWanted, { logs }: Settings): number {
   return tail ?? (since === null ? logs.tailLines : -1);
 }
 
-/** Prints existing and new lines, without end. */
 async function printOn(job: Job, found: ClusterSetup, shutdown: Shutdown): Promise<void> {
   const { wanted, nodes, sources, nodeNames, format, output, signal } = job;
   const lines = pastLines(wanted, found.settings);
@@ -145,9 +143,8 @@ async function run(
 }
 
 /**
- * Prints lines of logs on standard output; messages go to standard error.
- *
- * @throws AppError `configuration` for wrong usage, and without a talosconfig.
+ * Runs `talos-tui logs`. Log lines go to standard output, and messages to standard error.
+ * @throws AppError `configuration` for invalid usage, or if there is no talosconfig
  */
 export async function runLogs(program: ProgramOptions, logs: LogsRequest, shutdown: Shutdown): Promise<void> {
   const wanted = readWanted(logs, Date.now());

@@ -17,32 +17,30 @@ import { shortName } from './format.ts';
 import { type NamedNode, serviceNames } from './nodes.ts';
 import type { LogsWanted } from './wanted.ts';
 
-/** At most this many containers are listed when one is unknown. */
 const mostNear = 5;
-/** At most this many are listed when a name matches several. */
 const mostNamed = 20;
 
 interface ContainerList {
   readonly address: string;
-  /** null: could not be read. */
+  /** This is null if the containers could not be read. */
   readonly containers: readonly ContainerName[] | null;
 }
 
 type Test = (id: string) => boolean;
 
-/** Exact matches; else those that start with the text; else those that contain it. */
+/** Returns matchers in order of preference: exact match, prefix, substring. */
 function testsOf(wanted: string): readonly Test[] {
   return [(id) => id === wanted, (id) => id.startsWith(wanted), (id) => id.includes(wanted)];
 }
 
-/** Of one node: the running ones, if any runs. */
+/** Returns the matching containers of one node, and only the running ones if any are running. */
 function matching(containers: readonly ContainerName[], test: Test): readonly ContainerName[] {
   const all = containers.filter(({ id }) => test(id));
   const running = all.filter(({ isRunning }) => isRunning);
   return running.length > 0 ? running : all;
 }
 
-/** How many letters must change until the text contains the wanted one (Sellers, 1980). */
+/** Counts the edits needed for `text` to contain `requested` (Sellers, 1980). */
 function farFrom(wanted: string, text: string): number {
   let row = Array.from({ length: text.length + 1 }, () => 0);
   for (let letter = 1; letter <= wanted.length; letter++) {
@@ -56,7 +54,7 @@ function farFrom(wanted: string, text: string): number {
   return Math.min(...row);
 }
 
-/** Longer names are not compared. */
+/** Longer names are truncated to this length before they are compared. */
 const mostCompared = 200;
 
 function unknownContainer(wanted: string, ids: readonly string[]): AppError {
@@ -88,11 +86,10 @@ function listed(found: readonly LogSource[]): string {
 }
 
 /**
- * The containers that the user means, on any of the nodes.
- *
- * @param wanted - IDs, or any part of them.
- * @param warn - called with the matches if a name matches several, and with nodes that could not be read.
- * @throws AppError `configuration` for a container that no node has.
+ * Finds the logs of the requested containers on any of the nodes.
+ * @param requested - full or partial container IDs
+ * @param warn - called if a name matches several containers, or if a node cannot be read
+ * @throws AppError `configuration` for a container that no node has
  */
 async function containersOf(
   cluster: LoggedCluster,
@@ -115,10 +112,10 @@ async function containersOf(
   });
 }
 
-/** Services that Talos runs on control planes only (recorded: workers/services): workers need not be asked. */
+/** Talos runs these services only on control planes (recorded: workers/services), so workers are skipped. */
 const controlPlaneServices: readonly string[] = ['etcd', 'trustd'];
 
-/** The error for a missing choice of logs, with the services that the nodes report. */
+/** The error lists the services that the nodes report. */
 export async function nothingChosen(cluster: LoggedCluster, nodes: readonly NamedNode[]): Promise<AppError> {
   const services = await serviceNames(cluster, nodes);
   const what = 'choose what to print: --service NAME, --dmesg, --events or --container ID';
@@ -126,22 +123,20 @@ export async function nothingChosen(cluster: LoggedCluster, nodes: readonly Name
   return usage(`${what}${list}`);
 }
 
-/** Whether a node can have the log of this service, as far as its role is known. */
+/** A node whose role is unknown may have any service. */
 function canHave({ role }: NamedNode, service: string): boolean {
   return role !== 'worker' || !controlPlaneServices.includes(service);
 }
 
-/** Which logs are printed. */
 interface Sources {
   readonly sources: readonly LogSource[];
-  /** One log of one node was asked for: nobody need be told whose its lines are. */
+  /** This is true if a single log of a single node was requested, so its lines need no prefix. */
   readonly isOne: boolean;
 }
 
 /**
- * The logs that were chosen, node by node.
- *
- * @throws AppError `configuration` for a container that no node has.
+ * Returns the selected logs, grouped by node.
+ * @throws AppError `configuration` for a container that no node has
  */
 export async function sourcesOf(
   { services, kernel, previous, events, containers }: LogsWanted,
@@ -150,7 +145,7 @@ export async function sourcesOf(
   warn: (text: string) => void,
 ): Promise<Sources> {
   const inContainers = await containersOf(cluster, nodes, containers, warn);
-  // If no node can have it, the known roles may be wrong.
+  // If no node qualifies for a service, the known roles may be wrong, so all nodes are tried.
   const asked = new Map(
     services.map((service) => {
       const able = nodes.filter((node) => canHave(node, service));
@@ -165,7 +160,7 @@ export async function sourcesOf(
     ...inContainers.filter(({ address }) => address === node.address),
   ]);
   const sources = [...new Map(all.map((source) => [sourceKey(source), source])).values()];
-  // It must not depend on what is known of roles: scripts read the lines.
+  // This must not depend on which roles are known, because scripts rely on the line format.
   const isOne = sources.length === 1 && (nodes.length === 1 || services.length === 0);
   return { sources, isOne };
 }

@@ -7,36 +7,36 @@ import { sanitizeLine } from '../../text/sanitize.ts';
 import { usage } from '../usage.ts';
 import type { LogsRequest } from './command.ts';
 
-/** The parsed request. */
+/** The options of `talos-tui logs` after parsing and validation. */
 export interface LogsWanted {
-  /** Names or addresses. None: all nodes. */
+  /** These are node names or addresses. An empty list means all nodes. */
   readonly nodes: readonly string[];
   readonly services: readonly string[];
   readonly containers: readonly string[];
   readonly kernel: boolean;
-  /** The kernel messages of the previous boot. */
+  /** This selects the kernel messages of the previous boot. */
   readonly previous: boolean;
   readonly events: boolean;
   readonly test: LineTest;
-  /** Skips lines before this time, in ms since the epoch; null: none. */
+  /** If set, lines before this time (ms since the epoch) are skipped. */
   readonly since: number | null;
-  /** Skips lines after this time; null: none. */
+  /** If set, lines after this time are skipped. */
   readonly until: number | null;
-  /** The last lines of each log; null: not said. */
+  /** The number of final lines to print from each log, or null if `--tail` was not given. */
   readonly tail: number | null;
   readonly follow: boolean;
-  /** Lines as they were written, on a terminal too. */
+  /** If true, lines are printed unformatted, even on a terminal. */
   readonly raw: boolean;
 }
 
-/** Nobody reads the requests to machined's API in a terminal, unless they are searched for. */
+/** Requests to machined's API are noise on a terminal, so they are hidden unless the user is searching. */
 export const requestsHidden = (
   kind: 'json' | 'raw' | 'columns',
   { test }: LogsWanted,
   sources: readonly LogSource[],
 ): boolean => kind === 'columns' && test.scan === null && sources.some(hasRequests);
 
-/** Whether `--tail` counts only some lines. talosctl cannot do that, so the whole log must be read. */
+/** Returns true if `--tail` counts only matching lines. talosctl cannot do that, so the whole log is read. */
 export const isTailFiltered = ({ tail, test, until }: LogsWanted): boolean =>
   tail !== null && tail > 0 && (test.scan !== null || test.level !== noLevel || until !== null);
 
@@ -52,7 +52,7 @@ function patternOf(grep: string | null): Pattern | null {
   return read;
 }
 
-/** Level names as logs write them, and the letters at the start of lines. */
+/** Accepts level names as logs write them, and the single letters shown at the start of lines. */
 function levelFrom(text: string | null): Level {
   if (text === null) return noLevel;
   const letters: readonly string[] = levelLetters;
@@ -64,10 +64,10 @@ function levelFrom(text: string | null): Level {
 }
 
 const times = '10m, 2h30m, 1d (ago), 04:20, 2026-11-23 04:20';
-/** "10min", "2 hours": the first letter is the unit. */
+/** Matches spelled-out units, as in "10min" or "2 hours". Their first letter is the short unit. */
 const longUnit = /(?<=\d) ?(days?|hours?|hrs?|minutes?|mins?|seconds?|secs?)(?![a-z])/gi;
 
-/** The value of an option, in ms since the epoch. @throws AppError `configuration` if it is not a time. */
+/** Returns the time in ms since the epoch. @throws AppError `configuration` if the text is not a time */
 export function timeFrom(option: string, text: string | null, now: number): number | null {
   if (text === null) return null;
   const time = readTime(
@@ -101,8 +101,8 @@ function tailFrom(text: string | null, follow: boolean): number | null {
 }
 
 /**
- * @param now - durations count back from it, in ms since the epoch.
- * @throws AppError `configuration` for what cannot be understood.
+ * @param now - the time that durations count back from, in ms since the epoch
+ * @throws AppError `configuration` for an invalid option
  */
 export function readWanted(typed: LogsRequest, now: number): LogsWanted {
   checkPrevious(typed);

@@ -27,7 +27,7 @@ import { releaseLines } from '../../views/releases.ts';
 import { findPlainly, type Output, openPrint } from '../shared/print.ts';
 import { readCluster } from '../shared/read-cluster.ts';
 
-/** The current usage takes two readings, 30 s apart. */
+/** The table shows the average since boot, because current usage needs two readings 30 s apart. */
 const sinceBoot = 'CPU SINCE BOOT';
 
 function exitCodeOf(state: ClusterState, now: number): number {
@@ -36,12 +36,12 @@ function exitCodeOf(state: ClusterState, now: number): number {
   return snapshot.cluster.health === 'healthy' ? exitCodes.healthy : exitCodes.notHealthy;
 }
 
-/** `--json`: one object, documented in docs/dev/json.md. */
+/** Builds the object for `--json`, which is documented in docs/dev/json.md. */
 export function jsonOutput(state: ClusterState, now: number): Output {
   return { text: `${JSON.stringify(snapshotOf(state, now), null, 2)}\n`, exitCode: exitCodeOf(state, now) };
 }
 
-/** `--once`: the table as plain text, with every reason whole below it. It does not depend on any width: it may go through a pipe. */
+/** Builds the plain table for `--once`, with full reasons below it. It ignores the width, as it may be piped. */
 export function tableOutput(state: ClusterState, now: number): Output {
   const surroundings = {
     etcd: selectEtcd(state),
@@ -84,7 +84,7 @@ export function tableOutput(state: ClusterState, now: number): Output {
   return { text: `${lines.join('\n')}\n`, exitCode: exitCodeOf(state, now) };
 }
 
-/** Every node says why nothing is known of it. */
+/** Marks every node as failing, so that each one shows why it has no data. */
 function withoutTalosctl(state: ClusterState, { kind, message, hint }: Failure): ClusterState {
   const error = { kind, message, hint };
   const contact = { state: 'failing', failures: 1, error, since: Date.now() } as const;
@@ -92,9 +92,8 @@ function withoutTalosctl(state: ClusterState, { kind, message, hint }: Failure):
 }
 
 /**
- * One snapshot on standard output; warnings go to standard error.
- *
- * @throws AppError `configuration` without a talosconfig. A missing talosctl is an empty snapshot: it says so.
+ * Prints one snapshot, with warnings on standard error. Without talosctl, the snapshot is empty and says why.
+ * @throws AppError `configuration` if there is no talosconfig
  */
 export async function runOnce(program: ProgramOptions, shutdown: Shutdown): Promise<void> {
   const { found, missing } = await findPlainly(program, shutdown);

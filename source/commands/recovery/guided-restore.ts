@@ -7,7 +7,7 @@ import { type RecoveryJob, withJob } from './job.ts';
 import { keepTalking } from './keep-talking.ts';
 import { plainGuide, sayResult } from './plain-guide.ts';
 
-/** The restore in plain lines. @returns the exit code */
+/** Returns the exit code. */
 export async function restoreEtcd(job: RecoveryJob, snapshot: OpenedSnapshot, signal: AbortSignal): Promise<number> {
   const voice = keepTalking(job.voice);
   signal.addEventListener('abort', voice.stop);
@@ -17,9 +17,8 @@ export async function restoreEtcd(job: RecoveryJob, snapshot: OpenedSnapshot, si
 }
 
 /**
- * `talos-tui etcd restore FILE` on a terminal.
- *
- * @throws AppError `configuration` for wrong usage, and without a talosconfig
+ * Runs `talos-tui etcd restore FILE` on a terminal.
+ * @throws AppError `configuration` for invalid usage, or if there is no talosconfig
  */
 export async function runRestore(
   program: ProgramOptions,

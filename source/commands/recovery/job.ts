@@ -14,15 +14,15 @@ import { openVoice } from '../actions/run.ts';
 import { warn, withCluster } from '../shared/print.ts';
 import { withAllNodes } from '../shared/read-cluster.ts';
 
-/** Prints sentences, and commands to copy. */
+/** A prompter that prints both sentences and commands for the user to copy. */
 export interface RecoveryVoice extends Omit<Prompter, 'say'> {
   say(lines: readonly SaidLine[]): Promise<void>;
 }
 
-/** A dialogue about a cluster that changes it, one confirmed step after the other. */
+/** The context of a dialogue that changes a cluster, one confirmed step at a time. */
 export interface RecoveryJob extends Omit<RecoveryWork, 'guide'> {
   readonly voice: RecoveryVoice;
-  /** The user knows how it has ended: nothing more is said when the program ends. */
+  /** Marks the outcome as reported, so that no further message is printed on exit. */
   readonly conclude: () => void;
 }
 
@@ -38,9 +38,8 @@ const leftWords = 'Completed steps are not undone. To continue, run the same com
 const practiceWords = 'The practice cluster is discarded on exit.';
 
 /**
- * Reads the whole cluster, and begins a dialogue.
- *
- * @throws AppError `configuration` for wrong usage, and without a talosconfig
+ * Reads the whole cluster and starts a dialogue.
+ * @throws AppError `configuration` for invalid usage, or if there is no talosconfig
  */
 export async function withJob(
   program: ProgramOptions,
@@ -67,7 +66,7 @@ export async function withJob(
     };
     const left = found.faults === null ? leftWords : practiceWords;
     shutdown.onCleanUp('screen', async () => {
-      // Ctrl+C leaves "^C" on its line.
+      // The empty line is needed because Ctrl+C leaves "^C" on the current line.
       if (!isOver) await voice.say(['', left]);
     });
     const exitCode = await work({ engine, found, voice, actions, warnings, left, conclude });

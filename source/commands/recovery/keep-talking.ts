@@ -1,16 +1,16 @@
 import { durationText } from '../../domain/duration.ts';
 import type { RecoveryVoice } from './job.ts';
 
-/** After this much silence, a sign of life is printed. In ms. */
+/** A progress line is printed after this much silence. */
 const silenceMs = 15_000;
 
 interface TalkingVoice extends RecoveryVoice {
-  /** Sets what is in progress, e.g. "waiting for intel to restart". */
+  /** Sets the current activity, e.g. "waiting for intel to restart". */
   doing(words: string): void;
   stop(): void;
 }
 
-/** A voice that is never silent for long unless it waits for an answer, and that says what is in progress on Enter. */
+/** Wraps a prompter to print the current activity on Enter and after a silence, except during a prompt. */
 export function keepTalking(voice: RecoveryVoice): TalkingVoice {
   let current = { words: 'reading the cluster', since: Date.now() };
   let isAsking = false;

@@ -4,7 +4,6 @@ import { exitCodes } from '../../text/errors.ts';
 import { warn } from '../shared/print.ts';
 import type { RecoveryVoice } from './job.ts';
 
-/** Between two lines about the same wait, in ms. */
 const silenceMs = 30_000;
 
 const prefixes: Partial<Record<RecoveryNoteKind, string>> = {
@@ -12,7 +11,7 @@ const prefixes: Partial<Record<RecoveryNoteKind, string>> = {
   refused: 'nothing was changed: ',
 };
 
-/** Talks in plain lines, for scripts and screen readers. @param onDoing - is told what is in progress */
+/** Prints plain lines, for scripts and screen readers. `onActivity` is called with the current activity. */
 export function plainGuide(voice: RecoveryVoice, onDoing?: (words: string) => void): RecoveryGuide {
   let current = { words: '', since: 0 };
 
@@ -59,7 +58,7 @@ export function plainGuide(voice: RecoveryVoice, onDoing?: (words: string) => vo
   };
 }
 
-/** Prints the result. @returns the exit code */
+/** Returns the exit code. */
 export async function sayResult(voice: RecoveryVoice, { kind, lines }: RecoveryResult): Promise<number> {
   if (lines.length > 0) await voice.say(lines);
   if (kind === 'unreachable') return exitCodes.nothingRead;

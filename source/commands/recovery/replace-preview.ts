@@ -18,7 +18,7 @@ interface PreviewedStep extends Pick<Preview, 'command' | 'does'> {
   readonly action: 'snapshot' | Removal['kind'];
 }
 
-/** What `replace` would do. docs/dev/json.md lists the fields. */
+/** Describes what `replace` would do. The fields are listed in docs/dev/json.md. */
 interface ReplacementPreview extends Pick<Preview, 'verdict' | 'findings'> {
   readonly node: ActionTarget;
   readonly steps: readonly PreviewedStep[];
@@ -30,7 +30,7 @@ const snapshotStep: PreviewedStep = {
   does: ['An etcd snapshot is saved in the state directory.'],
 };
 
-/** The step with the checks that come before its question. Nothing is confirmed, so nothing runs. */
+/** Runs the checks that precede the step's confirmation. The step is never confirmed, so it does not run. */
 async function checked(actions: ActionsSource, request: Removal): Promise<ActionStep | undefined> {
   const refusal = actions.begin(request);
   if (refusal === null) await whenIn(actions, 'confirming', 'failed');
@@ -64,7 +64,7 @@ async function previewOf(engine: Engine, found: ClusterSetup, node: NodeRecord):
     const own = { action: request.kind, command, does };
     return request.kind === 'remove member' ? [snapshotStep, own] : [own];
   });
-  // The risks of a later step depend on the steps before it.
+  // Only the first step is checked, because the risks of a later step depend on the steps before it.
   const { verdict, findings } = first ? shown(first) : blockedBy('it cannot be planned');
   return { verdict, node: target, steps, findings };
 }
@@ -83,14 +83,14 @@ function linesOf({ verdict, node, steps, findings }: ReplacementPreview): readon
     ...steps.flatMap(({ action, command, does }, index) => [
       `${index + 1}. ${titles[action]}`,
       ...does,
-      // A Node object is deleted through the Kubernetes API, without kubectl.
+      // A Node object is deleted through the Kubernetes API, so the kubectl command is only an equivalent.
       ...(command === null ? [] : [`${action === 'delete node' ? 'same as' : 'command'}: ${command}`]),
     ]),
     ...findings.map(({ status, reason }) => `${status}: ${reason}`),
   ];
 }
 
-/** `talos-tui replace NODE --dry-run`: the steps, and what blocks them. It changes nothing, and does not wait for Kubernetes. */
+/** Lists the steps and blockers for `replace --dry-run`. It changes nothing and does not wait for Kubernetes. */
 export async function previewReplacement(
   engine: Engine,
   found: ClusterSetup,

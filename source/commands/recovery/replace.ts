@@ -22,7 +22,7 @@ function nodeNamed(typed: string, { store }: Engine): NodeRecord {
   return node;
 }
 
-/** `talos-tui replace NODE --dry-run`. @throws AppError `configuration` for wrong usage, and without a talosconfig */
+/** @throws AppError `configuration` for invalid usage, or if there is no talosconfig */
 export async function runReplaceDry(program: ProgramOptions, typed: string, shutdown: Shutdown): Promise<void> {
   await withCluster(program, shutdown, async (given) => {
     const found = withAllNodes(given);
@@ -34,7 +34,7 @@ export async function runReplaceDry(program: ProgramOptions, typed: string, shut
   });
 }
 
-/** @returns the addresses of the new machine; none: it is added later. Practice machines have no successor */
+/** Returns the new machine's addresses, or an empty list to add it later. A practice cluster never asks. */
 async function askForSuccessor({ voice, found }: RecoveryJob): Promise<readonly string[]> {
   while (found.faults === null) {
     const typed = await voice.request('the address of the new machine to add it now', 'add it later');
@@ -47,10 +47,8 @@ async function askForSuccessor({ voice, found }: RecoveryJob): Promise<readonly 
 }
 
 /**
- * `talos-tui replace NODE`: removes what is left of a dead machine, one confirmed step after the other. Then the deployment adds its
- * successor.
- *
- * @throws AppError `configuration` for wrong usage, and without a talosconfig
+ * Runs `talos-tui replace NODE`. It removes a dead machine in confirmed steps, then offers to deploy a new one.
+ * @throws AppError `configuration` for invalid usage, or if there is no talosconfig
  */
 export async function runReplace(program: ProgramOptions, typed: string, shutdown: Shutdown): Promise<void> {
   const endDialogue = shutdown.beginPart();
@@ -64,7 +62,7 @@ export async function runReplace(program: ProgramOptions, typed: string, shutdow
     await endDialogue();
     const replacesControlPlane = roleOfNode(node) === 'controlplane';
     await openLiveView(program, { deploy: addresses, replacesControlPlane }, shutdown);
-    // From now on, the screen ends the program.
+    // This promise never resolves, because the live view now decides when the program ends.
     return new Promise<never>(() => {});
   });
 }

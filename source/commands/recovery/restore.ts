@@ -16,7 +16,7 @@ import { exitCodes } from '../../text/errors.ts';
 import { wrapWords } from '../../text/width.ts';
 import { jsonText, type Output, warn } from '../shared/print.ts';
 
-/** An encrypted snapshot was decrypted for this check alone. */
+/** An encrypted snapshot was decrypted only for this check, so a manual restore must decrypt it again. */
 function byHand({ file, encrypted, isCopy }: OpenedSnapshot, ageIdentity: string | null): SnapshotByHand {
   if (encrypted === null) return { file, isCopy, before: [] };
   const { file: name, command } = decryptionOf(encrypted, ageIdentity ?? '');
@@ -31,7 +31,7 @@ const exitCodeOf = {
   recover: exitCodes.notHealthy,
 } as const;
 
-/** `talos-tui etcd restore FILE --dry-run`: checks the snapshot, and says what comes next. It changes nothing. */
+/** Checks the snapshot and describes the next step for `talos-tui etcd restore --dry-run`. It changes nothing. */
 export async function planRestore(
   engine: Engine,
   found: ClusterSetup,

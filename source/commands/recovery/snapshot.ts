@@ -8,7 +8,7 @@ import { type Output, warn } from '../shared/print.ts';
 
 export type SnapshotWanted = BackupWanted;
 
-/** `talos-tui etcd snapshot`: saves one, and reports it in a line of JSON, or in sentences. */
+/** Saves a snapshot for `talos-tui etcd snapshot`, and reports it as one line of JSON or as text. */
 export async function saveSnapshot(
   engine: Engine,
   found: ClusterSetup,
@@ -30,6 +30,6 @@ export async function saveSnapshot(
     secrets,
     certificateNotAfter: certificateNotAfter === null ? null : new Date(certificateNotAfter).toISOString(),
   };
-  // One line, for the log of a scheduled job.
+  // The JSON stays on one line to suit the log of a scheduled job.
   return { text: `${JSON.stringify(report)}\n`, exitCode: exitCodes.healthy };
 }

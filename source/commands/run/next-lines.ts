@@ -11,7 +11,7 @@ import { counted, someOf } from '../../domain/words.ts';
 import type { RunProgress, RunView } from '../../state/run/run-view.ts';
 import { runOf } from '../../ui/pages/run-view.ts';
 
-/** E.g. "drain: done after 14 s"; null for what needs no word. */
+/** Returns text such as "drain: done after 14 s", or null if the step's state is not worth printing. */
 function stateWords({ name, state, startedAt, endedAt, words }: StepRow): string | null {
   const took = startedAt === null || endedAt === null ? '' : ` after ${durationText(endedAt - startedAt)}`;
   const said = words === null || words === '' ? '' : `: ${words}`;
@@ -29,7 +29,7 @@ function stateWords({ name, state, startedAt, endedAt, words }: StepRow): string
   }
 }
 
-/** A growing count is not news. */
+/** Numbers are masked so that a growing count does not print a new line. */
 const withoutNumbers = (words: string | null): string | null => words?.replaceAll(/\d+([.,]\d+)*/g, '#') ?? null;
 
 function isNews(old: StepRow | undefined, row: StepRow): boolean {
@@ -38,7 +38,7 @@ function isNews(old: StepRow | undefined, row: StepRow): boolean {
   return row.state === 'running' && withoutNumbers(old.words) !== withoutNumbers(row.words);
 }
 
-/** The progress of the current node, and what talosctl complained about. */
+/** Lists the current node's progress and the errors that talosctl printed. */
 function stepLines(before: RunProgress | null, now: RunProgress): readonly string[] {
   const turn = turnOf(now.state);
   if (!turn) return [];
@@ -73,10 +73,10 @@ function problemLines(before: RunProgress | null, { step, state }: RunProgress):
     ]);
 }
 
-/** Words with the node they are about, said once. */
+/** Prefixes the text with the node's name, unless the text already contains it. */
 export const aboutNode = (name: string, words: string): string => (words.includes(name) ? words : `${name}: ${words}`);
 
-/** At most this many reasons per line; Enter shows the others. */
+/** Pressing Enter shows the remaining reasons. */
 const reasonsAtMost = 3;
 
 const isChanged = (before: unknown, now: unknown): boolean => JSON.stringify(before) !== JSON.stringify(now);
@@ -107,14 +107,14 @@ function endWords(end: StepEnd): string {
   return end.kind === 'code' ? `exited with code ${end.code}` : 'is gone; result unknown';
 }
 
-/** talosctl has ended. This is no verdict, because its exit code is not trusted. */
+/** Reports that talosctl has exited. This is not a verdict, because its exit code is not trusted. */
 function stepEndLines(before: RunState | null, { step, plan, at }: RunState): readonly string[] {
   const old = before?.step;
   if (!step?.end || (old?.ticket === step.ticket && old.end !== null)) return [];
   return [`${plan.nodes[at]?.name ?? 'the node'}: talosctl ${endWords(step.end)}`];
 }
 
-/** A node that is done. Only an upgrade of Talos brings another version of it. */
+/** The versions are shown only if they differ, which happens only in a Talos upgrade. */
 function doneLines({ state, turns }: RunProgress, index: number, node: RunNode, own: NodeState) {
   const { startedAt = null, endedAt = null } = turns[index] ?? {};
   const took = startedAt === null || endedAt === null ? null : durationText(endedAt - startedAt);
@@ -124,7 +124,7 @@ function doneLines({ state, turns }: RunProgress, index: number, node: RunNode, 
   return [`${node.name}: from ${from} to ${node.toVersion}${took === null ? '' : ` after ${took}`}`, words];
 }
 
-/** The result of a node that had its turn. */
+/** Describes the result of a node whose turn is over. */
 function verdictLines(run: RunProgress, index: number, node: RunNode, own: NodeState): readonly string[] {
   if (own.state === 'done') return doneLines(run, index, node, own);
   if (own.state === 'skipped') return [`${node.name}: ${nodeWords(run.state, index)}`];
@@ -150,7 +150,7 @@ function nodeLines(before: RunState | null, run: RunProgress): readonly string[]
   });
 }
 
-/** Where the run stands as a whole, where that is no longer what was said. */
+/** Describes the overall status of the run, if it has changed. */
 function phaseLines(before: RunState | null, run: RunProgress, isUnattended: boolean): readonly string[] {
   const { state } = run;
   const stand = ({ phase, at, reasons, pauseWanted, action, isGatePassed }: RunState) => [
@@ -169,22 +169,22 @@ function phaseLines(before: RunState | null, run: RunProgress, isUnattended: boo
   if (isInFinalCheck(state)) return [words];
   const { length } = state.plan.nodes;
   const place = length === 1 ? '' : `${unitOf(state.plan.nodes)} ${state.at + 1} of ${length}: `;
-  // Its verdict is a line of its own already.
+  // The node's verdict has already been printed on its own line.
   if (state.phase === 'failed') return isUnattended ? state.reasons : [...state.reasons, words];
   if (state.phase === 'paused') return ['paused', ...state.reasons.map((reason) => `paused: ${reason}`)];
   return [`${place}${aboutNode(turn.node.name, words)}`];
 }
 
-/** Where the report of a run is written: beside its journal, as Markdown and as JSON. */
+/** A run's report is written next to its journal, as Markdown and as JSON. */
 const reportOf = (journal: string): string => journal.replace(/\.jsonl$/, '.md');
 
-/** The next step of the upgrade path, once this one is done, and the way back. */
+/** Describes how to go back and, if this run is complete, the next step of the upgrade path. */
 function nextStep(state: RunState): readonly string[] {
   const next = isComplete(state) ? nextOf(state) : null;
   return [...wayBackOf(state), ...(next === null ? [] : [next])];
 }
 
-/** What is said once the report is there. */
+/** These lines are printed once the report has been written. */
 const reported = ({ state, journal, alsoLeft }: RunProgress): readonly string[] => [
   ...alsoLeft.map((sentence) => `left: ${sentence}`),
   `report: ${reportOf(journal)}`,
@@ -242,10 +242,9 @@ function runLines(before: RunProgress | null, now: RunProgress, at: number, isUn
 }
 
 /**
- * What has happened from one view of the run to the next, a line each.
- *
- * @param at - now, in ms since the epoch
- * @param isUnattended - nobody is asked, so no line says that the run waits for an answer
+ * Returns one line for each change between two views of the run.
+ * @param at - the current time in ms since the epoch
+ * @param isUnattended - true if no user is asked, so no line says that the run is waiting for an answer
  */
 export function nextLines(before: RunView, now: RunView, at: number, isUnattended = false): readonly string[] {
   const run = runOf(now);

@@ -11,11 +11,11 @@ import { nextLines } from './next-lines.ts';
 import { type Intent, type RunChoiceWanted, type RunQuestion, runQuestion, standOf } from './run-question.ts';
 import { createTrialTeller, signOfLife, standingLines } from './standing-lines.ts';
 
-/** How a run is told, and who answers its questions. */
+/** Prints a run's progress and provides the answers to its questions. */
 export interface RunDialogue extends Pick<Dialogue, 'say' | 'saidAt' | 'setStanding' | 'openKey' | 'close'> {
-  /** @param meaning - what each answer does, for a dialogue that answers without the user */
+  /** `meaning` says what each answer does, so that a dialogue can answer without the user. */
   open(question: Question, onAnswer: (answer: TypedAnswer) => void, meaning: RunQuestion): void;
-  /** Questions are answered at once, so no line says that the run waits for an answer. */
+  /** If true, questions are answered immediately, so no line says that the run is waiting for an answer. */
   readonly isUnattended?: boolean;
 }
 
@@ -32,18 +32,18 @@ export async function whenLooked(run: RunSource): Promise<void> {
   await whenIs(run, ({ kind }) => kind !== 'looking');
 }
 
-/** How a run ended, or that the user left while it continues. */
+/** `quit` means that the user left while the run continues. */
 export type RunEnd = 'complete' | 'incomplete' | 'quit';
 
-/** After this much silence, in ms, a sign of life is printed. */
+/** A progress line is printed after this much silence. */
 const silenceMs = 60_000;
 const lookMs = 5000;
-/** The report is a file that is written: with a full disk it never is. In ms. */
+/** The wait for the report is limited, because the file is never written if the disk is full. */
 const reportMs = 10_000;
 
 const lateWords = 'Nothing was started, because something has changed in the meantime.';
 
-/** The end that a view tells; null while there is none, or its report is still to come. */
+/** Returns how the run ended, or null while it continues or its report is still expected. */
 function endOf(view: RunView, isReportAwaited: boolean): RunEnd | null {
   if (view.kind === 'broken' || view.kind === 'none') return 'incomplete';
   if (view.kind === 'looking') return null;
@@ -153,7 +153,7 @@ export function followRun({ dialogue, run, shown, blockedEvictions, now }: RunFl
   });
 }
 
-/** Follows a run to its end. @returns the exit code: 0 for one that is complete */
+/** The exit code is 0 only if the run is complete. */
 export async function finishRun(
   { run, survey, shown }: UpgradeSource,
   dialogue: RunDialogue,

@@ -10,28 +10,28 @@ import type { RunProgress, RunView } from '../../state/run/run-view.ts';
 import { choiceQuestion, isTyped } from '../../ui/pages/run-view.ts';
 import { option, type Question, type QuestionOption } from '../shared/question.ts';
 
-/** What an answer asks for. */
+/** The action that an answer triggers. */
 export type Intent =
   | { readonly kind: 'confirm'; readonly ticket: number; readonly word: string }
-  /** Its word is asked for first. */
+  /** The user must first confirm this choice by typing its word. */
   | { readonly kind: 'want'; readonly choice: Choice }
   | { readonly kind: 'choose'; readonly choice: Choice }
   | { readonly kind: 'pause' | 'resume' | 'support' | 'back' | 'quit' };
 
-/** A question about the run, and what its answers mean. */
+/** A question about the run, with the intent of each possible answer. */
 export interface RunQuestion {
   readonly question: Question;
   readonly typed: Intent | null;
   readonly options: readonly Intent[];
 }
 
-/** A choice that waits for its confirmation; valid only while the run has not moved on. */
+/** A choice that awaits confirmation. It is valid only while the run's state key is unchanged. */
 export interface RunChoiceWanted {
   readonly choice: Choice;
   readonly stand: string;
 }
 
-/** Changes when another node, another phase or another question has its turn, or an override would cover something else. */
+/** The key changes when the node, phase or question changes, or when an override would cover something else. */
 export const standOf = (state: RunState): string =>
   [state.phase, state.at, state.ticket, ...awaitedNow(state).flatMap(({ key, extent }) => [key, extent])].join(' ');
 
@@ -42,7 +42,7 @@ const intentOf = (choice: Choice): Intent => ({
   choice,
 });
 
-/** In the few words of a line: skip, abort, end talosctl. */
+/** The option has only a label, such as "skip" or "abort", and no description. */
 const short = (choice: Choice): Offer => [option(choice), intentOf(choice)];
 
 const pause: Offer = [option('pause'), { kind: 'pause' }];
@@ -63,7 +63,7 @@ const statuses: readonly (readonly [CheckStatus, string])[] = [
   ['reading', 'unknown'],
 ];
 
-/** E.g. "17 checks passed, 2 with a warning". */
+/** Returns text such as "checks: 17 passed, 2 with a warning". */
 function countsOf(checks: readonly RunCheck[]): string {
   const parts = statuses.flatMap(([status, words]) => {
     const count = checks.filter((check) => check.status === status).length;
@@ -128,7 +128,7 @@ function busy({ state }: RunProgress): RunQuestion {
   return { ...menu, question: { ...menu.question, isMenu: true } };
 }
 
-/** The confirmation of a choice that ends, leaves or changes something. */
+/** Asks the user to confirm a choice that ends, skips or changes something. */
 function wordQuestion({ state, step }: RunProgress, choice: Choice): RunQuestion {
   const name = turnOf(state)?.node.name ?? 'it';
   const { word, purpose } = isTyped(choice)
@@ -167,10 +167,8 @@ function ofRun(run: RunProgress, wanted: RunChoiceWanted | null, shown: Shown): 
 }
 
 /**
- * The current question; null for none.
- *
- * @param wanted - the choice to confirm; ignored if the run has moved on
- * @param shown - a command as it is typed
+ * Returns the current question, or null if there is none.
+ * @param pendingChoice - the choice to confirm, which is ignored if the run has moved on
  */
 export function runQuestion(view: RunView, wanted: RunChoiceWanted | null, shown: Shown): RunQuestion | null {
   if (view.kind === 'ours') return ofRun(view.run, wanted, shown);

@@ -10,17 +10,16 @@ import type { RunProgress, RunView } from '../../state/run/run-view.ts';
 import { runOf } from '../../ui/pages/run-view.ts';
 import { aboutNode } from './next-lines.ts';
 
-/** Between two lines about the time that is left, in ms. */
 const stepMs = 30_000;
 
-/** The time that is left of a trial; null if nothing is on trial. */
+/** Describes the time left in a trial. Returns null if no change is on trial. */
 function trialLine(view: RunView, now: number): string | null {
   const run = runOf(view);
   if (run?.trialEndsAt == null) return null;
   return trialWords(run.state, run.trialEndsAt - now);
 }
 
-/** Says now and then how long a trial lasts: it reverts by itself. To be called often. */
+/** Prints the remaining trial time periodically, because a trial reverts by itself. Call the result often. */
 export function createTrialTeller(say: (line: string) => void): (view: RunView, now: number) => void {
   let said = '';
   return (view, now) => {
@@ -33,11 +32,10 @@ export function createTrialTeller(say: (line: string) => void): (view: RunView, 
   };
 }
 
-/** When the lines are printed, and what is known then. */
 interface Moment {
-  /** In ms since the epoch. */
+  /** The current time in ms since the epoch. */
   readonly at: number;
-  /** What the Kubernetes API says of the budgets. */
+  /** The evictions that PodDisruptionBudgets block, according to the Kubernetes API. */
   readonly blocked: readonly BlockedEviction[];
 }
 
@@ -47,7 +45,7 @@ function drainLines({ step }: RunProgress, { at, blocked }: Moment, isWhole: boo
   return [...pods.map((pod) => `drain: ${pod}`), ...(isWhole ? options : [])];
 }
 
-/** The row that runs, e.g. "intel: reboot since 1 min 12 s", and when the node was seen last where it is away. */
+/** Describes the running step, e.g. "intel: reboot since 1 min 12 s", and when a node that is down was last seen. */
 function rowLines(run: RunProgress, at: number): readonly string[] {
   const name = turnOf(run.state)?.node.name;
   const row = nodeSteps(run).find(({ state }) => state === 'running');
@@ -69,7 +67,7 @@ function activityLines({ activity }: RunProgress, at: number): readonly string[]
   return activity ? [`${activity.words}, since ${durationText(at - activity.since)}`] : [];
 }
 
-/** A sign of life while something is in progress, else empty. */
+/** Returns a short progress report, or no lines if nothing is in progress. */
 export function signOfLife(view: RunView, moment: Moment): readonly string[] {
   const run = runOf(view);
   if (view.kind === 'looking') return ['still looking for an unfinished upgrade'];
@@ -78,13 +76,12 @@ export function signOfLife(view: RunView, moment: Moment): readonly string[] {
   return lines.length > 0 ? lines : [phaseWords(run.state)];
 }
 
-/** How long the nodes that are done took. */
 const durationsOf = ({ state, turns }: RunProgress): readonly number[] =>
   turns.flatMap(({ startedAt, endedAt }, index) =>
     state.nodes[index]?.state === 'done' && startedAt !== null && endedAt !== null ? [endedAt - startedAt] : [],
   );
 
-/** What Enter on an empty line says. */
+/** These lines are printed when the user presses Enter on an empty line. */
 export function standingLines(view: RunView, moment: Moment): readonly string[] {
   if (view.kind === 'looking') return ['looking for an unfinished upgrade'];
   const run = runOf(view);

@@ -15,9 +15,8 @@ import { openDialogue } from '../shared/open-dialogue.ts';
 import { warn } from '../shared/print.ts';
 
 /**
- * Printed when the user quits before the run has ended: what continues on its own, and how to return.
- *
- * @param left - what continues on its own, a sentence each
+ * Says what continues if the user quits before the run has ended, and how to resume it.
+ * @param left - one sentence for each operation that continues on its own
  */
 export function leavingLines(view: RunView, left: readonly string[]): readonly string[] {
   const run = runOf(view);
@@ -33,7 +32,7 @@ export function leavingLines(view: RunView, left: readonly string[]): readonly s
   ];
 }
 
-/** Tells the user who looks elsewhere that a question waits, if the configuration wants that. */
+/** Notifies an absent user that a question is waiting, if notifications are configured. */
 async function notify(
   { engine, opened, dialogue }: PlainSession,
   found: ClusterSetup,
@@ -60,20 +59,19 @@ async function notify(
   );
 }
 
-/** A cluster, and a dialogue about its run. */
+/** A connection to a cluster, with a line-based dialogue about its run. */
 export interface PlainSession {
   readonly engine: Engine;
   readonly opened: OpenUpgrade;
   readonly dialogue: Dialogue;
-  /** The user knows how it has ended: nothing more is said of it when the program ends. */
+  /** Marks the outcome as reported, so that no further message is printed on exit. */
   readonly conclude: () => void;
 }
 
 /**
- * Begins a dialogue about the run of a cluster. At its end it says what continues.
- *
- * @param typed - the upgrade that was asked for; null: none
- * @throws AppError `configuration` for a target that is none
+ * Starts a dialogue about a cluster's run. On exit, it prints what is still in progress.
+ * @param typed - the requested upgrade, or null if there is none
+ * @throws AppError `configuration` for an invalid target
  */
 export function openTalk(found: ClusterSetup, typed: WantedUpgrade | null, shutdown: Shutdown): PlainSession {
   const engine = startEngine({ ...found, keepUp: true });
@@ -82,12 +80,12 @@ export function openTalk(found: ClusterSetup, typed: WantedUpgrade | null, shutd
   for (const warning of opened.warnings) warn(warning);
   const { run } = opened.upgrade;
   const dialogue = openDialogue(shutdown);
-  // A practice cluster ends with the program, and its run with it.
+  // A practice cluster and its run end with the program, so there is nothing to report on exit.
   let isConcluded = found.faults !== null;
   shutdown.onCleanUp('screen', async () => {
     dialogue.stop();
     const lines = isConcluded ? [] : leavingLines(run.getState(), run.leftRunning());
-    // Ctrl+C leaves "^C" on its line.
+    // The empty line is needed because Ctrl+C leaves "^C" on the current line.
     if (lines.length > 0) await dialogue.say(['', ...lines]);
   });
   const conclude = (): void => {

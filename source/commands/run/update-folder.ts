@@ -14,7 +14,7 @@ import type { Dialogue } from '../shared/dialogue.ts';
 import { option } from '../shared/question.ts';
 import type { PlainSession } from './talk.ts';
 
-/** What the folder still names, with file and line, each once. */
+/** Lists the old versions that remain in the folder, with file and line, and without duplicates. */
 function olderVersions({ nodes }: DriftState): readonly string[] {
   const lines = Object.values(nodes).flatMap((one) =>
     one.kind !== 'compared'
@@ -31,21 +31,21 @@ function olderVersions({ nodes }: DriftState): readonly string[] {
 
 const withoutComment = (line: string): string => line.replace(/\s#.*$/, '').trim();
 
-/** The parts of Kubernetes whose images only the nodes name. */
+/** Lists the Kubernetes components whose images are set on the nodes but not in the folder. */
 function partsLeftOut({ nodes }: DriftState): readonly string[] {
   const differences = Object.values(nodes).flatMap((one) => (one.kind === 'compared' ? one.drift.differences : []));
   return partsIn(differences.filter(({ folder }) => folder === undefined));
 }
 
-/** The user's folder, as far as it is brought up to date after an upgrade. */
+/** The operations that update the versions in the user's folder after an upgrade. */
 export interface FolderOfUpgrade extends Pick<DriftSource, 'getState' | 'findVersions' | 'writeVersions'> {
-  /** Compares it with the nodes now. */
+  /** Compares the folder with the current state of the nodes. */
   read(): Promise<void>;
 }
 
 /**
- * Offers to write the versions that run into the user's folder: its next apply could take them back. What cannot be written safely is
- * named with its line.
+ * Offers to write the running versions to the user's folder, because its next apply could otherwise revert them. Lines
+ * that cannot be changed safely are listed.
  */
 export async function offerVersions(dialogue: Pick<Dialogue, 'say' | 'ask'>, source: FolderOfUpgrade): Promise<void> {
   await source.read();
@@ -75,7 +75,7 @@ export async function offerVersions(dialogue: Pick<Dialogue, 'say' | 'ask'>, sou
   if (left.length > 0) await dialogue.say([`${folder.path} still has older versions: ${why}`, ...left]);
 }
 
-/** Shows the lines, and writes them if the user agrees. @returns why some may be left; null if the user leaves them all */
+/** Shows the edits and writes them if confirmed. Returns why some may remain, or null if the user declines. */
 async function askToWrite(
   dialogue: Pick<Dialogue, 'say' | 'ask'>,
   source: FolderOfUpgrade,
@@ -104,20 +104,20 @@ async function askToWrite(
     : 'make it writable, then run this again';
 }
 
-/** Whether a run that has ended gave any node a new version. One of Kubernetes does not count if it has failed anywhere. */
+/** Returns true if an ended run upgraded any node. A Kubernetes upgrade counts only if it failed nowhere. */
 export function hasUpgraded(view: RunView): boolean {
   if (view.kind !== 'ours' || view.run.state.phase !== 'ended') return false;
   const { plan, nodes, outcome, disturbances } = view.run.state;
-  // What was done may have broken later, and stopped the run.
+  // A finished step may have broken later and stopped the run.
   const wasStopped = outcome === 'aborted' && disturbances.length > 0;
   const hasFailed = wasStopped || nodes.some(({ state, starts }) => starts > 0 && state !== 'done');
   const isUpgrade = plan.task.kind === 'upgrade' || (upgradeIn(plan.task) !== null && !hasFailed);
   return isUpgrade && nodes.some(({ state }) => state === 'done');
 }
 
-/** The same with the folder of this cluster. */
+/** Calls `offerToUpdateVersions` for this cluster's folder. */
 export async function updateFolder({ engine, dialogue }: PlainSession, found: ClusterSetup): Promise<void> {
-  // Nobody waits for the folder: its program must not ask for a password now.
+  // The user is not waiting for the folder, so its program must not ask for a password now.
   const { reader, source } = openDrift(engine, folderOpener(found, false));
   await readLive(engine, new AbortController().signal);
   await offerVersions(dialogue, { ...source, read: reader.read });

@@ -4,7 +4,7 @@ import { whyFailed } from '../../text/file-words.ts';
 import type { Dialogue } from './dialogue.ts';
 import { option } from './question.ts';
 
-/** Asks which nodes get which patch, unless config.json says so. @returns whether an answer was saved */
+/** Asks which nodes get which patch, unless config.json already says. Returns true if an answer was saved. */
 export async function askAboutPatches(
   dialogue: Dialogue,
   open: Awaited<ReturnType<typeof unconfirmedPatches>>,

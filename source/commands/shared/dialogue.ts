@@ -1,43 +1,42 @@
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { answerTo, isAsShown, promptOf, type Question, questionLines, type TypedAnswer } from './question.ts';
 
-/** Where lines come from: a terminal in its own line mode. */
+/** The input of a terminal that is in line mode. */
 export interface LineSource {
-  /** Calls back with the text as it comes, and once when no more will. @returns ends it. */
+  /** Calls `onChunk` as text arrives and `onEnd` when the input ends. Returns a function that stops listening. */
   listen(onChunk: (chunk: string) => void, onEnd: () => void): () => void;
   /**
-   * Waits until the terminal has what was printed, and has a line handed over that was started and not ended: whoever
-   * presses Enter later means an empty line.
+   * Waits until the terminal has received all output, and makes it deliver any unfinished line, so that a later Enter
+   * produces an empty line.
    */
   flush(): void;
 }
 
-/** What was typed, once it is quiet. */
+/** The lines that arrived together, before a pause in the input. */
 interface Burst<Tag> {
-  /** What was tagged when its first byte came. */
+  /** The tag that was current when the first byte arrived. */
   readonly tag: Tag;
   readonly lines: readonly string[];
 }
 
 interface LineReader {
-  /** Forgets a line that was started. @returns whether there was one. */
+  /** Discards an unfinished line. Returns true if there was one. */
   readonly forget: () => boolean;
   readonly stop: () => void;
 }
 
 /**
- * Nobody types two lines this fast, in ms. A terminal hands over pasted lines one by one, in its line mode;
- * on a slow serial line there is some time between them.
+ * Nobody types two lines this fast. A terminal in line mode delivers pasted lines one by one, and a slow serial line
+ * adds a delay between them.
  */
 const burstMs = 200;
 
-/** A longer line is not an answer. */
+/** A longer line cannot be an answer. */
 const longestLine = 1000;
 
 /**
- * Cuts what comes into lines, and gathers those that come at once: they were pasted.
- *
- * @param tag - asked for when the first byte of a line comes.
+ * Splits the input into lines, and groups lines that arrive together because they were pasted.
+ * @param tag - called when the first byte of a line arrives
  */
 function readLines<Tag>(
   source: Pick<LineSource, 'listen'>,
@@ -84,7 +83,7 @@ function readLines<Tag>(
   };
 }
 
-/** Symbols that a screen reader would spell out, or a serial console cannot print. */
+/** A screen reader would spell these symbols out, and a serial console cannot print them. */
 const spelled: readonly (readonly [RegExp, string])[] = [
   [/→/g, 'to'],
   [/[–—]/g, '-'],
@@ -95,29 +94,28 @@ const spelled: readonly (readonly [RegExp, string])[] = [
   [/[✔✖▲▸●○⚠]\s?/gu, ''],
 ];
 
-/** One sanitised line, without symbols that draw something. */
+/** Sanitises a line and replaces or removes its graphical symbols. */
 export function plainLine(text: string): string {
   const harmless = sanitizeLine(text);
   return spelled.reduce((line, [sign, words]) => line.replace(sign, words), harmless).trim();
 }
 
-/** Lines as they are printed. */
 export const plainText = (lines: readonly string[]): string => lines.map((line) => `${plainLine(line)}\n`).join('');
 
 /** Prints lines, asks one question at a time, and reads the answers. */
 export interface Dialogue {
-  /** Prints lines; resolves once the terminal has received them. */
+  /** Prints lines, and resolves once the terminal has received them. */
   say(lines: readonly string[]): Promise<void>;
-  /** Asks; the question that was open is closed. */
+  /** Asks a question, replacing any question that is still open. */
   open(question: Question, onAnswer: (answer: TypedAnswer) => void): void;
-  /** The key of the question that is open; null for none. */
+  /** Returns the key of the open question, or null if there is none. */
   openKey(): string | null;
   close(): void;
-  /** Asks, and resolves with the answer; never, if another question replaces it. */
+  /** Resolves with the answer. The promise never resolves if another question replaces this one. */
   ask(question: Question): Promise<TypedAnswer>;
-  /** Sets what Enter on an empty line says. */
+  /** Sets the lines to print when the user presses Enter on an empty line. */
   setStanding(standing: () => readonly string[]): void;
-  /** When a line was printed last, in ms. */
+  /** Returns the time at which a line was last printed, in ms. */
   saidAt(): number;
   /** Ignores all further input. */
   stop(): void;
@@ -125,7 +123,7 @@ export interface Dialogue {
 
 interface DialogueOptions {
   readonly source: LineSource;
-  /** Resolves to false when nothing can be printed any more. */
+  /** Resolves to false once nothing more can be printed. */
   readonly write: (text: string) => Promise<boolean>;
   readonly onEnd: () => void;
   readonly now: () => number;
@@ -134,11 +132,11 @@ interface DialogueOptions {
 interface Open {
   readonly question: Question;
   readonly onAnswer: (answer: TypedAnswer) => void;
-  /** True once it was printed to its end: only what is typed from then on is an answer. */
+  /** This becomes true once the question has been fully printed. Only later input counts as an answer. */
   isLive: boolean;
 }
 
-/** A line that was started before the question comes within this, in ms. */
+/** A line that was started before the question arrives within this time after a flush. */
 const flushMs = 100;
 const quotedAtMost = 40;
 
@@ -150,7 +148,7 @@ const quoted = (line: string): string => {
 export function createDialogue({ source, write, onEnd, now }: DialogueOptions): Dialogue {
   let current: Open | null = null;
   let standing: () => readonly string[] = () => [];
-  /** The question that was printed last; null once it has an answer. */
+  /** This is the question that was printed last, or null once it has been answered. */
   let shown: Question | null = null;
   let hasShownMenu = false;
   let saidAt = now();

@@ -13,21 +13,21 @@ import { clip } from '../../text/width.ts';
 export interface NotifierOptions {
   readonly settings: Pick<NotifySettings, 'bell' | 'desktop' | 'command'>;
   readonly environment: Readonly<Record<string, string | undefined>>;
-  /** Writes to the terminal what moves no cursor; null: there is none. */
+  /** Writes an escape sequence that does not move the cursor. It is null if there is no terminal. */
   readonly write: ((sequence: string) => void) | null;
   readonly run: RunProgram;
-  /** Where the command runs. */
+  /** The working directory of the notification command. */
   readonly folder: string;
   readonly signal: AbortSignal;
-  /** Called once, for the first command that fails, with a sentence. */
+  /** This is called with a message the first time that the command fails. */
   readonly onFailure: (words: string) => void;
 }
 
-/** Longer ones are cut off by most desktops. In columns. */
+/** Most desktops cut off notifications that are longer than this many columns. */
 const longestText = 240;
 const commandMs = 10_000;
 
-/** Notifies the user as configured. The text must be sanitised, hold no secret, and start with a letter: it may become an argument. */
+/** The text must be sanitised, hold no secret and start with a letter, as it may become a command argument. */
 export function createNotifier(options: NotifierOptions): (text: string) => void {
   const { settings, environment, write, run, folder, signal } = options;
   const { bell, desktop, command } = settings;
@@ -59,18 +59,18 @@ export function createNotifier(options: NotifierOptions): (text: string) => void
 export interface NotifyOptions extends Pick<NotifierOptions, 'write' | 'onFailure'>, Omit<OwnWorkOptions, 'now'> {
   readonly settings: NotifySettings;
   readonly cluster: ClusterStore;
-  /** When the user last typed something here, in ms since the epoch; 0 for never. */
+  /** Returns when the user last typed something, in ms since the epoch, or 0 if they never have. */
   readonly typedAt: () => number;
 }
 
-/** Who typed something within this time looks at the screen, in ms. */
+/** A user who has typed within this time is assumed to be looking at the screen. */
 export const presentMs = 15_000;
-/** How long a change of health must last, in ms: a service restarts within seconds. */
+/** A change of health must last this long to be reported, because a service restarts within seconds. */
 const steadyMs = 15_000;
-/** Nodes that go down together are noticed within seconds of each other. In ms. */
+/** Changes are batched, because nodes that go down together are noticed within seconds of each other. */
 const gatherMs = 5000;
 
-/** Notifies the user who looks elsewhere, until the program ends. */
+/** Sends notifications while the user is away, until the program ends. */
 export function startNotifying(options: NotifyOptions, shutdown: Shutdown): void {
   const { settings, cluster, run, actions, typedAt, write, onFailure } = options;
   const ending = new AbortController();
@@ -101,7 +101,7 @@ export function startNotifying(options: NotifyOptions, shutdown: Shutdown): void
       tellsNew: false,
       whatToDo: (key, change) => {
         if (!isOfHealth(change)) return 'drop';
-        // What changes while the user types is on the screen.
+        // A user who is typing already sees the change on the screen.
         return own.whatToDo(key) ?? (awayMs() < presentMs ? 'drop' : 'tell');
       },
       tell: (changes) => tell(healthWords(changes)),

@@ -6,11 +6,7 @@ import type { Dialogue, LineSource } from './dialogue.ts';
 import { createDialogue } from './dialogue.ts';
 import { written } from './print.ts';
 
-/**
- * The lines of a terminal that edits and echoes them itself.
- *
- * @param stdin - a terminal; its errors are its owner's.
- */
+/** Reads lines from a terminal that does its own editing and echoing. The caller handles errors of `stdin`. */
 export function terminalLines(stdin: ReadStream): LineSource {
   return {
     listen(onChunk, onEnd) {
@@ -24,14 +20,14 @@ export function terminalLines(stdin: ReadStream): LineSource {
       };
     },
     flush() {
-      // Leaving the line mode makes a line that was started readable (n_tty); both wait for the output (TCSADRAIN).
+      // Leaving line mode makes an unfinished line readable (n_tty). Both calls wait for the output (TCSADRAIN).
       stdin.setRawMode(true);
       stdin.setRawMode(false);
     },
   };
 }
 
-/** Standard input and output as lines; the end of either ends the program. */
+/** Opens a dialogue on standard input and output. The program ends if either is closed. */
 export function openDialogue(shutdown: Shutdown): Dialogue {
   const stdin = process.stdin as ReadStream;
   const stdout = process.stdout as WriteStream;
@@ -40,7 +36,7 @@ export function openDialogue(shutdown: Shutdown): Dialogue {
   const hangUp = () => shutdown.begin({ kind: 'hangup' });
   stdout.on('error', hangUp);
   stdin.on('error', hangUp);
-  // May be a file instead of the terminal; nothing depends on it.
+  // Standard error may be a file instead of the terminal. Nothing depends on it, so errors are ignored.
   process.stderr.on('error', () => {});
   return createDialogue({
     source: terminalLines(stdin),

@@ -4,7 +4,7 @@ import type { Finding } from '../../domain/preflight/survey.ts';
 import type { Dialogue } from './dialogue.ts';
 import { option } from './question.ts';
 
-/** The blockers of a plan that `--override` names. A key without a blocker is no error: its cause may be gone. */
+/** Finds the blockers that `--override` names. An unmatched key is ignored, because its cause may be gone. */
 export function namedOverrides({ checks }: PowerPlan, keys: readonly string[]): readonly PowerOverride[] {
   return checks.flatMap(({ id, findings }) =>
     openBlockers(findings).flatMap(({ address, key }) =>
@@ -13,7 +13,7 @@ export function namedOverrides({ checks }: PowerPlan, keys: readonly string[]): 
   );
 }
 
-/** Asks for the node's name once for each override. @returns false if the user quits */
+/** Asks for the node's name once for each override. Returns false if the user quits. */
 export async function confirmOverrides(
   dialogue: Pick<Dialogue, 'ask'>,
   { checks, nodes }: PowerPlan,
@@ -34,6 +34,6 @@ export async function confirmOverrides(
   return true;
 }
 
-/** The end of a blocker's line; empty if it cannot be overridden. */
+/** Returns the suffix for a blocker's line, which is empty if the blocker cannot be overridden. */
 export const overrideOffer = (key: Finding['key']): string =>
   key === undefined ? '' : `; to continue anyway: --override ${key}`;

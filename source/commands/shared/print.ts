@@ -13,33 +13,31 @@ import { AppError, exitCodes } from '../../text/errors.ts';
 import { whyFailed } from '../../text/file-words.ts';
 import { sanitizeText } from '../../text/sanitize.ts';
 
-/** What a command prints, and the exit code that goes with it. */
 export interface Output {
   readonly text: string;
   readonly exitCode: number;
 }
 
-/** Whether all nodes, some or none could be read. */
+/** The exit code depends on whether all, some or none of the nodes could be read. */
 export function readExitCode(nodes: readonly { readonly isRead: boolean }[]): number {
   if (!nodes.some(({ isRead }) => isRead)) return exitCodes.nothingRead;
   return nodes.every(({ isRead }) => isRead) ? exitCodes.healthy : exitCodes.notHealthy;
 }
 
-/** One JSON object, with its schema's number. */
+/** Formats the value as one JSON object, adding the schema version. */
 export function jsonText(value: object): string {
   return `${JSON.stringify({ schema: 1, ...value }, null, 2)}\n`;
 }
 
-/** Shared by all commands without a screen: messages go to standard error. */
+/** Writes a message to standard error. All commands without a screen use this. */
 export function warn(text: string): void {
   process.stderr.write(`talos-tui: ${sanitizeText(text)}\n`);
 }
 
 /**
- * The cluster, with warnings about it printed; `missing`: talosctl cannot be started, which is printed, too.
- *
- * @throws AppError `configuration` without a talosconfig; `jump-host` where the first connection fails: a screen waits for the
- *   next one, a command says so.
+ * Loads the cluster setup and prints its warnings. `missing` is set and printed if talosctl cannot start.
+ * @throws AppError `configuration` if there is no talosconfig, or `jump-host` if the first connection fails (unlike the
+ * live view, a command does not wait for the next attempt)
  */
 export async function findPlainly(
   program: ProgramOptions,
@@ -58,7 +56,7 @@ export async function findPlainly(
   return { found, missing };
 }
 
-/** Resolves once the text was written: to null, or to the reason if it was not. */
+/** Resolves with null once the text has been written, or with the error if the write failed. */
 export function written(
   stdout: Pick<NodeJS.WriteStream, 'write'>,
   text: string,
@@ -68,14 +66,11 @@ export function written(
   });
 }
 
-/**
- * Writes text to standard output. @returns false if nobody reads it any more. One that is lost ends the
- * program.
- */
+/** Writes to standard output. Resolves to false if the reader has gone. Other write errors end the program. */
 export type Print = (text: string) => Promise<boolean>;
 
 export function openPrint(shutdown: Shutdown): Print {
-  // A reader that stops early (`| head`) is not an error; the callback of the write still runs.
+  // A reader that stops early (`| head`) is not an error. The write callback still runs.
   process.stdout.on('error', () => {});
   return async (text) => {
     const error = await written(process.stdout, text);
@@ -88,10 +83,8 @@ export function openPrint(shutdown: Shutdown): Print {
 }
 
 /**
- * Finds the cluster, does the work, prints its output if it gives one, and ends the program with its exit code. What it
- * throws ends the program in main.ts.
- *
- * @throws AppError `configuration` without a talosconfig
+ * Loads the cluster setup, runs `work`, prints its output and exits with its code. main.ts handles errors.
+ * @throws AppError `configuration` if there is no talosconfig
  */
 export async function withCluster(
   program: ProgramOptions,
@@ -105,7 +98,7 @@ export async function withCluster(
   shutdown.begin({ kind: 'quit', exitCode, message: null });
 }
 
-/** Ends the program with the exit code that the work gives. What it throws ends it in main.ts. */
+/** Exits with the code that `work` returns. main.ts handles any error that it throws. */
 export async function endWith(work: () => Promise<number>, shutdown: Shutdown): Promise<void> {
   shutdown.begin({ kind: 'quit', exitCode: await work(), message: null });
 }

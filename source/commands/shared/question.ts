@@ -1,25 +1,25 @@
 export interface QuestionOption {
-  /** E.g. "skip". */
+  /** A short name, such as "skip". */
   readonly label: string;
-  /** What it does, in a sentence; null if the label says it. */
+  /** A sentence that describes the option, or null if the label is enough. */
   readonly words: string | null;
 }
 
-/** What is asked for at the end of the lines. */
+/** A question in a line-based dialogue. */
 export interface Question {
-  /** Another question has another key: what was typed for one never counts for another. */
+  /** Each question has its own key, so that input typed for one never counts for another. */
   readonly key: string;
-  /** What to print before the question, one line each. */
+  /** The lines to print before the prompt. */
   readonly text: readonly string[];
-  /** What is typed out, and the words that ask for it, e.g. "Type intel to continue"; null if nothing is. */
+  /** The confirmation word and its prompt, e.g. "Type intel to continue". It is null if none is needed. */
   readonly typed: { readonly word: string; readonly prompt: string } | null;
-  /** Chosen by their numbers, from 1. */
+  /** The options are numbered from 1. */
   readonly options: readonly QuestionOption[];
-  /** What else can be typed, e.g. "a version as v1.13.9"; null for nothing. */
+  /** Describes the free text that is also accepted, e.g. "a version as v1.13.9", or is null if none is. */
   readonly other: string | null;
-  /** The options are typed as their labels, which keep their meaning from one question to the next. Their numbers still work. */
+  /** If true, options are chosen by label, which stays the same across questions. Numbers still work. */
   readonly isByLabel?: boolean;
-  /** It needs no answer. Only the first such menu is printed; Enter prints the current one. */
+  /** A menu needs no answer. Only the first menu is printed, and Enter prints the current one. */
   readonly isMenu?: boolean;
 }
 
@@ -30,13 +30,13 @@ export type TypedAnswer =
 
 export const option = (label: string, words: string | null = null): QuestionOption => ({ label, words });
 
-/** A node may be called "1": then the numbers of the options are "#1" and so on, for no name has a "#". */
+/** If the confirmation word is a number (a node named "1"), options get a "#", which no name contains. */
 function numberOf({ typed }: Question, index: number): string {
   const number = String(index + 1);
   return typed !== null && /^\d+$/.test(typed.word) ? `#${number}` : number;
 }
 
-/** A node may be called "skip" or "2", or like another node: then the options are numbered. */
+/** Labels are not used if they are ambiguous, e.g. for a node named "skip" or "2", or duplicate names. */
 function hasLabels({ isByLabel, typed, options }: Question): boolean {
   const labels = new Set(
     options.map(({ label }) => label).filter((label) => label !== typed?.word && !/^\d+$/.test(label)),
@@ -46,7 +46,7 @@ function hasLabels({ isByLabel, typed, options }: Question): boolean {
 
 const isListed = ({ options }: Question): boolean => options.some(({ words }) => words !== null);
 
-/** The prompt does not repeat a longer list. */
+/** The prompt does not repeat a longer list of options. */
 const repeatedAtMost = 10;
 
 function labelPrompt(question: Question): string {
@@ -58,7 +58,7 @@ function labelPrompt(question: Question): string {
   return typed === null ? `Type ${choices}.` : `${typed.prompt}, or ${choices}.`;
 }
 
-/** The last line of a question: what to type. */
+/** Returns the last line of a question, which says what to type. */
 export function promptOf(question: Question): string {
   if (hasLabels(question)) return labelPrompt(question);
   const { typed, options, other } = question;
@@ -73,7 +73,6 @@ export function promptOf(question: Question): string {
   return `${typed === null ? 'Type ' : ''}${parts}.`;
 }
 
-/** Everything that is printed to ask. */
 export function questionLines(question: Question): readonly string[] {
   const { text, options } = question;
   const isByLabel = hasLabels(question);
@@ -84,14 +83,14 @@ export function questionLines(question: Question): readonly string[] {
   return [...text, ...(isListed(question) ? list : []), promptOf(question)];
 }
 
-/** Whether a number means what it meant in the question that the user has seen. */
+/** Returns true if the typed number selects the same option as in the question that the user last saw. */
 export function isAsShown(question: Question, shown: Question | null, answer: TypedAnswer): boolean {
   if (answer.kind !== 'option') return true;
   const [now, then] = [question, shown].map((one) => one?.options[answer.index]);
   return now?.label === then?.label;
 }
 
-/** What a line means as an answer; null for nothing. A confirmation must match exactly. */
+/** Returns null if the line is not a valid answer. A confirmation word must match exactly. */
 export function answerTo(question: Question, line: string): TypedAnswer | null {
   if (question.typed !== null && line === question.typed.word) return { kind: 'typed' };
   const text = line.trim();

@@ -18,9 +18,8 @@ export const isAnswered = ({ nodes }: ClusterState): boolean =>
   selectNodes(nodes).some(({ contact }) => contact.state === 'answering');
 
 /**
- * Finds nodes by name. The names are known once the nodes have told them.
- *
- * @throws AppError, if none responds, of the kind of what keeps all from answering.
+ * Runs a lookup by node name. Names are known only from nodes that have responded.
+ * @throws AppError of the same kind as the nodes' failure, if the lookup fails and no node responds
  */
 export function whileAnswered<T>(state: ClusterState, find: () => T): T {
   try {
@@ -34,9 +33,8 @@ export function whileAnswered<T>(state: ClusterState, find: () => T): T {
 }
 
 /**
- * The nodes that are meant, as they are listed; all of them where none is named.
- *
- * @throws AppError `configuration` for a name that no node has.
+ * Returns the named nodes in the cluster's order, or all nodes if `names` is empty.
+ * @throws AppError `configuration` for an unknown node name
  */
 export function namedNodes(names: readonly string[], { nodes }: ClusterState): readonly NodeRecord[] {
   const all = selectNodes(nodes);
@@ -49,7 +47,7 @@ export { readDeadlineMs, withAllNodes };
 
 type IsEnough = (state: ClusterState) => boolean;
 
-/** The engine, after everything was read once. @param isEnough - for less than that */
+/** Starts an engine and waits until everything has been read once, or until `isEnough` returns true. */
 export async function readCluster(
   found: ClusterSetup & { readonly showsHealth?: boolean; readonly readsStorage?: boolean },
   shutdown: Shutdown,
@@ -69,7 +67,7 @@ interface ReadNodes {
   readonly nodes: readonly NodeRecord[];
 }
 
-/** The addresses of these nodes; null if one may not be of this cluster, or if the user has set the only ones. */
+/** Returns null if a node may not belong to this cluster, or if the user has configured a fixed node list. */
 async function addressesOf(
   { settings, way, stateFolder }: ClusterSetup,
   names: readonly string[],
@@ -84,10 +82,9 @@ async function addressesOf(
 }
 
 /**
- * The same for these nodes, by name or address; none: all. The others are not asked, because some may be off.
- *
- * @param isWhole - the others matter, too
- * @throws AppError `configuration` for a name that no node has.
+ * Reads only the nodes with these names or addresses (all if empty), because other nodes may be off.
+ * @param shouldReadAll - read the other nodes too
+ * @throws AppError `configuration` for an unknown node name
  */
 export async function readNodes(
   found: ClusterSetup,

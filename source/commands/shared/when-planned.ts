@@ -3,13 +3,12 @@ import type { Survey } from '../../domain/preflight/survey.ts';
 import type { Engine } from '../../program/engine.ts';
 import type { PowerSource } from '../../ui/core/data-sources.ts';
 
-/** A folder of configurations may be rendered by programs of its own. */
+/** The timeout is long because a configuration folder may be rendered by external programs. */
 const planMs = 120_000;
 
 /**
- * The plan, once everything that it follows from was read, or after a time limit.
- *
- * @param isRead - whether the survey has what the checks do not wait for
+ * Resolves with the plan once all of its inputs have been read, or after a timeout.
+ * @param isRead - returns true once the survey has the data that the checks themselves do not wait for
  */
 export function whenPlanned(
   engine: Pick<Engine, 'store' | 'surveyStore'>,

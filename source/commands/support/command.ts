@@ -12,16 +12,15 @@ const options = {
 function read(values: Values<typeof options>, words: readonly string[]) {
   if (values.output === '') throw usage('--output needs a non-empty path');
   return {
-    /** Names or addresses. None: all nodes. */
+    /** These are node names or addresses. An empty list means all nodes. */
     nodes: nodesOf(words),
-    /** Null: a generated name in the working directory. */
+    /** If this is null, a file with a generated name is written to the working directory. */
     file: values.output ?? null,
-    /** False: not encrypted for Sidero Labs, where this talosctl would. */
+    /** If false, the bundle is not encrypted for Sidero Labs, even if this talosctl would do so by default. */
     encrypts: values['no-encryption'] !== true,
   };
 }
 
-/** What `talos-tui support` collects, as typed. */
 export type SupportFlags = Readonly<ReturnType<typeof read>>;
 
 export const support = defineCommand({

@@ -29,14 +29,14 @@ function isFolder(file: string): boolean {
   return statSync(file, { throwIfNoEntry: false })?.isDirectory() ?? false;
 }
 
-/** `bundle.zip` of several nodes is `bundle-NODE.zip` of each. */
+/** With several nodes, `bundle.zip` becomes `bundle-NODE.zip` for each node. */
 function ofNode(file: string, name: string, isOne: boolean): string {
   if (isOne) return file;
   const { dir, name: base, ext } = path.parse(file);
   return path.join(dir, `${base}-${fileNamePart(name)}${ext}`);
 }
 
-/** Where the bundle of each goes. @param typed - null for the working directory */
+/** Chooses the file for each node's bundle. If `typed` is null, the working directory is used. */
 function targetsOf(nodes: readonly NamedNode[], typed: string | null, isEncrypted: boolean): readonly SupportTarget[] {
   const { workingDirectory, homeDirectory } = userPlaces();
   const place = expandPath(typed ?? '.', workingDirectory, homeDirectory);
@@ -48,7 +48,6 @@ function targetsOf(nodes: readonly NamedNode[], typed: string | null, isEncrypte
   });
 }
 
-/** On a terminal, shows the progress. */
 function tell(files: SupportFiles): () => void {
   const told = new Set<string>();
   return files.subscribe(() => {
@@ -135,10 +134,8 @@ async function run(
 }
 
 /**
- * `talos-tui support`: a support bundle of each node, in separate files; prints their paths on standard
- * output.
- *
- * @throws AppError `configuration` for wrong usage, and without a talosconfig.
+ * Runs `talos-tui support`, which writes one support bundle per node and prints their paths.
+ * @throws AppError `configuration` for invalid usage, or if there is no talosconfig
  */
 export async function runSupport(program: ProgramOptions, wanted: SupportFlags, shutdown: Shutdown): Promise<void> {
   await withCluster(program, shutdown, (found) => run(program, wanted, found, shutdown));

@@ -4,13 +4,13 @@ import { initialChoices, type TabChoices } from '../../views/tabs/tab.ts';
 import { type AnyCommand, defineCommand, type Options, type Values } from '../command.ts';
 import { nodesOf, oneOf, usage } from '../usage.ts';
 
-/** A tab of the node screen as a command. */
+/** A request to print a tab of the node screen. */
 export interface TabCommand {
   readonly tab: TabName;
-  /** The key of the one section that is printed; null: all. */
+  /** The key of the only section to print, or null for all sections. */
   readonly section: string | null;
   readonly choices: TabChoices;
-  /** Names or addresses; none: all nodes. */
+  /** These are node names or addresses. An empty list means all nodes. */
   readonly nodes: readonly string[];
 }
 
@@ -20,11 +20,11 @@ interface Tab<T extends Options> {
   readonly tab: TabName;
   readonly section?: string;
   readonly options?: T;
-  /** What may follow the name; by default nodes. */
+  /** The positional arguments in the usage line. The default is a list of nodes. */
   readonly words?: string;
-  /** With `words`: those of them that name nodes; by default none. */
+  /** If `words` is set, this picks the arguments that name nodes. By default none do. */
   nodesIn?(words: readonly string[]): readonly string[];
-  /** The typed options, as the tab would have them from its keys. */
+  /** Converts the command-line options to the choices that the user would make with keys in the tab. */
   choose?(values: Values<T>, words: readonly string[]): Partial<TabChoices>;
 }
 
@@ -43,7 +43,7 @@ function tabCommand<const T extends Options>(tab: Tab<T>): AnyCommand {
       section,
       choices: {
         ...initialChoices,
-        // A pipe has no keys, and no end of a page.
+        // Printed output has no keys and no page limit, so everything is shown.
         network: { isWhole: true, connections: 'each', hasPrograms: true },
         ...choose?.(values as Values<T>, typed),
       },
@@ -59,7 +59,7 @@ const secrets = { 'show-secrets': { type: 'boolean', help: 'show secret values' 
 
 const isPath = (word: string): boolean => word.startsWith('/');
 
-/** Without a path, a word could be a node or a relative path, so it is refused. */
+/** A word without a leading slash could be a node or a relative path, so it is refused if there is no path. */
 function pathOf(words: readonly string[]): string {
   const [path, ...more] = words.length === 0 ? ['/var'] : words.filter(isPath);
   if (path === undefined) throw usage('the path on the node must start with /; select nodes with --nodes');
@@ -80,7 +80,7 @@ function resourceOf(words: readonly string[], showsSecrets: boolean): TabChoices
 const networkPart = (name: string, summary: string): AnyCommand =>
   tabCommand({ name, summary, tab: 'network', section: name });
 
-/** The tabs of the node screen as commands, and parts of them; services and etcd have commands of their own. */
+/** These commands print the node screen's tabs or their sections. Services and etcd are defined elsewhere. */
 export const tabCommandList: readonly AnyCommand[] = [
   tabCommand({
     name: 'overview',
@@ -167,7 +167,7 @@ export const tabCommandList: readonly AnyCommand[] = [
     summary: 'show disk usage by directory; default: /var',
     tab: 'files',
     choose: (_values, words) => ({
-      // The largest come first.
+      // The largest entries come first.
       files: { ...initialChoices.files, path: pathOf(words), mode: 'usage', sort: 'size' },
     }),
   }),

@@ -13,7 +13,7 @@ import { failureAdvice } from '../../views/words.ts';
 import { jsonText, type Output, readExitCode } from '../shared/print.ts';
 import type { TabCommand } from './command.ts';
 
-/** A node as it was read for a command without the screen. */
+/** A node with the tab data that was read from it for a command. */
 export interface ToldNode {
   readonly node: NodeRecord;
   readonly state: TabsState;
@@ -29,12 +29,12 @@ function inputOf({ node, state }: ToldNode, cluster: ClusterState, choices: TabC
   };
 }
 
-/** The sections that the command prints: all of its tab, or the one it is about. */
+/** Returns all sections of the tab, or only the one that the command asks for. */
 function sectionsOf({ sections }: Sheet, { section }: TabCommand): readonly Section[] {
   return section === null ? sections : sections.filter(({ key }) => key === section);
 }
 
-/** The keys of the parts that a section is made of; null: all of its tab are wanted. */
+/** Returns the keys of the parts that the requested section needs, or null if the whole tab is requested. */
 export function partsOfSection(
   tab: TabDefinition,
   command: TabCommand,
@@ -48,9 +48,9 @@ export function partsOfSection(
 }
 
 interface PartFailure extends Failure {
-  /** As "get links", "read /proc/loadavg". */
+  /** The failed request, e.g. "get links" or "read /proc/loadavg". */
   readonly asked: string;
-  /** As "get links": the words of the part's key. */
+  /** The part's key as space-separated words, e.g. "get links". */
   readonly part: string;
 }
 
@@ -59,10 +59,10 @@ const isRead = ({ state }: ToldNode): boolean => {
   return readings.length === 0 || readings.some(({ loaded }) => lastValue(loaded) !== null);
 };
 
-/** The talosctl in use is too old, not the node. */
+/** These errors mean that the talosctl in use is too old, not the node. */
 const isOfTalosctl = /unknown (command|flag|shorthand)/;
 
-/** What could not be read. Ignores what the node's Talos does not support, unless there is nothing else. */
+/** Parts that the node's Talos version does not support count as failures only if there is no other result. */
 function failuresOf(node: ToldNode): readonly PartFailure[] {
   const all = Object.entries(node.state.readings).flatMap(([key, { loaded }]): readonly PartFailure[] => {
     const error = errorOf(loaded);
@@ -80,7 +80,7 @@ function exitCodeOf(nodes: readonly ToldNode[]): number {
   return code === 0 && nodes.some((node) => failuresOf(node).length > 0) ? 1 : code;
 }
 
-/** What is text as it is, line by line: a configuration, a resource. */
+/** Returns true for a section that is plain text rather than a table, such as a configuration or a resource. */
 const isText = ({ columns }: Section): boolean => columns.length === 1 && columns[0]?.title === '';
 
 const indented = ({ cells, depth = 0 }: SheetRow): readonly string[] =>
@@ -96,7 +96,7 @@ function linesOf(sections: readonly OfNode[]): readonly string[] {
   if (!first) return [];
   if (isText(first.section)) {
     if (sections.every(({ section }) => section.rows.length === 0)) return nothingOf(sections);
-    // All of it can be read as YAML: a document a node.
+    // The output is valid YAML, with one document per node.
     return sections.flatMap(({ name, section }, at) => [
       ...(at === 0 ? [] : ['---']),
       ...(sections.length === 1 ? [] : [`# ${name}`]),
@@ -112,7 +112,7 @@ function linesOf(sections: readonly OfNode[]): readonly string[] {
   return rows.length === 0 ? nothingOf(sections) : plainTable([header, ...rows]);
 }
 
-/** Once, where it is the same of every node. */
+/** The placeholder text is printed only once if it is the same for every node. */
 function nothingOf(sections: readonly OfNode[]): readonly string[] {
   const words = [...new Set(sections.map(({ section }) => section.none ?? ''))];
   return words.length === 1 ? words : plainTable(sections.map(({ name, section }) => [name, section.none ?? '']));
@@ -120,7 +120,7 @@ function nothingOf(sections: readonly OfNode[]): readonly string[] {
 
 const isTree = ({ rows }: Section): boolean => rows.some(({ depth = 0 }) => depth > 0);
 
-/** What could not be read, each reason once, because a node that is down fails everywhere. */
+/** Each failure reason is listed once, because a node that is down fails for every part. */
 function notesOf(node: ToldNode): readonly string[] {
   const same = Map.groupBy(failuresOf(node), ({ message }) => message);
   return [...same].map(([message, failures]) => {
@@ -131,10 +131,10 @@ function notesOf(node: ToldNode): readonly string[] {
   });
 }
 
-/** At most this many nodes are listed; the table has the others. */
+/** If a failure affects most nodes and more than this many, they are only counted. The table has the rest. */
 const namedOfMost = 10;
 
-/** What could not be read, grouped by reason: a role without permission affects all nodes. */
+/** Nodes are grouped by failure reason, because a role without permission affects all of them. */
 function allNotes(nodes: readonly ToldNode[]): readonly string[] {
   const notes = nodes.flatMap((node) => notesOf(node).map((note) => ({ name: nodeName(node.node), note })));
   return [...Map.groupBy(notes, ({ note }) => note)].map(([note, same]) => {
@@ -144,10 +144,10 @@ function allNotes(nodes: readonly ToldNode[]): readonly string[] {
   });
 }
 
-/** What can be shown of a node that reported nothing: data from the live view. */
+/** Such a section uses the live view's data, so it can be shown even for a node whose parts were not read. */
 const isOfLiveView = ({ from = [], isOfAll }: Section): boolean => from.length === 0 && !isOfAll;
 
-/** "No disks" would be wrong if they could not be read; the reason is below all tables. */
+/** "No disks" would be wrong if the disks could not be read. The reason is printed below the tables. */
 function withReason(section: Section, { state }: ToldNode): Section {
   const errors = (section.from ?? []).map((key) => errorOf(state.readings[key]?.loaded ?? loading));
   const [main] = errors;
@@ -156,7 +156,7 @@ function withReason(section: Section, { state }: ToldNode): Section {
   return isTold ? section : { ...section, none: '– could not be read' };
 }
 
-/** Tables, one a section, with the node of each row; below them, what could not be read. */
+/** Prints one table per section, with a node column, followed by what could not be read. */
 export function tabText(nodes: readonly ToldNode[], command: TabCommand, cluster: ClusterState, now: number): Output {
   const told = nodes.flatMap((node): readonly OfNode[] => {
     const sheet = tabs[command.tab].sheet(inputOf(node, cluster, command.choices, now));
@@ -175,8 +175,8 @@ export function tabText(nodes: readonly ToldNode[], command: TabCommand, cluster
 }
 
 /**
- * By the name of the part. A part may be read with more and with fewer words, as connections with and without
- * programs: the known value with the most words counts, in whatever order the answers came.
+ * A part may be read at several levels of detail, e.g. connections with and without programs. The known value whose key
+ * has the most words wins, regardless of the order of the responses.
  */
 function valuesOf({ state }: ToldNode): Readonly<Record<string, unknown>> {
   const values = Object.entries(state.readings).map(([key, { loaded }]) => {
@@ -188,7 +188,7 @@ function valuesOf({ state }: ToldNode): Readonly<Record<string, unknown>> {
   return Object.fromEntries(bestLast.map(({ part, value }) => [part, value]));
 }
 
-/** One JSON object: documented in docs/dev/json.md. */
+/** The fields are listed in docs/dev/json.md. */
 export function tabJson(nodes: readonly ToldNode[], command: TabCommand, cluster: ClusterState, now: number): Output {
   const { json } = tabs[command.tab];
   const all = nodes.map((node) => ({

@@ -17,7 +17,7 @@ import { partsOfSection, type ToldNode, tabJson, tabText } from './output.ts';
 function wantedParts(nodes: readonly NodeRecord[], command: TabCommand, engine: Engine): readonly WantedPart[] {
   const tab = tabs[command.tab];
   const [first = null] = nodes;
-  // Nodes of another version or role may need other parts; parts that a node does not support are not read.
+  // Nodes with another version or role may need other parts. Parts that a node does not support are not read.
   const wanted = nodes.flatMap((node) => tab.parts(command.choices, node));
   const parts = [...new Map(wanted.map((part) => [partKey(part), part])).values()];
   const keys = first && partsOfSection(tab, command, first, engine.store.getState());
@@ -44,13 +44,12 @@ async function toldBy(
 }
 
 /**
- * Prints a tab of the node screen for these nodes, or for all, on standard output.
- *
- * @throws AppError `configuration` without a talosconfig.
+ * Prints a tab of the node screen for the requested nodes, or for all of them.
+ * @throws AppError `configuration` if there is no talosconfig
  */
 export async function runTab(program: ProgramOptions, command: TabCommand, shutdown: Shutdown): Promise<void> {
   await withCluster(program, shutdown, async (found) => {
-    // They judge the etcd member of a node by the others.
+    // Diagnostics need all nodes, because a node's etcd member is assessed against the other members.
     const isWhole = command.tab === 'diagnostics';
     const { engine, nodes } = await readNodes(found, command.nodes, shutdown, isWhole);
     const ending = new AbortController();

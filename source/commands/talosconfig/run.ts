@@ -11,9 +11,8 @@ import { readCluster } from '../shared/read-cluster.ts';
 import { usage } from '../usage.ts';
 
 /**
- * `talos-tui talosconfig`: makes a new one, then looks whether the cluster takes it.
- *
- * @throws AppError `configuration` for wrong usage, or without secrets.
+ * Runs `talos-tui talosconfig`, which creates new credentials and checks that the cluster accepts them.
+ * @throws AppError `configuration` for invalid usage, or if there are no secrets
  */
 export async function runTalosconfig(
   program: ProgramOptions,

@@ -2,9 +2,9 @@ import { defineCommand } from '../command.ts';
 import { nodesOf } from '../usage.ts';
 
 export interface TimelineRequest {
-  /** Names or addresses; none: all nodes. */
+  /** These are node names or addresses. An empty list means all nodes. */
   readonly nodes: readonly string[];
-  /** As typed; null: everything that is recorded. */
+  /** The time as the user typed it, or null for all recorded events. */
   readonly since: string | null;
 }
 

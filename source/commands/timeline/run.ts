@@ -9,10 +9,9 @@ import { readNodes } from '../shared/read-cluster.ts';
 import { reportJson, reportText } from '../views/run.ts';
 import type { TimelineRequest } from './command.ts';
 
-/** How long the nodes may take to send their logs, in ms. */
 const limitMs = 60_000;
 
-/** @throws AppError `configuration` without a talosconfig, and for a wrong time or node. */
+/** @throws AppError `configuration` if there is no talosconfig, or for an invalid time or node */
 export async function runTimeline(
   program: ProgramOptions,
   request: TimelineRequest,

@@ -7,7 +7,7 @@ import { findFolderCommand } from '../../program/folder-command.ts';
 import { exitCodes } from '../../text/errors.ts';
 import { sanitizeLine, sanitizeText } from '../../text/sanitize.ts';
 
-/** One line of standard input; empty when it ends without one. */
+/** Reads one line from standard input. Returns an empty string if the input ends first. */
 function ask(question: string): Promise<string> {
   process.stdout.write(question);
   const lines = createInterface({ input: process.stdin, terminal: false });
@@ -20,7 +20,7 @@ function ask(question: string): Promise<string> {
   });
 }
 
-/** How often a folder's command runs, and what for. */
+/** Says how often a folder's command runs, and what it does. */
 export function consequences(command: readonly string[]): { readonly when: string; readonly does: string } {
   const has = (placeholder: string): boolean => command.some((word) => word.includes(placeholder));
   if (command[0] === 'sops' && command[1] === '--decrypt' && !has('{node}'))
@@ -30,10 +30,8 @@ export function consequences(command: readonly string[]): { readonly when: strin
 }
 
 /**
- * `talos-tui trust --folder`: shows the command that prints machine configurations, and allows it in its
- * folder. Without a terminal, it does not ask, because typing the command is consent.
- *
- * @returns the exit code
+ * Runs `talos-tui trust --folder`, which shows the command that prints machine configurations and allows it in that
+ * folder. Without a terminal it does not ask, because running it is consent. Returns the exit code.
  */
 export async function trustFolder(flags: Flags, isTerminal: boolean): Promise<number> {
   const { folder, command, isTrusted, trust } = await findFolderCommand(flags);
@@ -53,7 +51,7 @@ export async function trustFolder(flags: Flags, isTerminal: boolean): Promise<nu
   return exitCodes.healthy;
 }
 
-/** `talos-tui trust`: remembers that ./config.json, as it is now, may run programs and name hosts. */
+/** Runs `talos-tui trust`, which allows the current content of ./config.json to run programs and set hosts. */
 export async function runTrust(): Promise<void> {
   const { path, keys } = await trustWorkingDirectory(userPlaces());
   const what = keys.length > 0 ? `, with its ${keys.join(', ')}` : '';

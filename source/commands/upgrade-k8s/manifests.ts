@@ -31,6 +31,6 @@ export async function finishManifests(
   const { engine, opened, dialogue } = talk;
   talk.conclude();
   const end = await offerManifests({ engine, found, upgrade: opened.upgrade, guide: inLines(dialogue) }, after);
-  // The nodes have a new image of kube-proxy afterwards.
+  // The update gives the nodes a new kube-proxy image, so the folder may now be out of date.
   if (end === 'updated') await updateFolder(talk, found);
 }

@@ -67,7 +67,7 @@ function planObject({ plan, isAnswered }: PlanOutcome, heading: Heading, release
   };
 }
 
-/** `--json`: one object, documented in docs/dev/json.md. */
+/** The fields are listed in docs/dev/json.md. */
 export function planJson(
   outcome: PlanOutcome,
   heading: Heading,

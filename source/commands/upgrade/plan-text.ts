@@ -10,14 +10,13 @@ import { roleText } from '../../ui/format/cells.ts';
 import { countsText, findingLines, pathLines, planVerdict, upgradePathText } from '../../ui/pages/plan-lines.ts';
 import { statusGlyphs, textOf } from '../../ui/text/lines.ts';
 
-/** A plan of a dry run, and how sure it is. */
 export interface PlanOutcome {
   readonly plan: Plan;
-  /** False when not one node responds: nothing in the plan is known then. */
+  /** This is false if no node responds, in which case nothing in the plan is reliable. */
   readonly isAnswered: boolean;
 }
 
-/** Timeouts block an upgrade, too. */
+/** A check that timed out also blocks the upgrade. */
 export function exitCodeOf({ plan, isAnswered }: PlanOutcome): number {
   if (!isAnswered) return exitCodes.nothingRead;
   const isFine = plan.verdict === 'ready' || plan.verdict === 'nothing to do';
@@ -29,7 +28,7 @@ const labelWidth = 12;
 
 const labelled = (label: string, text: string): string => `${indent}${label.padEnd(labelWidth)}${text}`;
 
-/** What happens to schematic and extensions. A kept schematic is already part of the image. */
+/** Describes the schematic and extensions. An unchanged schematic is omitted, because the image names it. */
 function contentLines(choice: ImageChoice): readonly string[] {
   const change = schematicChange(choice);
   return [
@@ -61,7 +60,7 @@ function upgradedLines(node: NodePlan, number: string): readonly string[] {
   ];
 }
 
-/** The nodes to upgrade, in order, with their images; then the others, with the reason. */
+/** Lists the nodes to upgrade in order with their images, and then the other nodes with the reason. */
 function nodeLines({ nodes }: Plan): readonly string[] {
   const going = nodes.filter(({ part }) => part === 'upgrade');
   const others = nodes.filter(({ part }) => part !== 'upgrade');
@@ -74,14 +73,13 @@ function nodeLines({ nodes }: Plan): readonly string[] {
   ];
 }
 
-/** Nothing is wrapped: it may go through a pipe, and a command must stay one line. */
+/** Nothing is wrapped, because the output may be piped and each command must stay on one line. */
 const columns = Number.POSITIVE_INFINITY;
 
-/** The cluster and the target. */
 export interface Heading {
   readonly clusterName: string;
   readonly identity: Identity;
-  /** The practice cluster: its commands are of no use elsewhere. */
+  /** This is true for a practice cluster, whose commands do not work anywhere else. */
   readonly isPractice: boolean;
 }
 
@@ -90,7 +88,7 @@ function pathSection({ path, step }: Plan): readonly string[] {
   return [`Path: ${upgradePathText(path, step)}`, ...pathLines(path, columns).map((line) => ` ${textOf(line)}`), ''];
 }
 
-/** A check that has passed is one line; the others say what was found, and what to do. */
+/** A check that has passed takes one line. Other checks also list their findings and remedies. */
 function checkLines({ status, title, summary, findings }: Check, plan: Plan): readonly string[] {
   const nameOf = ({ address, reason }: Finding): string | null => {
     const name = plan.nodes.find((node) => node.address === address)?.name ?? address;
@@ -107,7 +105,7 @@ function checksSection(plan: Plan): readonly string[] {
   return [`Checks: ${countsText(plan)}`, ...plan.checks.flatMap((check) => checkLines(check, plan)), ''];
 }
 
-/** For a shell: a comment before each command says what it is for. */
+/** The lines are valid shell input, with comments that say what the commands are for. */
 function stepLines({ title, commands }: PlannedStep, { nodes }: Plan, identity: Identity): readonly string[] {
   const down = nodes.filter(
     ({ command, meanwhile }) => command !== null && commands.includes(command) && meanwhile.length > 0,
@@ -123,7 +121,7 @@ function stepLines({ title, commands }: PlannedStep, { nodes }: Plan, identity: 
 
 function commandsSection(plan: Plan, { identity, isPractice }: Heading): readonly string[] {
   if (plan.steps.length === 0) return [];
-  // A Kubernetes upgrade that must come first removes the blocker.
+  // If the path starts with a Kubernetes upgrade, these commands themselves remove the blocker.
   const isFirst = plan.path.steps[0]?.kind === 'kubernetes';
   const isBlocked = !isFirst && (plan.verdict === 'blocked' || plan.verdict === 'reading');
   return [
@@ -141,10 +139,10 @@ function verdictText({ plan, isAnswered }: PlanOutcome): string {
   return `✖ timed out: ${unread.join(', ')}`;
 }
 
-/** Indented as it is, and nothing in it makes up another line. */
+/** Keeps the indentation, but replaces line feeds so that the content cannot fake another line. */
 const oneLine = (line: string): string => sanitizeText(line).replaceAll('\n', ' ');
 
-/** The plan for a person to read; the last line has the verdict, like the exit code. */
+/** Formats the plan for people. The last line gives the verdict, which matches the exit code. */
 export function planText(outcome: PlanOutcome, heading: Heading): { text: string; exitCode: number } {
   const { plan } = outcome;
   const { version, image } = plan.target;

@@ -22,25 +22,21 @@ import { isAnswered, whileAnswered } from '../shared/read-cluster.ts';
 import { planJson } from './plan-json.ts';
 import { type Heading, type PlanOutcome, planText } from './plan-text.ts';
 
-/** What takes longer than this is said, in ms: `talosctl health` waits for up to a minute where something is not well. */
+/** A longer wait is reported, because `talosctl health` waits up to a minute on an unhealthy cluster. */
 const longMs = 3000;
 
-/** A source of what was read so far. */
 interface SurveySource {
   getState(): Survey;
   subscribe(listener: () => void): () => void;
 }
 
-/** What talosctl health waits for, e.g. "etcd to be healthy"; null for nothing. */
+/** Returns what `talosctl health` is waiting for, e.g. "etcd to be healthy", or null. */
 function waitingFor({ cluster }: Survey): string | null {
   const steps = lastValue(cluster.health)?.steps ?? [];
   return steps.find(({ state }) => state === 'waiting')?.name ?? null;
 }
 
-/**
- * Prints what it waits for when that takes long, so that nobody thinks it hangs. @returns a function that
- * ends it.
- */
+/** Prints what a slow survey is waiting for, so that it does not seem to hang. Returns a stop function. */
 export function tellWaiting(survey: SurveySource, say: (text: string) => void): () => void {
   let step = waitingFor(survey.getState());
   const tell = (): void =>
@@ -59,10 +55,10 @@ export function tellWaiting(survey: SurveySource, say: (text: string) => void): 
   };
 }
 
-/** `talosctl health` alone waits for up to 60 s where something is not well. */
+/** `talosctl health` alone waits up to 60 s on an unhealthy cluster. */
 const surveyDeadlineMs = 180_000;
 
-/** What another command makes of the choices, and what it prints before the plan or adds to the JSON. */
+/** Another command's changed choices, with lines to print before the plan and fields to add to the JSON. */
 export interface Adjusted {
   readonly choices: Choices;
   readonly lines: readonly string[];
@@ -85,7 +81,7 @@ function choose({ upgrade, found, target }: Job, state: ClusterState): Choices {
 
 const isNamed = ({ version, image }: UpgradeTarget): boolean => version !== null || image !== null;
 
-/** The default target, as in the wizard: the newest release that the cluster can reach. */
+/** As in the wizard, the default target is the newest release that the cluster can reach. */
 function withTarget(job: Job, state: ClusterState): Job {
   if (isNamed(job.target)) return job;
   const versions = selectNodes(state.nodes).map(({ facts }) => lastValue(facts.version)?.talosVersion ?? null);
@@ -103,7 +99,7 @@ function withTarget(job: Job, state: ClusterState): Job {
 async function readPlan(asked: Job, engine: Engine): Promise<PlanOutcome & Partial<Adjusted>> {
   const { store, survey, surveyStore } = engine;
   const isSettled = await whenWhole(engine, settleDeadlineMs);
-  // Refuses unknown node names before the long wait.
+  // This rejects unknown node names before the long wait.
   const typed = choose(asked, store.getState());
   const adjusted = await asked.adjust?.(asked.found, engine, typed);
   survey.start();
@@ -139,12 +135,12 @@ async function planned(job: Job, isJson: boolean, shutdown: Shutdown): Promise<O
   return { text: outcome.lines ? [...outcome.lines, '', text].join('\n') : text, exitCode };
 }
 
-/** What to plan. @throws AppError `configuration` if that is unclear. */
+/** @throws AppError `configuration` if the target is unclear */
 async function jobOf(upgrade: WantedUpgrade, found: ClusterSetup): Promise<Job> {
   const configured = found.settings.upgrade;
   const { table: releases, list } = openReleases(found);
   const refreshed = list?.refresh().then((outcome) => outcome === null || warn(outcome));
-  // Only a command that would fail without the new list waits for it.
+  // The command waits for a fresh release list only if it would fail without one.
   const to = upgrade.to ?? configured.to;
   if (to !== null && typedVersion(to, releases) === 'no release') await refreshed;
   const { target, note } = readTarget(upgrade, configured, releases);
@@ -152,16 +148,15 @@ async function jobOf(upgrade: WantedUpgrade, found: ClusterSetup): Promise<Job> 
   return { upgrade, found, target, releases };
 }
 
-/** Refuses what is no target on any cluster, before talosctl is looked for. @throws AppError `configuration` */
+/** Rejects a target that no cluster could accept, before looking for talosctl. @throws AppError `configuration` */
 function checkTyped({ to, image }: WantedUpgrade): void {
   const isMistake = to !== null && typedVersion(to, knownReleases) === 'no version';
   readTarget({ to: isMistake ? to : null, image }, { to: null, installerImage: null }, knownReleases);
 }
 
 /**
- * Prints the plan of an upgrade on standard output, and changes nothing; messages go to standard error.
- *
- * @throws AppError `configuration` for wrong usage, and without a talosconfig.
+ * Prints an upgrade plan on standard output without changing anything. Messages go to standard error.
+ * @throws AppError `configuration` for invalid usage, or if there is no talosconfig
  */
 export async function runUpgrade(
   program: ProgramOptions,

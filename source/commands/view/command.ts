@@ -15,7 +15,7 @@ function read({ plain = false, once, json }: Values<typeof options> & SharedValu
   return { plain };
 }
 
-/** What runs without a command; it has no name. */
+/** This is the default command. It runs if none is given, and cannot be typed by name. */
 export const view = defineCommand({
   name: 'view',
   group: 'cluster',

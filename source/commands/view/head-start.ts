@@ -14,7 +14,7 @@ type Shown = Pick<FirstPicture, 'context' | 'nodes' | 'remembered' | 'states'>;
 /** Loading blocks the event loop, so it waits this long for the nodes to say how they are. In ms. */
 export const maxStateWaitMs = 150;
 
-/** Shows the nodes before the screen is loaded. It takes the place of the picture before. */
+/** Shows the nodes before the screen has loaded, replacing any previous placeholder frame. */
 export function drawPicture({ terminal, colours }: ViewTerminal, shown: Shown): void {
   const { stdout } = terminal;
   const { columns, rows } = stdout;

@@ -5,7 +5,7 @@ import type { Shutdown } from '../../terminal/shutdown.ts';
 import { giveHeadStart } from './head-start.ts';
 import { takeTerminal } from './terminal.ts';
 
-/** Opens the screen. @param first - what is shown before the live view; null: that itself */
+/** `firstPage` is a page to show before the live view, or null to open the live view directly. */
 export async function openLiveView(
   program: ProgramOptions,
   first: FirstPage | null,
@@ -13,7 +13,7 @@ export async function openLiveView(
 ): Promise<void> {
   onceHungUp(() => shutdown.begin({ kind: 'hangup' }));
   const stdin = process.stdin as ReadStream;
-  // At once, so that the terminal does not echo keys into the first frame.
+  // Raw mode is set immediately, so that the terminal does not echo keys into the first frame.
   stdin.setRawMode(true);
   const take = () => takeTerminal(program.framesPerSecond, shutdown);
   const taken = first === null && program.demo === null ? await giveHeadStart(program.flags, take) : null;

@@ -18,14 +18,14 @@ import { ask, showClusters } from './show-clusters.ts';
 import { takeTerminal, type ViewTerminal } from './terminal.ts';
 
 /**
- * Node gives new objects up to 32 MB more each time that many of them are still in use, as at a start. They never need it
- * again, and it is not given back.
+ * Node.js grows the space for new objects by up to 32 MB whenever many of them survive, as at start-up. That memory is
+ * never needed again, and is not released.
  */
 const keepMemorySmall = (): void => setFlagsFromString('--semi-space-growth-factor=1');
 
 interface Lent {
   readonly shutdown: Shutdown;
-  /** Lends the terminal to ssh, which asks its questions as usual. */
+  /** Lends the terminal to ssh, so that it can show its own prompts. */
   readonly lend: HandOver;
 }
 
@@ -39,7 +39,7 @@ async function findAndKeep(
   return found;
 }
 
-/** Makes a cluster. @returns what is needed to show it; null if the user leaves */
+/** Creates a cluster. Returns its setup, or null if the user quits. */
 async function deploy(
   found: ClusterSetup,
   wanted: WantedDeployment,
@@ -59,9 +59,7 @@ async function deploy(
   return opened;
 }
 
-/**
- * Shows what is missing for the live view, and what can be done about it. @returns what the user has chosen
- */
+/** Shows what the live view is missing and how to fix it. Returns the user's choice. */
 async function welcome(
   found: ClusterSetup,
   missing: Missing,
@@ -80,7 +78,7 @@ async function welcome(
   return choice;
 }
 
-/** What the live view is missing, until there is a cluster. @returns null if the user leaves */
+/** Guides the user to a practice cluster or a new deployment. Returns null if the user quits. */
 async function findCluster(
   program: ProgramOptions,
   found: ClusterSetup,
@@ -93,7 +91,7 @@ async function findCluster(
   return deploy(found, wanted ?? { deploy: [] }, screen);
 }
 
-/** The screen, until the user leaves it. @throws AppError for a mistake in the configuration. */
+/** Runs the screen until the user quits. @throws AppError for an error in the configuration */
 export async function runScreen(
   program: ProgramOptions,
   first: FirstPage | null,
@@ -106,7 +104,7 @@ export async function runScreen(
     const lent = async () => {
       viewTerminal?.terminal.leave();
       process.stdin.setRawMode(false);
-      // A screen before this one has read keys: ssh would miss what is typed.
+      // An earlier screen has been reading keys, so reading must stop or ssh would miss the input.
       process.stdin.resume().pause();
       return work().finally(() => process.stdin.setRawMode(true));
     };
@@ -117,7 +115,7 @@ export async function runScreen(
   const missing = wanted === null ? whatIsMissing(found) : null;
   const isFound = !missing && !wanted;
   const asked = isFound ? await ask(found) : null;
-  // Nobody has asked the same again: the configuration says something else than the last time.
+  // If the early request has not been reused by now, the configuration has changed since the last start.
   endEarly();
   viewTerminal ??= takeTerminal(program.framesPerSecond, shutdown);
   viewTerminal.terminal.setTheme(found.settings.theme);

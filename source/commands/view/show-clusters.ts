@@ -25,7 +25,7 @@ interface Notified extends Pick<NotifyOptions, 'run' | 'actions'> {
   readonly shutdown: Shutdown;
 }
 
-/** Notifies the user who looks elsewhere, if the configuration wants that. */
+/** Notifies the user while they are away, if notifications are configured. */
 async function notifyUser(
   { keyPressedAt, onceKeyPressed }: InkTerminal,
   { tell }: StartedScreen,
@@ -42,7 +42,7 @@ async function notifyUser(
     typedAt: keyPressedAt,
     write: (sequence) => process.stdout.write(sequence),
     onFailure(words) {
-      // Who looks elsewhere would miss it.
+      // A user who is away would miss the message, so it waits for the next key press.
       if (Date.now() - keyPressedAt() < presentMs) tell(words);
       else onceKeyPressed(() => tell(words));
     },
@@ -54,14 +54,13 @@ interface Meanwhile {
   readonly asked: FirstAsked | null;
   readonly remembered: RememberedNodes;
   readonly taken: ViewTerminal;
-  /** The first picture is there. */
+  /** This is true if the first placeholder frame has already been drawn. */
   readonly isDrawn: boolean;
 }
 
 /**
- * Shows the nodes until the screen is loaded, and how they are as soon as they say it.
- *
- * @returns to be called when the screen is there
+ * Shows the nodes while the screen loads, and adds their status as soon as they report it.
+ * @returns a function to call once the screen has loaded
  */
 async function showMeanwhile({ settings }: ClusterSetup, meanwhile: Meanwhile): Promise<() => void> {
   const { asked, remembered, taken, isDrawn } = meanwhile;
@@ -69,7 +68,7 @@ async function showMeanwhile({ settings }: ClusterSetup, meanwhile: Meanwhile): 
   if (!isDrawn) drawPicture(taken, { ...picture, states: new Map() });
   let isOver = false;
   const drawStates = async (): Promise<void> => {
-    // A call that is refused is refused again when the engine makes it.
+    // An error can be ignored here, because the engine gets the same error when it makes the call.
     const answer = await asked?.machineStatus.catch(() => null);
     const states = readFirstStates(answer?.stdout ?? '');
     if (states.size > 0 && !isOver) drawPicture(taken, { ...picture, states });
@@ -81,7 +80,7 @@ async function showMeanwhile({ settings }: ClusterSetup, meanwhile: Meanwhile): 
   };
 }
 
-/** The first talosctl run while the rest of the program is loaded. Null by a jump host, which has its own pace. */
+/** Starts the first talosctl calls while the program loads. Returns null for a jump host, which sets its own rate. */
 export const ask = async ({ way, settings }: ClusterSetup): Promise<FirstAsked | null> =>
   way.link === null ? askFirst(way, settings) : null;
 
@@ -91,20 +90,19 @@ interface Surface {
   readonly shutdown: Shutdown;
 }
 
-/** A cluster that was found, on its way to the screen. */
 interface Showing {
   readonly found: ClusterSetup;
-  /** The first questions, if they are asked already. */
+  /** The initial requests, or null if they have not been sent yet. */
   readonly asked: FirstAsked | null;
   readonly first: FirstPage | null;
-  /** The picture of the nodes while the screen is loaded. */
+  /** The state of the placeholder frame that lists the nodes while the screen loads. */
   readonly picture: 'none' | 'wanted' | 'drawn';
-  /** The user came here from another cluster: the next start is not about this one. */
+  /** This is set if the user switched here from another cluster, so it is not recorded for the next start. */
   readonly isSwitched?: true;
   readonly warnings: readonly string[];
 }
 
-/** The view of the last time, without what the command line decides. */
+/** Restores the last session's view, except for what the command line overrides. */
 const viewAtStart = (
   { view }: RememberedCluster,
   { flags }: ProgramOptions,
@@ -115,7 +113,7 @@ const viewAtStart = (
   ...(first !== null && { page: null }),
 });
 
-/** For the next start. */
+/** Saves the node names and the view for the next start. */
 const keep = (
   { store }: Engine,
   { stateFolder, settings }: ClusterSetup,
@@ -142,7 +140,7 @@ async function begin(
   return engine;
 }
 
-/** Shows the cluster. @param onContext - the user has chosen another one */
+/** `onContext` is called when the user chooses another cluster. */
 async function showCluster(showing: Showing, surface: Surface, onContext: (context: string) => void): Promise<void> {
   const { found, first, picture } = showing;
   const { viewTerminal, shutdown } = surface;
@@ -156,7 +154,7 @@ async function showCluster(showing: Showing, surface: Surface, onContext: (conte
   const isLoaded = picture === 'none' ? () => {} : await showMeanwhile(found, meanwhile);
   const asked = showing.asked ?? (await ask(found));
   const engine = await begin({ ...showing, asked }, remembered.nodes, surface);
-  // What the nodes say is read between the parts.
+  // Yielding between the imports lets the responses of the nodes be processed.
   await setImmediate();
   const { openUpgrade, openEveryday, createExporter, startForeground, keepUpReleases, showReleases } = await import(
     './sources.ts'
@@ -183,14 +181,14 @@ async function showCluster(showing: Showing, surface: Surface, onContext: (conte
         write: (sequence) => process.stdout.write(sequence),
         handOver: (callback) => shutdown.withInterruptsIgnored(() => handOver(callback)),
       });
-      // A pager that uses the terminal ends before the screen does.
+      // A pager that uses the terminal must end before the screen does.
       shutdown.onCleanUp('screen', takeAway.close);
       return takeAway;
     },
     faults: found.faults,
     upgrade,
     everyday,
-    // The header shows an expired certificate.
+    // An expired certificate needs no warning here, because the header shows it.
     warnings: [...showing.warnings, ...found.settings.warnings, ...warnings],
     keys: found.settings.keys,
     remembered: viewAtStart(remembered, surface.program, showing),
@@ -200,7 +198,7 @@ async function showCluster(showing: Showing, surface: Surface, onContext: (conte
       engine.feed.refresh();
     },
     onQuit() {
-      // A practice cluster ends with the program, and its run with it.
+      // A practice cluster and its run end with the program, so there is nothing to report.
       const message = found.faults === null ? wordsAfterQuit(upgrade.run, everyday.recovery) : null;
       shutdown.begin({ kind: 'quit', exitCode: exitCodes.healthy, message });
     },
@@ -218,7 +216,7 @@ async function showCluster(showing: Showing, surface: Surface, onContext: (conte
   });
 }
 
-/** Opens another cluster of the talosconfig; if that fails, the same one again, with the reason. @throws AppError */
+/** Opens another talosconfig context. On failure, reopens the current one with a warning. @throws AppError */
 async function openOther({ others, settings }: ClusterSetup, context: string): Promise<Showing> {
   const showing = { asked: null, first: null, picture: 'wanted', isSwitched: true, warnings: [] } as const;
   try {
@@ -230,7 +228,7 @@ async function openOther({ others, settings }: ClusterSetup, context: string): P
   }
 }
 
-/** Shows one cluster after another, until the user leaves. Everything of a cluster ends before the next one is opened. */
+/** Shows one cluster at a time until the user quits. Each is shut down fully before the next is opened. */
 export async function showClusters(first: Showing, surface: Surface): Promise<void> {
   const { shutdown, viewTerminal } = surface;
   for (let showing = first; ; ) {
@@ -240,7 +238,7 @@ export async function showClusters(first: Showing, surface: Surface): Promise<vo
     shutdown.onCleanUp('files', found.leave);
     await showCluster(showing, surface, chosen.resolve);
     const context = await chosen.promise;
-    // Instead of the shell, until the next cluster is there.
+    // This returns to the alternate screen, so that the shell is not shown while the next cluster opens.
     shutdown.onCleanUp('screen', () => viewTerminal.terminal.stdout.write(entering));
     await endPart();
     showing = await openOther(found, context);

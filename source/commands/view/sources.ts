@@ -1,4 +1,4 @@
-/** What the screen works with beside the engine. In one place, so that it is loaded at once. */
+/** This module re-exports the screen's other data sources, so that they are loaded with a single import. */
 
 export { createExporter } from '../../export/export.ts';
 export { startForeground } from '../../export/foreground-program.ts';

@@ -3,23 +3,22 @@ import { type InkTerminal, openInkTerminal } from '../../terminal/ink-terminal.t
 import { openOutput, type TerminalOutput } from '../../terminal/output.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 
-/** The terminal of the live view. */
 export interface ViewTerminal {
   readonly terminal: InkTerminal;
   readonly output: TerminalOutput;
   readonly colours: boolean;
 }
 
-/** Takes the terminal, until the program ends. Programs that ask the user something in it do so before. */
+/** Takes over the terminal until the program ends. Programs that prompt the user must run before this. */
 export function takeTerminal(framesPerSecond: number, shutdown: Shutdown): ViewTerminal {
   const stdin = process.stdin as ReadStream;
   const stdout = process.stdout as WriteStream;
   const colours = !process.env.NO_COLOR && !/^vt\d/.test(process.env.TERM ?? '');
-  // Ink takes the cursor to be in the first column; the alternate screen starts where it stood on the other one.
+  // Ink assumes that the cursor is in the first column, but the alternate screen keeps its previous position.
   stdout.write('\r');
   const output = openOutput(stdout);
   const terminal = openInkTerminal({ stdin, stdout, output, framesPerSecond, environment: process.env });
-  // While the screen closes and the processes end, the last answers of the terminal come.
+  // Closing starts early, so that the terminal's last responses arrive while the screen and processes end.
   shutdown.onCleanUp('screen', () => void terminal.close());
   shutdown.onCleanUp('output', terminal.leave);
   shutdown.onCleanUp('output', terminal.close);

@@ -4,18 +4,17 @@ import type { AnyCommand, Values } from '../command.ts';
 import type { SnapshotWanted } from '../recovery/snapshot.ts';
 import { nodesOf, usage } from '../usage.ts';
 
-/** What a report is about, as typed. */
 export interface ReportWanted {
-  /** Names or addresses; none: all nodes. */
+  /** These are node names or addresses. An empty list means all nodes. */
   readonly nodes?: readonly string[];
-  /** The only section to print; missing: all. */
+  /** The only section to print. If it is missing, all sections are printed. */
   readonly part?: string;
   readonly snapshot?: SnapshotWanted;
-  /** `etcd restore`: the path of the snapshot. */
+  /** The path of the snapshot for `etcd restore`. */
   readonly restore?: string;
-  /** The age key file of that snapshot, if it is encrypted. */
+  /** The age key file for the snapshot to restore, if the snapshot is encrypted. */
   readonly ageIdentity?: string;
-  /** Only says what comes next. */
+  /** If true, the restore only prints its next step. */
   readonly isDryRun?: boolean;
   /** `doctor --checks`. */
   readonly listsChecks?: boolean;
@@ -23,7 +22,7 @@ export interface ReportWanted {
 
 export type ReportName = 'doctor' | 'etcd' | 'services' | 'drift';
 
-/** A `Report` as a command: by default nodes may follow its name. */
+/** Defines a command that prints a `Report`. By default, it takes nodes as arguments. */
 function reportCommand(
   report: Partial<AnyCommand> & { readonly name: ReportName; readonly summary: string },
 ): AnyCommand {
@@ -97,7 +96,7 @@ function keepOf(text: string | undefined): number | null {
   throw usage(`--keep takes a number from 1 to 9999, not ${JSON.stringify(sanitizeLine(text))}`);
 }
 
-/** The text is not repeated: it may be a secret key. */
+/** The error messages do not quote the text, because it may be a secret key. */
 function checkRecipient(text: string): void {
   if (/^age-secret-key-/i.test(text)) {
     throw usage('--age-recipient: this is a secret key; give its public key, which starts with age1');
@@ -108,7 +107,7 @@ function checkRecipient(text: string): void {
   if (!/^age1\w+$/.test(text)) throw usage('--age-recipient takes a public key, which starts with age1');
 }
 
-/** Any later message would repeat the key, as a path or a wrong value. */
+/** This check comes first, because any later error would quote the key as a path or an invalid value. */
 function refuseSecretKey(texts: readonly (string | undefined)[]): void {
   if (!texts.some((text) => hasSecretKey(text ?? ''))) return;
   throw usage(
@@ -117,7 +116,7 @@ function refuseSecretKey(texts: readonly (string | undefined)[]): void {
   );
 }
 
-/** An option of another part would do nothing: a snapshot with `--dry-run` would be taken. */
+/** Another subcommand's option would be ignored, so `etcd snapshot --dry-run` would really take a snapshot. */
 function checkOptions(part: string | undefined, values: object): void {
   for (const option of Object.keys(values).filter((name) => Object.hasOwn(etcdOptions, name))) {
     const own = Object.hasOwn(restoreOptions, option) ? 'restore' : 'snapshot';
@@ -125,7 +124,7 @@ function checkOptions(part: string | undefined, values: object): void {
   }
 }
 
-/** @throws AppError `configuration` for wrong usage. */
+/** @throws AppError `configuration` for invalid usage */
 export function readEtcd(words: readonly string[], values: Values<typeof etcdOptions> = {}): ReportWanted {
   const [part, path, ...more] = words;
   const { keep, 'age-recipient': recipients = [], 'age-identity': ageIdentity } = values;

@@ -24,12 +24,12 @@ import { readCluster, readNodes, withAllNodes } from '../shared/read-cluster.ts'
 import { hasTerminal } from '../usage.ts';
 import type { ReportName, ReportWanted } from './command.ts';
 
-/** Of a terminal. Values are not wrapped: they can be copied. */
+/** Text is wrapped to this width. Values are not wrapped, so that they can be copied. */
 const columns = 80;
-/** Of a value: `--json` has all of it. */
+/** Longer values are cut off. `--json` prints them in full. */
 const mostLines = 12;
 
-/** "    folder   262144"; more lines stand below the first. */
+/** Formats details such as "folder   262144". Further lines of a value are aligned below the first. */
 function detailLines(details: readonly Detail[]): readonly string[] {
   const width = Math.max(...details.map(({ label }) => (label ?? '').length)) + 2;
   return details.flatMap((detail) => {
@@ -39,7 +39,7 @@ function detailLines(details: readonly Detail[]): readonly string[] {
   });
 }
 
-/** Each row with its details; what follows from a row is indented below it. */
+/** Lists each row with its details. Rows that are consequences of another row are indented below it. */
 const listLines = ({ rows }: ReportSection): readonly string[] =>
   rows.flatMap(({ cells, details, depth = 0 }, at) => [
     ...(at === 0 || depth > 0 ? [] : ['']),
@@ -58,7 +58,7 @@ function linesOf(section: ReportSection): readonly string[] {
   return [...table, ...footnotes];
 }
 
-/** A report as lines. @param part - the section that is wanted; missing: all */
+/** `part` is the key of the only section to print. If it is missing, all sections are printed. */
 export function reportText<Own>(report: Report<Own>, input: ViewInput<Own>, part?: string): Output {
   const sections = report.sections(input).filter(({ key }) => part === undefined || key === part);
   const isAlone = part !== undefined && sections.every((section) => section.isAlone);
@@ -71,21 +71,21 @@ export function reportText<Own>(report: Report<Own>, input: ViewInput<Own>, part
   return { text, exitCode: report.exitCode(input) };
 }
 
-/** A report as one JSON object: documented in docs/dev/json.md. */
+/** The fields are listed in docs/dev/json.md. */
 export const reportJson = <Own>(report: Report<Own>, input: ViewInput<Own>): Output => ({
   text: jsonText(report.json(input)),
   exitCode: report.exitCode(input),
 });
 
-/** What has not been read by then is said to be unknown. Many nodes may take longer. In ms. */
+/** Anything not read within the timeout is reported as unknown. Large clusters get more time. */
 const doctorMs = { least: 60_000, perNode: 250 };
 
-/** The folder, and how the nodes compare with it. */
+/** Reads the folder and compares the nodes with it. */
 async function readDrift(engine: Engine, found: ClusterSetup, { nodes = [] }: ReportWanted): Promise<DriftState> {
   const { reader } = openDrift(engine, folderOpener(found, true));
   await reader.read();
   const { folder, nodes: compared } = reader.store.getState();
-  // Only of a whole cluster it is known which files are for no node.
+  // Files that match no node can be identified only if the whole cluster is compared.
   const isWhole = nodes.length === 0 && found.settings.nodesFrom !== 'configuration';
   return {
     folder: folder.kind === 'read' && !isWhole ? { ...folder, unmatched: [] } : folder,
@@ -93,10 +93,10 @@ async function readDrift(engine: Engine, found: ClusterSetup, { nodes = [] }: Re
   };
 }
 
-/** What only the doctor reads. */
+/** Reads the extra data that only the doctor needs. */
 async function readDoctor(engine: Engine, found: ClusterSetup): Promise<DoctorState> {
   const doctor = openDoctor(engine, found);
-  // On a slow way, the short limit for a snapshot may have ended the first try.
+  // On a slow connection, the first attempt may have hit the short timeout for a snapshot.
   const isListed = engine.store.getState().kubernetesNodes.status === 'ok';
   const limitMs = Math.max(doctorMs.least, doctorMs.perNode * engine.store.getState().nodes.ids.length);
   await Promise.all([
@@ -106,7 +106,7 @@ async function readDoctor(engine: Engine, found: ClusterSetup): Promise<DoctorSt
   return doctor.store.getState();
 }
 
-/** A report, and what it needs beyond the live view. `isWhole`: it needs all nodes, also if it is about some. */
+/** A report and a reader for its extra data. If `isWhole`, all nodes are read even if only some are named. */
 interface Entry<Own> {
   readonly report: Report<Own>;
   readonly isWhole: boolean;
@@ -121,9 +121,8 @@ const reports = {
 } as const;
 
 /**
- * `talos-tui REPORT`: reads the cluster and prints it, or saves an etcd snapshot; warnings go to standard error.
- *
- * @throws AppError `configuration` without a talosconfig.
+ * Reads the cluster and prints a report, or saves an etcd snapshot. Warnings go to standard error.
+ * @throws AppError `configuration` if there is no talosconfig
  */
 export async function runView(
   name: ReportName,

@@ -9,10 +9,9 @@ import type { ClusterSetup } from '../find.ts';
 import { dialled } from '../way.ts';
 
 /**
- * Short commands that change something.
- *
- * @param whyBusy - why nothing may be done to the node of this address now, as a run is at work on it; null when it may.
- * @param forLog - for commands, which have no key that opens a log
+ * Sets up the short commands that change something.
+ * @param getBusyReason - returns why a run currently blocks actions on the node at this address, or null
+ * @param forLog - is used by CLI commands, which have no key that opens a log
  */
 export function openActions(
   engine: Engine,
@@ -35,7 +34,7 @@ export function openActions(
         releases,
         Date.now(),
       ),
-    // Loaded late, because TLS and HTTP are not needed before.
+    // These modules are imported lazily, because TLS and HTTP are not needed until now.
     listNodes: async (kubeconfig, limits) =>
       (await import('../../kubernetes/change-nodes.ts')).listNodes(kubeconfig, dialled(way, limits)),
     deleteNode: async (kubeconfig, name, limits) =>

@@ -4,7 +4,7 @@ import type { ActionsSource } from '../../ui/core/data-sources.ts';
 
 export const phaseOf = (state: ActionState | null) => state?.progress[0]?.state ?? null;
 
-/** Resolves once the only step is in one of these phases. */
+/** Resolves once the action's only step is in one of these phases. */
 export function whenIn(actions: ActionsSource, ...phases: readonly (string | null)[]): Promise<ActionState> {
   return whenIs(actions, (state) => state !== null && phases.includes(phaseOf(state))) as Promise<ActionState>;
 }

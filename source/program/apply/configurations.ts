@@ -19,19 +19,19 @@ import { forget } from './edit-session.ts';
 
 interface ConfigurationsOptions extends Pick<ClusterSetup, 'stateFolder' | 'program'> {
   readonly releases: ReleaseTable;
-  /** What speaks against an upgrade of Kubernetes beyond the single nodes. */
+  /** Finds the cluster-wide blockers of a Kubernetes upgrade. */
   readonly findAgainst: (upgrade: KubernetesUpgrade, signal: AbortSignal) => Promise<UpgradeSurvey>;
 }
 
 export interface OpenConfigurations {
   readonly all: NewConfigurations;
-  /** Makes those of a plan, until another plan needs others. */
+  /** Generates the configurations for a plan. They stay valid until another plan needs different ones. */
   readonly prepare: (request: PowerRequest) => void;
-  /** Removes edits once a run has applied them. @returns ends that */
+  /** Deletes edit files once a run has applied them. Returns a function that unsubscribes. */
   readonly follow: (runner: Pick<RunDriver, 'getState' | 'subscribe'>) => () => void;
 }
 
-/** The new configurations of nodes, from the user's folder or editor. */
+/** Provides the nodes' new configurations, from the user's folder or editor. */
 export function openConfigurations(
   engine: Engine,
   folder: FolderOpener,
@@ -67,7 +67,7 @@ export function openConfigurations(
   });
   async function makeFor(task: ApplyTask, addresses: readonly string[], signal: AbortSignal): Promise<void> {
     updateSurvey(surveyStore, (survey) => ({ ...survey, changes: {} }));
-    // The plan is complete with the last configuration.
+    // The findings are read first, because the plan counts as complete once the last configuration exists.
     const found = task.upgrade ? await findAgainst(task.upgrade, signal) : { upgradeFindings: [], repairs: [] };
     if (signal.aborted) return;
     updateSurvey(surveyStore, (survey) => ({ ...survey, ...found }));
@@ -78,14 +78,14 @@ export function openConfigurations(
   beforeStop(async () => making.abort());
   return {
     all,
-    /** What was applied for good need not be kept any longer. */
+    /** An edit that has been applied permanently is no longer needed. */
     follow(runner) {
       return runner.subscribe(() => {
         const view = runner.getState();
         if (view.kind !== 'ours') return;
         const { plan, nodes } = view.run.state;
         if (plan.task.kind !== 'apply' || plan.task.source !== 'edit') return;
-        // The edit may have renamed the node: its file has the name from before.
+        // The edit may have renamed the node, so the file is found by the old name in the plan.
         for (const [index, { address, name }] of plan.nodes.entries()) {
           if (nodes[index]?.state !== 'done' || applied.has(address)) continue;
           applied.add(address);

@@ -18,9 +18,9 @@ import type { Engine } from '../engine.ts';
 import type { ClusterSetup } from '../find.ts';
 import { baseOf, readEdit, runEditSession } from './edit-session.ts';
 
-/** The configuration that an edit begins with. */
+/** Holds the configuration that an edit starts from. */
 interface Start {
-  /** With its secrets. */
+  /** This is the complete text, including secrets. */
   readonly whole: string;
   readonly text: string;
   readonly secrets: PlaceholderSecrets;
@@ -36,7 +36,6 @@ const pendingReasons = {
   trial: 'a configuration is on trial: wait until it reverts, or apply it permanently',
 } as const;
 
-/** Where the edited configuration of a node is kept. */
 export function editFileFor(
   stateFolder: string,
   { clusterName, context }: Pick<ClusterState, 'clusterName' | 'context'>,
@@ -46,7 +45,7 @@ export function editFileFor(
   return path.join(stateFolder, 'edits', cluster, `${fileNamePart(name)}.yaml`);
 }
 
-/** What an edit begins with, or why the node's configuration cannot be edited. */
+/** Returns the text that an edit starts from, or the reason why the node's configuration cannot be edited. */
 function startFrom(configurations: NodeConfigurations): Omit<Start, 'platform'> | { readonly problem: string } {
   const pending = pendingOn(configurations);
   if (pending !== null) return { problem: pendingReasons[pending] };
@@ -57,9 +56,8 @@ function startFrom(configurations: NodeConfigurations): Omit<Start, 'platform'> 
 }
 
 /**
- * The edited configuration with the secrets that the node has now. Needs nothing but the file.
- *
- * @param keptText - the present configuration of the node, as Talos keeps it
+ * Returns the edited configuration with the node's current secrets. It needs no state besides the file.
+ * @param currentText - the node's current configuration, as Talos stores it
  */
 export async function configurationFromEdit(
   file: string,
@@ -86,7 +84,7 @@ export interface EditorOptions {
   readonly now: () => number;
 }
 
-/** Lets the user edit the configuration of a node, until it is valid. Changes nothing on the node. */
+/** Lets the user edit a node's configuration until it is valid. Nothing is changed on the node. */
 export function createConfigurationEditor({ engine, found, run, now }: EditorOptions): ConfigurationEditor {
   const { store, feed, client, beforeStop } = engine;
   const ending = new AbortController();
@@ -109,11 +107,11 @@ export function createConfigurationEditor({ engine, found, run, now }: EditorOpt
     return 'problem' in start ? start : { ...start, platform: (version && lastValue(version)?.platform) ?? null };
   }
 
-  /** What talosctl says against the node's own configuration is not the user's mistake: this talosctl may be older. */
+  /** Errors that the node's own configuration also has are ignored, because this talosctl may be older than the node. */
   async function validate(whole: string, { whole: before, platform }: Start): Promise<Mistakes> {
     const tools = { talosctl: found.program, run, signal };
     const mistakes = await validateConfiguration(whole, platform, tools);
-    // If talosctl cannot be run, the node still checks it.
+    // If talosctl cannot be run, the node will still validate the configuration.
     if ('problem' in mistakes || mistakes.length === 0) return [];
     const old = await validateConfiguration(before, platform, tools);
     return mistakes.filter(({ reason }) => 'problem' in old || !old.some((one) => one.reason === reason));

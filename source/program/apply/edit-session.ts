@@ -8,40 +8,39 @@ import { withPlainLines } from '../../talosctl/parse/editable-configuration.ts';
 import { shownPath, timePart } from '../../text/file-words.ts';
 import type { EditResult, OpenEditor } from '../../ui/core/data-sources.ts';
 
-/** As long as the configurations that are read. In MiB. */
+/** This matches the size limit for reading configurations. */
 const longest = 8;
 
-/** Begins the lines that are for the user, and no part of the configuration. */
+/** Lines with this prefix are messages to the user, and are not part of the configuration. */
 const mark = '#:';
 
-/** A configuration while it is edited. */
 interface Edit {
-  /** With a placeholder for each secret. */
+  /** Each secret in this text is replaced with a placeholder. */
   readonly text: string;
-  /** Of the editable text that the edit began with; null if the line with it was deleted. */
+  /** This is the hash of the text that the edit started from, or null if the user deleted the line that holds it. */
   readonly base: string | null;
-  /** When it began, in ms since the epoch. */
+  /** This is when the edit started, in ms since the epoch. */
   readonly begunAt: number | null;
 }
 
-/** Tells whether the configuration of a node is still the one that an edit began with. Its secrets are not part of it. */
+/** The hash shows whether a node's configuration is still the one that an edit started from. It excludes secrets. */
 export const baseOf = (editableText: string): string =>
   createHash('sha256').update(editableText).digest('hex').slice(0, 16);
 
-/** This line is stored with unfinished edits, so its form must stay. */
+/** This line is saved in unfinished edits, so its format must not change. */
 const origin = /^#: Begun (\S+) with configuration ([0-9a-f]{16})$/m;
 
 interface Heading {
   readonly name: string;
   readonly mistakes: readonly ConfigurationMistake[];
-  /** More to know about it. */
+  /** These are extra lines to show in the header. */
   readonly notes: readonly string[];
 }
 
-/** More are not listed: most follow from the first. */
+/** Further errors are not listed, because most follow from the first. */
 const mostMistakes = 5;
 
-/** The file's text, and the line of it to begin at. */
+/** Returns the file's text and the line at which to open the editor. */
 function withHeading(edit: Edit, { name, mistakes, notes }: Heading) {
   const listed = mistakes.slice(0, mostMistakes);
   const begun = new Date(edit.begunAt ?? 0).toISOString();
@@ -60,7 +59,7 @@ function withHeading(edit: Edit, { name, mistakes, notes }: Heading) {
   return { text: `${lines.join('\n')}\n${edit.text}`, line: first + length };
 }
 
-/** Replaces the file, which only its user can read. @returns the line to begin at @throws what the file system says */
+/** Replaces the file, readable only by its owner, and returns the line to open at. File system errors are thrown. */
 async function writeEdit(file: string, edit: Edit, heading: Heading): Promise<number> {
   const { text, line } = withHeading(edit, heading);
   await makePrivateFolder(path.dirname(file));
@@ -68,11 +67,11 @@ async function writeEdit(file: string, edit: Edit, heading: Heading): Promise<nu
   return line;
 }
 
-/** What an editor has saved, in any encoding that it may use; null if there is no file. */
+/** Reads what the editor saved, in any encoding that it may use. Returns null if there is no file. */
 export async function readEdit(file: string): Promise<Edit | { readonly problem: string } | null> {
   const found = await readTextFile(file, longest);
   if (found === null || 'problem' in found) return found && { problem: `${found.problem}. ${found.hint}` };
-  // Wherever they are: something may have been written above them.
+  // Header lines are recognised anywhere, because the user may have typed something above them.
   const lines = withPlainLines(found.text).split('\n');
   const [, begun, base] = origin.exec(lines.filter((line) => line.startsWith(mark)).join('\n')) ?? [];
   return {
@@ -82,14 +81,14 @@ export async function readEdit(file: string): Promise<Edit | { readonly problem:
   };
 }
 
-/** Keeps a file under another name, beside the one that takes its place. @returns its path @throws what the file system says */
+/** Renames the file with a timestamp to make way for a new one, and returns its path. File system errors are thrown. */
 async function setAside(file: string, now: number): Promise<string> {
   const aside = file.replace(/\.yaml$/, `.${timePart(now)}.yaml`);
   await rename(file, aside);
   return aside;
 }
 
-/** Removes an edit that was applied or has no changes, with the copy that some editors leave. */
+/** Also removes the backup copy that some editors leave behind. */
 export async function forget(file: string): Promise<void> {
   for (const one of [file, `${file}~`]) await rm(one, { force: true });
 }
@@ -98,26 +97,26 @@ type Mistakes = readonly ConfigurationMistake[];
 
 interface EditSession {
   readonly file: string;
-  /** Of the node. */
+  /** This is the node's name. */
   readonly name: string;
-  /** Its configuration as it may be edited. */
+  /** This is the node's configuration in its editable form. */
   readonly start: string;
   readonly open: OpenEditor;
-  /** What is wrong with an edited text. */
+  /** Returns the errors in an edited text. */
   readonly check: (text: string) => Promise<Mistakes>;
   readonly now: () => number;
-  /** Paths in it are shown in short form. */
+  /** Paths inside this directory are shown in short form. */
   readonly homeDirectory: string;
 }
 
-/** What the editor shows next. */
+/** Holds what the editor shows next. */
 interface Turn {
   readonly edit: Edit;
   readonly mistakes: Mistakes;
   readonly notes: readonly string[];
 }
 
-/** An unfinished edit continues, unless the configuration has changed since: then it is kept beside the new one. */
+/** An unfinished edit is resumed, unless the configuration has changed since. In that case it is archived. */
 async function firstTurn({ file, start, now, homeDirectory }: EditSession): Promise<Turn> {
   const base = baseOf(start);
   const fresh = { text: start, base, begunAt: now() };
@@ -137,17 +136,17 @@ async function firstTurn({ file, start, now, homeDirectory }: EditSession): Prom
 
 const isUnchanged = (text: string, { start }: EditSession): boolean => text.trimEnd() === start.trimEnd();
 
-/** Why an edit ends without a new configuration. `not valid`: the file was left with the mistakes that it had. */
+/** Says why an edit ended without a new configuration. `not valid` means that the user left its errors unfixed. */
 type EditEnd = { readonly kind: 'not valid' } | { readonly kind: 'other'; readonly message: string };
 
-/** Names the mistake at which the file was left, e.g. "canceled: line 9: needs true or false". */
+/** Names the error that was left in the file, e.g. "canceled: line 9: needs true or false". */
 function whyNotValid(mistakes: Mistakes, line: number): string {
   const located = mistakes.find((one) => one.line !== null);
   if (!located) return mistakes[0] ? `canceled: ${mistakes[0].reason}` : 'canceled: not valid yet';
   return `canceled: line ${line}: ${located.reason}`;
 }
 
-/** Why the user is done without a new configuration; null if there may be one. */
+/** Returns why the user finished without a new configuration, or null if there may be one. */
 function whyOver(text: string, problem: string | null, turn: Turn, session: EditSession): EditEnd | null {
   const other = (message: string): EditEnd => ({ kind: 'other', message });
   if (problem !== null) return other(problem);
@@ -156,7 +155,7 @@ function whyOver(text: string, problem: string | null, turn: Turn, session: Edit
   return turn.mistakes.length > 0 && text === turn.edit.text ? { kind: 'not valid' } : null;
 }
 
-/** What is left of the edit when the user is done: an empty file drops it, unless there were mistakes to correct. */
+/** Saving an empty file discards the edit, unless there were errors to correct. */
 function remainderOf(text: string, { edit, mistakes }: Turn, { start }: EditSession): string {
   if (text.trim() !== '') return text;
   return mistakes.length > 0 ? edit.text : start;
@@ -195,7 +194,7 @@ async function takeTurn(turn: Turn, session: EditSession): Promise<Turn | EditRe
   return { kind: 'changed', file };
 }
 
-/** Opens the editor until the configuration is valid, or the user gives up. @throws what the file system says */
+/** Reopens the editor until the configuration is valid or the user gives up. File system errors are thrown. */
 export async function runEditSession(session: EditSession): Promise<EditResult> {
   let turn = await firstTurn(session);
   for (;;) {

@@ -9,13 +9,13 @@ import { isOnJumpHost } from '../contexts/other-contexts.ts';
 import type { Engine } from '../engine.ts';
 import type { ClusterSetup } from '../find.ts';
 
-/** Why the file cannot be replaced from here; null if it can. */
+/** Returns why the talosconfig cannot be replaced from this computer, or null if it can. */
 function whyNot({ settings }: Pick<ClusterSetup, 'settings'>): string | null {
   if (isOnJumpHost(settings)) return 'the talosconfig is on the jump host';
   return settings.certificateNotAfter === null ? 'this talosconfig has no client certificate' : null;
 }
 
-/** The client certificate of the talosconfig in use. */
+/** Provides the client certificate of the talosconfig in use, and its renewal. */
 export function openCertificate(
   { store: cluster, feed: channel, client, beforeStop }: Engine,
   found: ClusterSetup,
@@ -28,7 +28,7 @@ export function openCertificate(
     channel,
     client,
     talosconfig: talosconfig.path,
-    // Loaded late, because it is needed once a year.
+    // This is imported lazily, because it is only needed once a year.
     replaceIn: async (text, made) =>
       (await import('../../config/edit-talosconfig.ts')).withNewCertificate(text, context, made),
     writers: { createFile, replaceFile },

@@ -14,7 +14,7 @@ import { isOnJumpHost } from './other-contexts.ts';
 
 type Look = Awaited<ReturnType<OtherContexts['look']>>;
 
-/** What is known without asking, because nothing can be asked; null if the cluster can be checked. */
+/** Returns the reason why the cluster cannot be contacted, or null if it can be checked. */
 function whyNotChecked({ settings }: Look): string | null {
   const { certificateNotAfter, jumpHost } = settings;
   if (jumpHost) return `only reachable through ${sanitizeLine(jumpHost.destination)}; open it to see`;
@@ -34,7 +34,7 @@ async function ask(look: Look, signal: AbortSignal): Promise<ContextCheck> {
   }
 }
 
-/** A context of which only the name is known. */
+/** Creates an entry for a context of which only the name is known. */
 const unread = (name: string): ContextEntry => ({
   name,
   isCurrent: false,
@@ -69,7 +69,7 @@ async function findContext(entry: ContextEntry, others: OtherContexts): Promise<
   }
 }
 
-/** The clusters of the talosconfig. @param onChosen - opens another one in place of this */
+/** Lists the talosconfig's clusters. `onChosen` opens another one in place of the current one. */
 export function openContexts(
   { beforeStop }: Pick<Engine, 'beforeStop'>,
   { others, settleAgain }: Pick<ClusterSetup, 'others' | 'settleAgain'>,
@@ -79,7 +79,7 @@ export function openContexts(
     async list() {
       const settings = await settleAgain();
       const { talosconfig, context } = settings;
-      // It can only be read there, and each look would connect.
+      // A talosconfig on the jump host can only be read there, so checking each context would open a connection.
       const isThere = isOnJumpHost(settings);
       const why = 'its talosconfig is on the jump host; open it to see';
       return (talosconfig?.contextNames ?? []).map((name) => {
@@ -87,7 +87,7 @@ export function openContexts(
         return isThere ? { ...unread(name), check: { kind: 'unknown', why } } : unread(name);
       });
     },
-    // The live view knows more about its own cluster.
+    // The current cluster is skipped, because the live view knows more about it.
     find: async (entry) =>
       entry.isCurrent || entry.check.kind === 'unknown' ? { entry, ask: null } : findContext(entry, others),
   });

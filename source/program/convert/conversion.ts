@@ -16,9 +16,9 @@ import type { Engine } from '../engine.ts';
 import type { ClusterSetup } from '../find.ts';
 import type { OpenConversion } from './convert.ts';
 
-/** Has each machine whose files were written here prove its new configuration, once it has rebooted with it. */
+/** Verifies the new configuration of each machine whose files were converted here, once it has rebooted with it. */
 function openProofs(engine: Engine, stateFolder: string, store: DriftReader['store']) {
-  /** With their last boot that proves nothing. */
+  /** Maps each machine that awaits verification to its last boot that could not serve as proof. */
   const open = new Map<string, string | null>();
   let isBusy = false;
 
@@ -36,7 +36,7 @@ function openProofs(engine: Engine, stateFolder: string, store: DriftReader['sto
     if (!node) return;
     isBusy = true;
     const { verifyNode } = await import('./verify-conversion.ts');
-    // Nobody waits for it here. `convert --verify` says why it is not possible.
+    // Errors are ignored because nobody is waiting here. `convert --verify` explains why verification is not possible.
     const verdict = await verifyNode(engine, stateFolder, node).catch((error) => {
       if (error instanceof AppError) return null;
       throw error;
@@ -62,14 +62,14 @@ function openProofs(engine: Engine, stateFolder: string, store: DriftReader['sto
   };
 }
 
-/** Brings the folder to the documents of Talos 1.14, from the page that compares it. */
+/** Lets the comparison page convert the folder to the documents of Talos 1.14. */
 export function openConversions(
   engine: Engine,
   found: ClusterSetup,
   { store, read }: Pick<DriftReader, 'store' | 'read'>,
 ): ConversionSource {
   let isOpen = false;
-  /** What was looked at last: each reading of the folder makes a new one. */
+  /** This is the folder state that was checked last. Each read of the folder creates a new object. */
   let seen: DriftState['folder'] | null = null;
   const proofs = openProofs(engine, found.stateFolder, store);
   let waiting: { readonly plan: OpenConversion; readonly copied: readonly string[] } | null = null;
@@ -90,13 +90,13 @@ export function openConversions(
     if (!isOpen || folder === seen || folder.kind !== 'read' || folder.comparedAt === null) return;
     if (!hasNewTalos()) return;
     seen = folder;
-    // What is wrong with the folder is on the page already.
+    // Errors are ignored because the page already shows what is wrong with the folder.
     const shown = await plan(true).then(
       (opened) => opened.shown,
       () => null,
     );
     const byHand = shown?.files.filter((file) => file.byHand !== null).length ?? 0;
-    // The folder may have changed meanwhile.
+    // The folder may have changed in the meantime.
     if (folder !== seen) return;
     store.setState({ oldForm: shown && { files: changedIn(shown).length, byHand } });
   }
@@ -124,7 +124,7 @@ export function openConversions(
           return `no file can be converted; run: ${talosTuiLine('convert', '--dry-run')}`;
         const copied = await opened.uncommitted();
         waiting = { plan: opened, copied };
-        // The page may be longer than the screen: what cannot be undone comes first.
+        // The page may be longer than the screen, so warnings about what cannot be undone come first.
         const warnings = [
           ...shown.unread.map((reason) => `! ${reason}`),
           ...warningLines(shown),

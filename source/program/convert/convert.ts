@@ -20,7 +20,7 @@ import { keepDerived } from './derived.ts';
 
 const nobody = { problem: 'no machine was contacted' };
 
-/** Where the user's folder is. No program of it is run. @throws AppError if there is none */
+/** Finds the user's folder without running any of its programs. Throws an AppError if there is none. */
 async function placeOf(found: ClusterSetup, signal: AbortSignal): Promise<string> {
   const trust = { isTrusted: async () => false, add: async () => {} };
   const folder = openFolder({ ...folderOptions(found, false), trust });
@@ -35,7 +35,7 @@ async function placeOf(found: ClusterSetup, signal: AbortSignal): Promise<string
 
 type Machines = Pick<ReadOptions, 'nodes' | 'ask' | 'askAll'> & Pick<ShownConversion, 'unread'>;
 
-/** Says how the nodes boot. Those that do not respond are left out. */
+/** Reads how the nodes boot. Nodes that do not respond are omitted. */
 async function readSecurity({ feed, client }: Engine, nodes: readonly NodeRecord[], signal: AbortSignal) {
   const addresses = nodes.filter(({ contact }) => contact.state === 'answering').map(({ address }) => address);
   if (addresses.length === 0) return null;
@@ -51,7 +51,7 @@ async function machinesOf(engine: Engine, signal: AbortSignal): Promise<Machines
     ...runningCluster(state, engine),
     nodes: records.map((node) => {
       const own = security?.get(node.address);
-      // Talos leaves the field out if it is false.
+      // Talos omits the field if it is false.
       return {
         ...matchedNode(node),
         version: versionOf(node),
@@ -64,7 +64,7 @@ async function machinesOf(engine: Engine, signal: AbortSignal): Promise<Machines
   };
 }
 
-/** A talosctl on this machine: the one on a jump host has none of these files. */
+/** This always uses a local talosctl, because one on a jump host cannot read the folder's files. */
 function toolsFor({ settings, program }: ClusterSetup, signal: AbortSignal): Omit<ConvertTools, 'isQuick'> {
   const own = settings.jumpHost?.mode === 'remote' ? {} : settings.talosctlPerMinor;
   const version = { status: 'loading' } as const;
@@ -85,18 +85,17 @@ function toolsFor({ settings, program }: ClusterSetup, signal: AbortSignal): Omi
 
 export interface OpenConversion {
   readonly shown: ShownConversion;
-  /** The files to change that are not in the last commit. */
+  /** Returns the files to be changed whose current content is not in the last commit. */
   uncommitted(): Promise<readonly string[]>;
   /**
-   * Writes all files, or none. @returns the copies
-   *
-   * @param copied - files that get a copy beside them
-   * @throws AppError if a file has changed since it was read, and what the file system says
+   * Writes all the files or none, and returns the paths of the backups.
+   * @param copied - the files to back up
+   * @throws AppError if a file has changed since it was read, or a file system error
    */
   write(copied: readonly string[]): Promise<readonly string[]>;
 }
 
-/** For the comparison after the reboot. What cannot be kept now is recorded by `convert --verify`. */
+/** The baselines are for the comparison after the reboot. `convert --verify` records any that cannot be saved now. */
 async function keepBefore(engine: Engine, { stateFolder }: ClusterSetup, { machines }: Conversion): Promise<void> {
   const nodes = selectNodes(engine.store.getState().nodes);
   const changed = nodes.filter((node) =>
@@ -106,19 +105,18 @@ async function keepBefore(engine: Engine, { stateFolder }: ClusterSetup, { machi
 }
 
 interface Wanted {
-  /** The subsystems that the user names; null for all. */
+  /** These are the subsystems that the user named, or null for all. */
   readonly only?: readonly string[] | null;
-  /** The folder, if it is known. */
+  /** If this is omitted, the folder is searched for. */
   readonly folder?: string;
-  /** Only what could be converted: talosctl does not check the results. */
+  /** If true, talosctl does not validate the results, so this only shows what could be converted. */
   readonly isQuick?: boolean;
 }
 
 /**
- * Reads the user's folder, and what becomes of it. Nothing is written yet.
- *
- * @param machines - the running ones; or the version that all have, if none is asked
- * @throws AppError if there is no folder, or nothing in it
+ * Reads the user's folder and plans its conversion. Nothing is written yet.
+ * @param machines - the engine of the running cluster, or the version to assume for all machines without reading them
+ * @throws AppError if there is no folder or it has nothing to convert
  */
 export async function openConversion(
   found: ClusterSetup,

@@ -11,15 +11,15 @@ import { digestOf } from '../../talosctl/parse/configuration-digest.ts';
 import type { Reading } from '../../talosctl/reading.ts';
 import type { Engine } from '../engine.ts';
 
-/** What a machine has made of its configuration, before a conversion. */
+/** A baseline records the state that a machine derived from its configuration before a conversion. */
 const recordSchema = z.object({
-  // 1 named the places otherwise: compared with it, everything would look changed.
+  // Version 1 named the paths differently, so comparing with it would show everything as changed.
   version: z.literal(2),
-  /** In ms since 1970. */
+  /** The time is in ms since the epoch. */
   at: z.number(),
-  /** Another one after each boot. */
+  /** This marker changes with each boot. */
   boot: z.string(),
-  /** A digest of its configuration. */
+  /** This is a digest of the machine's configuration. */
   configuration: z.string(),
   derived: z.record(z.string(), z.string()),
 });
@@ -30,7 +30,7 @@ const fileOf = (stateFolder: string, node: NodeRecord): string | null => {
   return id && path.join(stateFolder, 'before-convert', `${id.replace(/[^\w-]/g, '_')}.json`);
 };
 
-/** null if there is none that can be read. */
+/** Returns null if there is no readable baseline. */
 export async function recordOf(stateFolder: string, node: NodeRecord): Promise<DerivedRecord | null> {
   const file = fileOf(stateFolder, node);
   try {
@@ -46,13 +46,13 @@ const failureOf = <T>({ errors, endpointFailure }: Reading<T>, address: string) 
   errors.get(address) ?? endpointFailure;
 
 export interface DerivedReading extends Pick<DerivedRecord, 'configuration' | 'derived'> {
-  /** When the configuration came into use, in ms since 1970. */
+  /** This is when the configuration became active, in ms since the epoch. */
   readonly updatedAt: number | null;
 }
 
 type Now = DerivedReading | { readonly problem: string };
 
-/** Of a secret: another one on each node, and the same if the node comes back with another address. */
+/** A secret's hash differs from node to node, but stays the same if a node comes back with another address. */
 const digestFor =
   ({ address, facts }: NodeRecord) =>
   (secret: string): string =>
@@ -61,7 +61,7 @@ const digestFor =
       .digest('hex')
       .slice(0, 16);
 
-/** What the nodes make of their configuration now, by address. */
+/** Reads the state that each node currently derives from its configuration, keyed by address. */
 export async function readDerived(
   { feed, client }: Asked,
   nodes: readonly NodeRecord[],
@@ -70,11 +70,11 @@ export async function readDerived(
   const found = new Map<string, Now>();
   const digests = new Map(nodes.map((node) => [node.address, digestFor(node)]));
   let good = nodes.map(({ address }) => address);
-  /** A node that does not say one thing is not asked for the next. */
+  /** A node that fails one request is left out of the following ones. */
   function keep<T>(reading: Reading<T>, change: (address: string, value: T) => Now | null): void {
     good = good.filter((address) => {
       const value = reading.values.get(address);
-      // Older versions do not know all types.
+      // Older Talos versions do not know all resource types.
       const isUnknown = failureOf(reading, address)?.kind === 'unimplemented';
       const now = isUnknown ? found.get(address) : value === undefined ? null : change(address, value);
       found.set(address, now ?? { problem: failureOf(reading, address)?.message ?? 'not responding' });
@@ -86,7 +86,7 @@ export async function readDerived(
     const kept = keptOf(there);
     if (!kept) return null;
     const configuration = digestOf(kept);
-    // What it makes of a trial says nothing about the configuration that it keeps.
+    // The state derived from a trial configuration says nothing about the persistent one.
     const isPending = there.active?.documents && digestOf(there.active.documents) !== configuration;
     return isPending
       ? { problem: 'a configuration is staged or on trial: first reboot it, or let the trial end' }
@@ -106,10 +106,9 @@ export async function readDerived(
 }
 
 /**
- * Keeps what the nodes make of their configuration now, for the comparison after the reboot. A record of the same boot stays: it may be
- * from before a part of the conversion.
- *
- * @returns why that is not possible, by address
+ * Saves the nodes' derived state for the comparison after the reboot. An existing baseline from the same boot is kept,
+ * because it may predate a part of the conversion.
+ * @returns the reason for each failure, by address
  */
 export async function keepDerived(
   engine: Asked,

@@ -10,14 +10,14 @@ import { type DerivedReading, type DerivedRecord, keepDerived, readDerived, reco
 interface Verdict {
   readonly lines: readonly string[];
   readonly exitCode: number;
-  /** It has booted with its new configuration, so the lines say whether that has the same effect. */
+  /** If true, the node has booted with its new configuration, so the lines say whether it has the same effect. */
   readonly isProof?: boolean;
 }
 
-/** A boot brings the configuration from the disk within this time, in ms. What is newer was applied since. */
+/** A boot loads the configuration from disk within this time. A newer configuration was applied after the boot. */
 const bootTakes = 120_000;
 
-/** Records what a node has now. @returns why not; undefined if that worked */
+/** Saves the node's current state. Returns the reason for a failure, or undefined on success. */
 async function keepNow(engine: Engine, stateFolder: string, node: NodeRecord): Promise<string | undefined> {
   try {
     return (await keepDerived(engine, stateFolder, [node])).get(node.address);
@@ -54,7 +54,7 @@ function judge(name: string, before: DerivedRecord, now: DerivedReading, boot: s
   return { ...notProven(...lines), isProof };
 }
 
-/** Compares what Talos makes of the configuration of a node with before the conversion. */
+/** Compares the state that Talos derives from a node's configuration with the state before the conversion. */
 export async function verifyNode(engine: Engine, stateFolder: string, node: NodeRecord): Promise<Verdict> {
   const name = nodeName(node);
   const before = await recordOf(stateFolder, node);
@@ -70,7 +70,7 @@ export async function verifyNode(engine: Engine, stateFolder: string, node: Node
   return boot === null ? unread('unknown whether it has rebooted') : judge(name, before, now, boot);
 }
 
-/** Prints that of each node. @returns the exit code */
+/** Prints each node's result, and returns the worst exit code. */
 export async function verifyNodes(
   engine: Engine,
   stateFolder: string,

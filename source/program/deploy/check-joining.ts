@@ -8,9 +8,8 @@ type JoiningMachine = Pick<DeployedRecord, 'hostname' | 'role'>;
 
 /**
  * A folder often still names the Kubernetes version from before an upgrade.
- *
  * @param kubernetes - the version that the cluster runs
- * @throws AppError `configuration` if the machine would run another minor
+ * @throws AppError `configuration` if the machine would run a different minor version
  */
 function checkJoining({ hostname, role }: JoiningMachine, configuration: string, kubernetes: string): void {
   const read = readDocuments(configuration);
@@ -23,7 +22,7 @@ function checkJoining({ hostname, role }: JoiningMachine, configuration: string,
   );
 }
 
-/** Uses the configuration file of a machine only if it fits the cluster. @param cluster - null for a new one */
+/** Wraps `use` so that it only gets a configuration file that fits the cluster. `cluster` is null for a new cluster. */
 export const whenFitting =
   <T>(machine: JoiningMachine, cluster: { readonly kubernetes: string } | null, use: (file: string) => Promise<T>) =>
   async (file: string): Promise<T> => {

@@ -6,14 +6,14 @@ import { sanitizeLine } from '../../text/sanitize.ts';
 import { isOnJumpHost } from '../contexts/other-contexts.ts';
 import type { ClusterSetup } from '../find.ts';
 
-/** The secrets that a restore needs beside a snapshot. */
+/** A restore needs these secrets in addition to a snapshot. */
 export interface FoundSecrets {
   readonly path: string;
-  /** Whether they are of the cluster of the talosconfig; null if they are encrypted. */
+  /** This is true if the secrets belong to the talosconfig's cluster, and null if unknown, e.g. when encrypted. */
   readonly isOfCluster: boolean | null;
 }
 
-/** The secrets in the user's folder of machine configurations; null if there are none. */
+/** Finds the secrets in the user's folder of machine configurations. Returns null if there are none. */
 export async function findSecretsOf({ settings, practiceConfiguration }: ClusterSetup): Promise<FoundSecrets | null> {
   const folder = practiceConfiguration ?? settings.configDirectory;
   const found = await (folder === null ? findSecretsFrom(userPlaces().workingDirectory) : findSecrets(folder));
@@ -25,7 +25,7 @@ export async function findSecretsOf({ settings, practiceConfiguration }: Cluster
   return { path: found.path, isOfCluster: isKnown ? authority === found.authority : null };
 }
 
-/** What to know about them once a snapshot is saved. */
+/** Returns the reminder about secrets that is shown after a snapshot is saved. */
 export function secretsSentence(found: FoundSecrets | null): string {
   const need = 'A restore also needs the secrets of the cluster';
   if (found === null) {

@@ -35,15 +35,15 @@ import { prepareFolder, prepareTalosconfig } from './prepare-folder.ts';
 
 const factoryLimitMs = 15_000;
 
-/** How machines without a configuration are reached: directly, because no other node can forward a request to them. */
+/** Machines without a configuration are reached directly, because no other node can forward requests to them. */
 interface Reach {
-  /** talosctl on this machine, with its connections going through the jump host if there is one. */
+  /** This is the local talosctl. Its connections go through the jump host if there is one. */
   readonly program: Program;
   fingerprint(address: string, signal: AbortSignal): Promise<string | null>;
   close(): void;
 }
 
-/** @throws AppError if the jump host refuses */
+/** @throws AppError if the jump host refuses the connection */
 async function reachMachines({ program, practiceFingerprint, openLink, way }: ClusterSetup): Promise<Reach> {
   if (practiceFingerprint) {
     return { program, fingerprint: async (address) => practiceFingerprint(address), close() {} };
@@ -57,13 +57,13 @@ async function reachMachines({ program, practiceFingerprint, openLink, way }: Cl
       readFingerprint(address, signal, async () => dialThrough(wire, withApiPort(address))),
     close() {
       proxy.close();
-      // That of a cluster that runs already is closed with it.
+      // If a cluster is already running, the link belongs to it and is closed with it.
       if (way.link === null) void close();
     },
   };
 }
 
-/** Explains why a folder cannot be read or written. @throws AppError, or the error itself if it is a bug */
+/** Turns a file system error into an AppError that explains it. Errors caused by bugs are rethrown unchanged. */
 export async function explainingFiles<T>(folder: string, work: () => Promise<T>): Promise<T> {
   try {
     return await work();
@@ -75,7 +75,7 @@ export async function explainingFiles<T>(folder: string, work: () => Promise<T>)
   }
 }
 
-/** The folder that is named, or found; else a new one here. */
+/** Returns the folder that was named or found, or else a new one in the working directory. */
 async function folderOf({ settings, practiceConfiguration }: ClusterSetup): Promise<string> {
   const named = practiceConfiguration ?? settings.configDirectory;
   if (named !== null) return named;
@@ -85,7 +85,7 @@ async function folderOf({ settings, practiceConfiguration }: ClusterSetup): Prom
   return isFolder ? usual : path.join(workingDirectory, 'talos');
 }
 
-/** Asks machines that have their configuration, with the talosconfig of the deployment or else the current one. */
+/** Reads from configured machines, using the deployment's talosconfig or else the current one. */
 function memberSource(found: ClusterSetup, program: Program, note: Parameters<typeof auditedRunner>[1]) {
   let opened: { readonly identity: Identity; readonly runner: Runner; readonly members: Members } | null = null;
   return {
@@ -107,14 +107,13 @@ function memberSource(found: ClusterSetup, program: Program, note: Parameters<ty
   };
 }
 
-/** Whether there is nothing but what a new repository has, or a deployment that was interrupted. */
+/** Returns true if the folder has only the files of a new repository or of an interrupted deployment. */
 export const isNewFolder = (names: readonly string[]): boolean =>
   names.every((name) => name === 'secrets.yaml' || /^\.|\.(md|txt)$|^licen[cs]e$/i.test(name));
 
 /**
- * The folder, if it has configurations that were not made by a deployment. @throws AppError, or what the file system says
- *
- * @param joining - the cluster that has the secrets if the folder lacks them
+ * Opens the folder if it has configurations that no deployment created. Throws an AppError or a file system error.
+ * @param joining - the cluster that provides the secrets if the folder lacks them
  */
 async function preparedIn(
   found: ClusterSetup,
@@ -128,7 +127,7 @@ async function preparedIn(
   return openPreparedFolder(opened, new AbortController().signal);
 }
 
-/** The cluster of the talosconfig, if machines can be added to it. */
+/** Returns the talosconfig's cluster if machines can be added to it. */
 async function joinable({ settings }: ClusterSetup, program: Program, folder: string): Promise<FoundCluster | null> {
   const { talosconfig, context, certificateNotAfter } = settings;
   const isExpired = certificateNotAfter !== null && certificateNotAfter < Date.now();
@@ -141,7 +140,7 @@ async function joinable({ settings }: ClusterSetup, program: Program, folder: st
   }
 }
 
-/** @throws AppError if nothing may be changed, or without talosctl */
+/** @throws AppError in read-only mode, or if talosctl is missing */
 function checkCanDeploy(found: ClusterSetup): void {
   if (found.settings.readOnly) {
     throw new AppError('configuration', 'readOnly is set: nothing can be deployed', 'Remove it from config.json.');
@@ -151,9 +150,8 @@ function checkCanDeploy(found: ClusterSetup): void {
 }
 
 /**
- * Continues an unfinished deployment, unless other machines are named.
- *
- * @throws AppError if nothing may be changed, or without talosctl
+ * Resumes an unfinished deployment, unless other machines are named.
+ * @throws AppError in read-only mode, or if talosctl is missing
  */
 export async function openDeployment(
   found: ClusterSetup,
@@ -170,7 +168,7 @@ export async function openDeployment(
   const factoryUrl = settings.upgrade.imageFactory;
   const factory = new URL(factoryUrl).host;
   const toolsOf = (signal: AbortSignal): RenderTools => ({ talosctl: program, run: runProgram, signal });
-  // A cluster that is gone is asked in vain for some time: nobody waits for that on an empty screen.
+  // This is not awaited, because requests to a cluster that is gone take a while to fail and the screen would be empty.
   let running: FoundCluster | null | undefined;
   const joining = joinable(found, program, folder).catch(() => null);
   void joining.then((cluster) => {
@@ -180,7 +178,7 @@ export async function openDeployment(
   const cluster = (): string => deployment.store.getState().record?.name ?? '';
   const members = memberSource(found, program, (call) => audit.note({ cluster: cluster(), ...call }));
 
-  /** Whether the machines join the running cluster; undefined until that is chosen. */
+  /** This says whether the machines join the running cluster. It is undefined until the user has chosen. */
   let joins: boolean | undefined;
   const tools: DeployTools = {
     now: Date.now,
@@ -219,7 +217,7 @@ export async function openDeployment(
     note: (node, what, outcome) => audit.note({ cluster: cluster(), node, what, outcome }),
     save: records.save,
   };
-  // Two of them would bootstrap two machines.
+  // Without the lock, two concurrent deployments would bootstrap two machines.
   const lock = lockCluster(stateFolder, folder, Date.now());
   if (lock.kind === 'taken') {
     reach.close();

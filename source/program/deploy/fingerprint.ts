@@ -4,7 +4,7 @@ import { readFingerprint } from '../../talosctl/maintenance.ts';
 
 export const withApiPort = (address: string): string => `${address.includes(':') ? `[${address}]` : address}:50000`;
 
-/** talosctl on this machine follows HTTPS_PROXY. Read in another way, the fingerprint could be that of another machine. */
+/** This follows HTTPS_PROXY as the local talosctl does, because another route could lead to another machine. */
 export async function readFingerprintHere(address: string, signal: AbortSignal): Promise<string | null> {
   let dial: Parameters<typeof readFingerprint>[2];
   try {
@@ -12,7 +12,7 @@ export async function readFingerprintHere(address: string, signal: AbortSignal):
     const proxy = proxyFromEnvironment(server, process.env);
     dial = proxy && (async () => tunnelThrough(proxy, server, (what) => new Error(what)));
   } catch {
-    // talosctl reports an address or a proxy that is not valid.
+    // talosctl will report the invalid address or proxy.
     return null;
   }
   return readFingerprint(address, signal, dial);

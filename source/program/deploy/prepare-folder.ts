@@ -15,7 +15,7 @@ import { readKubeconfigTarget, writeTarget } from '../../state/kubeconfig/kubeco
 import { timePart } from '../../text/file-words.ts';
 import type { ClusterSetup } from '../find.ts';
 
-/** Adds the context of the cluster to the talosconfig; a copy of the file is kept if one is replaced. */
+/** Adds the cluster's context to the talosconfig, and backs up the file if a context is replaced. */
 async function addContext({ talosconfig, name, machines }: DeployRecord, made: string): Promise<void> {
   const target = await readKubeconfigTarget(talosconfig);
   const text = mergeTalosconfig(target.text, made, {
@@ -27,7 +27,7 @@ async function addContext({ talosconfig, name, machines }: DeployRecord, made: s
   await writeTarget(target, text, { writers, backupEnding: `.bak-${timePart(Date.now())}` });
 }
 
-/** Control planes first: workers need one to join. */
+/** Control planes come first, because workers need one in order to join. */
 function recordedMachines(choices: DeployChoices, machines: readonly BareMachine[]): readonly DeployedRecord[] {
   const workers = choices.machines.filter(({ role }) => role === 'worker');
   return [...controlPlanes(choices), ...workers].map(({ address, hostname, role, disk: id }) => {
@@ -52,7 +52,7 @@ export interface PrepareOptions {
   readonly tools: RenderTools;
 }
 
-/** Encrypted, they may be committed; else git keeps away from them. */
+/** Encrypted secrets may be committed, so they are removed from .gitignore. Otherwise git keeps ignoring them. */
 async function protectSecrets(folder: string, tools: RenderTools): Promise<void> {
   if (!(await encryptIfSetUp(path.join(folder, 'secrets.yaml'), tools))) return;
   const file = path.join(folder, '.gitignore');
@@ -60,7 +60,7 @@ async function protectSecrets(folder: string, tools: RenderTools): Promise<void>
   writeFileSync(file, lines.filter((line) => line !== 'secrets.yaml').join('\n'));
 }
 
-/** @returns whether there were none. @throws AppError */
+/** Returns true if secrets for a new cluster were generated. Throws an AppError on failure. */
 async function makeSecrets({ folder, running, choices, tools }: PrepareOptions): Promise<boolean> {
   if (existsSync(path.join(folder, 'secrets.yaml'))) return false;
   const { joins, contract } = choices.cluster;
@@ -71,13 +71,13 @@ async function makeSecrets({ folder, running, choices, tools }: PrepareOptions):
 }
 
 interface Prepared extends Pick<DeployRecord, 'hasNewSecrets' | 'isPrepared'> {
-  /** The name of a new cluster; null: the machines join the one of the talosconfig. */
+  /** This is the name of a new cluster, or null if the machines join the talosconfig's cluster. */
   readonly name: string | null;
-  /** Machines in the folder that may be control planes. */
+  /** These machines in the folder may be control planes. */
   readonly inFolder: readonly string[];
 }
 
-/** A deployment of which nothing was sent to a machine yet. */
+/** Creates the record of a deployment that has not sent anything to a machine yet. */
 function newRecord(
   { found, folder, choices, machines }: PrepareOptions,
   { name, inFolder, ...known }: Prepared,
@@ -97,7 +97,7 @@ function newRecord(
   };
 }
 
-/** What is needed beside a folder that has all configurations: the talosconfig. @throws AppError */
+/** A folder that already has all configurations only needs a talosconfig. Throws an AppError on failure. */
 export async function prepareTalosconfig(options: PrepareOptions, prepared: PreparedFolder): Promise<DeployRecord> {
   const { choices, tools } = options;
   const { joins } = choices.cluster;
@@ -105,7 +105,7 @@ export async function prepareTalosconfig(options: PrepareOptions, prepared: Prep
   const controlPlanesThere = prepared.machines.filter(({ role }) => role === 'controlplane');
   const record = newRecord(options, {
     name: made?.name ?? null,
-    // Somebody may have made a cluster of them before.
+    // Someone may already have created a cluster with these secrets.
     hasNewSecrets: false,
     isPrepared: true,
     inFolder: controlPlanesThere.map(({ name }) => name),
@@ -114,11 +114,11 @@ export async function prepareTalosconfig(options: PrepareOptions, prepared: Prep
   return record;
 }
 
-/** Writes the folder, its secrets, and the talosconfig of a new cluster. @throws AppError, or what the file system says */
+/** Writes the folder, its secrets, and a new cluster's talosconfig. Throws an AppError or a file system error. */
 export async function prepareFolder(options: PrepareOptions): Promise<DeployRecord> {
   const { folder, choices, files, tools } = options;
   const { joins, name } = choices.cluster;
-  // If this is interrupted, patches without secrets would look like those of another cluster.
+  // Secrets are written before patches. After an interruption, patches alone would look like another cluster's.
   await writeFiles(
     folder,
     files.filter(({ file }) => file === '.gitignore'),
@@ -132,7 +132,7 @@ export async function prepareFolder(options: PrepareOptions): Promise<DeployReco
     name: joins ? null : name,
     hasNewSecrets,
     isPrepared: false,
-    // Which of them are control planes is not written there.
+    // The patches do not say which of these machines are control planes.
     inFolder: nodePatches(folder).map((patch) => patch.name),
   });
   if (!joins) await addContext(record, await renderTalosconfig(folder, tools));

@@ -19,21 +19,21 @@ import { askClusterId } from '../run/unfinished-run.ts';
 import { openTimeline } from '../timeline/timeline.ts';
 import { dialled } from '../way.ts';
 
-/** For kubeconfig and events together, in ms. */
+/** This timeout covers the kubeconfig and the events together. */
 const kubernetesMs = 10_000;
 
-/** A machine that is there answers much sooner. In ms. */
+/** A machine that is running responds much sooner than this. */
 const directMs = 5000;
 
-/** What the doctor reads beyond the live view; it ends with the engine at the latest. */
+/** Sets up the doctor's reads that go beyond the live view. The doctor stops with the engine at the latest. */
 export function openDoctor(engine: Engine, found: ClusterSetup, timeline = openTimeline(engine, found)): Doctor {
   const { program, way, settings, stateFolder } = found;
   const { store: cluster, client, feed, surveyStore, storage, beforeStop } = engine;
   const maintenance = createMaintenanceClient(program, runProgram);
 
-  /** Also reads the storage systems, with the same kubeconfig. */
+  /** This also reads the storage systems, using the same kubeconfig. */
   async function readWarnings(signal: AbortSignal, isSmall: boolean): Promise<readonly PodWarning[]> {
-    // Just after the start it is not known yet who can give it.
+    // Just after startup, it is not yet known which node can provide the kubeconfig.
     await whenSettled(cluster, kubernetesMs, (state) => controlPlaneTellers(state) !== null);
     const kubeconfig = await engine.readKubeconfig(signal);
     if ('problem' in kubeconfig) {
@@ -56,7 +56,7 @@ export function openDoctor(engine: Engine, found: ClusterSetup, timeline = openT
     return last && from && to && wayBackOf(last.state).length > 0 ? { from, to } : null;
   }
 
-  /** Behind a jump host, this machine does not see the nodes. But a node can be its own endpoint. */
+  /** Behind a jump host, this computer cannot reach the nodes itself, but a node can be used as its own endpoint. */
   async function askDirectly(address: string, signal: AbortSignal): Promise<WithoutCredentials> {
     if (settings.talosconfig?.isOmni) return 'silent';
     const { values } = await client.readFact('version', [address], {
@@ -88,7 +88,7 @@ export function openDoctor(engine: Engine, found: ClusterSetup, timeline = openT
   return doctor;
 }
 
-/** Mutes one more finding, or with null none any more. @throws what the file system says */
+/** Mutes one more finding, or unmutes all if `id` is null. File system errors are thrown. */
 export async function changeMuted(
   doctor: Doctor,
   { store }: Engine,

@@ -5,7 +5,7 @@ import { whyFailed } from '../../text/file-words.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { DriftSource } from '../../ui/core/data-sources.ts';
 
-/** The question of which nodes get which patch. What is saved is what was shown, even if the folder has changed since. */
+/** Lets the user confirm which nodes get which patch. It saves what was shown, even if the folder has changed since. */
 export function patchQuestion(
   reader: Pick<DriftReader, 'store' | 'read'>,
   open: () => Promise<Pick<OpenFolder, 'assign'>>,

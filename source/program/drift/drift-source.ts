@@ -27,7 +27,7 @@ interface Machine {
   readonly comparison: NodeComparison & { readonly kind: 'compared' };
 }
 
-/** A line that an upgrade has left behind, with the machines that say so. */
+/** Describes a line whose version is outdated after an upgrade, and the machines that show this. */
 interface Line {
   readonly place: FolderPlace;
   readonly difference: Difference;
@@ -54,11 +54,11 @@ function linesBehind(machines: readonly Machine[], written: WrittenIn): readonly
   return [...lines.values()];
 }
 
-/** Whether another machine has its version from the same line, and runs another one. */
+/** Returns true if another machine gets its version from the same line but runs a different version. */
 function isShared(line: Line, folder: string, machines: readonly Machine[], written: WrittenIn): boolean {
   return machines.some(({ address, comparison: { file } }) => {
     if (line.machines.has(address)) return false;
-    // A complete configuration is no other machine's.
+    // A complete configuration does not apply to machines that use another file.
     const isWhole = machines.some((one) => path.join(folder, one.comparison.file) === line.place.file);
     if (isWhole && path.join(folder, file) !== line.place.file) return false;
     const place = written.place(address, file, line.difference);
@@ -66,7 +66,7 @@ function isShared(line: Line, folder: string, machines: readonly Machine[], writ
   });
 }
 
-/** The lines to change after an upgrade, or why there are none. A line for several machines waits until all of them are upgraded. */
+/** Returns the lines to change after an upgrade, or why there are none. A shared line waits for all its machines. */
 export async function findVersions(
   { folder, nodes }: DriftState,
   written: WrittenIn | null,
@@ -86,7 +86,7 @@ export async function findVersions(
   return 'no line can be changed safely: open the file and change it by hand';
 }
 
-/** What the page about the folder can do with it. */
+/** Provides the actions of the page that compares the nodes with the folder. */
 export function driftSource(reader: DriftReader, open: () => Promise<OpenFolder>): DriftSource {
   const { store } = reader;
 
@@ -137,7 +137,7 @@ export function driftSource(reader: DriftReader, open: () => Promise<OpenFolder>
     const folder = await open();
     const { folder: view } = store.getState();
     const command = askedCommand(view);
-    // What was shown is what is allowed.
+    // Exactly the command that was shown to the user is allowed.
     if (command === null || !('path' in view)) return 'there is nothing to allow';
     try {
       await folder.trust({ folder: view.path, command });

@@ -19,11 +19,7 @@ import type { Engine } from '../engine.ts';
 import { type ClusterSetup, lookForProgram } from '../find.ts';
 import { driftSource } from './drift-source.ts';
 
-/**
- * How the user's folder is read.
- *
- * @param isWanted - the user waits for it: a program that makes configurations may ask for a password
- */
+/** @param isInteractive - the user is waiting, so a program that generates configurations may ask for a password */
 export function folderOptions(
   { settings, practiceConfiguration, program }: ClusterSetup,
   isWanted: boolean,
@@ -54,10 +50,9 @@ export function publicKeyOf(pem: string): string | null {
   }
 }
 
-/** How many nodes are asked for a configuration before it is given up. */
 const tries = 3;
 
-/** The cluster as a folder needs to know it, where it does not say everything itself. */
+/** Gives the folder reader access to the cluster, for the values that the folder does not define itself. */
 export function runningCluster(state: ClusterState, { feed, client }: Pick<Engine, 'feed' | 'client'>): RunningCluster {
   const nodes = selectNodes(state.nodes);
   const isAnswering = ({ contact }: NodeRecord): boolean => contact.state === 'answering';
@@ -103,7 +98,7 @@ export function runningCluster(state: ClusterState, { feed, client }: Pick<Engin
   };
 }
 
-/** The patches whose nodes the user has yet to confirm; null if there are none. No program of the folder is run. */
+/** Returns the patches whose nodes the user has yet to confirm, or null. None of the folder's programs is run. */
 export async function unconfirmedPatches(engine: Engine, found: ClusterSetup) {
   const { openFolder } = await import('../../folder/open-folder.ts');
   const trust = { isTrusted: async () => false, add: async () => {} };
@@ -118,13 +113,13 @@ export async function unconfirmedPatches(engine: Engine, found: ClusterSetup) {
   };
 }
 
-/** The user's folder, opened once. */
+/** Opens the user's folder on the first call, and returns the same one afterwards. */
 export type FolderOpener = () => Promise<OpenFolder>;
 
-/** @param isWanted - the user waits for it: a program that makes configurations may ask for a password */
+/** @param isInteractive - the user is waiting, so a program that generates configurations may ask for a password */
 export function folderOpener(found: ClusterSetup, isWanted: boolean): FolderOpener {
   let opened: Promise<OpenFolder> | null = null;
-  // Nothing of it is needed for the first picture.
+  // The module is imported lazily, because the first frame does not need it.
   return () => {
     opened ??= import('../../folder/open-folder.ts').then(({ openFolder }) =>
       openFolder(folderOptions(found, isWanted)),
@@ -133,7 +128,7 @@ export function folderOpener(found: ClusterSetup, isWanted: boolean): FolderOpen
   };
 }
 
-/** Compares the nodes with the user's folder: nothing is read before it is asked for. The reader ends with the engine. */
+/** Compares the nodes with the user's folder. Nothing is read until requested, and the reader stops with the engine. */
 export function openDrift(
   engine: Engine,
   open: FolderOpener,

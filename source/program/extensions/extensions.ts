@@ -13,7 +13,7 @@ const factoryTimeoutMs = 15_000;
 const download: Download = async (...request) =>
   (await import('../releases/download.ts')).downloader(process.env, factoryTimeoutMs)(...request);
 
-/** The configured Image Factory. A practice cluster has its own, and sends nothing. */
+/** Returns the configured Image Factory. A practice cluster has its own, which makes no network requests. */
 export const imageFactoryOf = ({
   settings,
   practiceFactory,
@@ -23,9 +23,8 @@ export const imageFactoryOf = ({
 });
 
 /**
- * The edit for a typed name, or what is wrong with it.
- *
- * @param known - the extensions to choose from; null if the factory's list is unknown, so that any valid name is accepted
+ * Returns the edit for a name that the user typed, or an error message.
+ * @param known - the extensions to choose from; if null, the factory's list is unknown and any valid name is accepted
  */
 export function typedEdit(typed: SchematicEdit, known: readonly string[] | null): SchematicEdit | string {
   const quoted = JSON.stringify(sanitizeLine(typed.name));
@@ -45,12 +44,12 @@ export function typedEdit(typed: SchematicEdit, known: readonly string[] | null)
   return `unknown extension ${quoted}${meant ? `; did you mean ${meant}?` : ''}`;
 }
 
-/** The data source of the page of the extensions. */
+/** Creates the data source for the extensions page. */
 export function openExtensions(factory: ImageFactory): ExtensionsSource {
   const store = createDraftStore();
   let latest = 0;
 
-  /** @returns null if the request failed, or if the user has left or asked for something else since */
+  /** Returns null if the request failed, or if the user has since left or requested something else. */
   async function ask<T extends object>(request: Promise<T | { readonly problem: string }>): Promise<T | null> {
     const own = ++latest;
     store.setState({ isAsking: true, problem: null });

@@ -1,7 +1,7 @@
 import { createHealthRunner, type HealthRunner } from '../../state/health/health-runner.ts';
 import type { Engine } from '../engine.ts';
 
-/** `talosctl health`, run when it is wanted; it ends with the engine at the latest. */
+/** Runs `talosctl health` on demand. It stops with the engine at the latest. */
 export function openHealth({
   store: cluster,
   feed,

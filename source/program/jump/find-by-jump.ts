@@ -5,12 +5,12 @@ import type { SshLink } from '../../jump/link.ts';
 import { AppError } from '../../text/errors.ts';
 import type { Transport } from '../way.ts';
 
-/** ssh may ask for a password, a passphrase, or whether a new host is trusted: it has the terminal as long as it connects. */
+/** Lends the terminal to ssh while it connects, as it may ask for a password, a passphrase or host trust. */
 export type HandOver = <T>(work: () => Promise<T>) => Promise<T>;
 
-// Most clusters need no jump host: what speaks to one is loaded where there is one.
+// The jump host modules are imported lazily, because most clusters need no jump host.
 
-/** Connects for the first time. @throws AppError where another try without the user is of no use */
+/** Opens the first connection. @throws AppError if a retry cannot succeed without the user */
 async function connect(jumpHost: JumpSettings, handOver: HandOver): Promise<SshLink> {
   const { prepareLink } = await import('./jump-way.ts');
   const link = prepareLink(jumpHost);
@@ -21,7 +21,7 @@ async function connect(jumpHost: JumpSettings, handOver: HandOver): Promise<SshL
   throw new AppError('jump-host', message, hint);
 }
 
-/** The talosconfig that lies there. @throws AppError */
+/** @throws AppError if the file on the jump host is unreadable or empty */
 async function readTalosconfigThere({ wire }: SshLink, file: string) {
   const { readFileLine } = await import('../../jump/scripts.ts');
   const { runThere } = await import('../../jump/session.ts');
@@ -35,7 +35,7 @@ async function readTalosconfigThere({ wire }: SshLink, file: string) {
   );
 }
 
-/** Whether the jump host can run this talosctl; null while it is unreachable. */
+/** Checks whether the jump host can run this talosctl. Returns null while the host is unreachable. */
 async function lookThere(link: SshLink, program: string): Promise<'found' | 'missing' | 'no shell' | null> {
   if (link.getState().kind !== 'up') return null;
   const { findProgramLine } = await import('../../jump/scripts.ts');
@@ -48,14 +48,17 @@ async function lookThere(link: SshLink, program: string): Promise<'found' | 'mis
 
 export interface FoundByJump {
   readonly settings: Settings;
-  /** null without a jump host. */
+  /** This is null if there is no jump host. */
   readonly way: Transport | null;
   readonly settle: (flags: Flags) => Promise<Settings>;
-  /** The connection to the jump host, also before there is a cluster; null without a jump host. @throws AppError */
+  /** Connects to the jump host, even before a cluster exists. This is null without one. @throws AppError */
   readonly openLink: (() => Promise<SshLink>) | null;
 }
 
-/** The settings, and the way by the jump host where there is one: it is connected, or trying to. @throws AppError */
+/**
+ * Resolves the settings and, if there is a jump host, its transport, which may still be connecting.
+ * @throws AppError
+ */
 export async function findByJump(
   input: ResolveInput,
   handOver: HandOver,
@@ -93,7 +96,7 @@ export async function findByJump(
   if (isSent) send(talosconfig.path);
   const isUp = open.getState().kind === 'up';
   const notes = isSent || fallsBack ? await firstUseNotes(stateFolder(input), jumpHost, isUp) : [];
-  // Not every command prints why its nodes could not be read.
+  // This is a warning because not every command prints why its nodes could not be read.
   const missing = there === 'missing' && !fallsBack ? [`${missingThere.message}: ${missingThere.hint}`] : [];
   return {
     settings: { ...settings, warnings: [...missing, ...notes, ...settings.warnings] },
@@ -107,7 +110,7 @@ export async function findByJump(
   };
 }
 
-/** Where talosctl runs on the jump host, it is the one there that is named. */
+/** In remote mode, `talosctlPath` must name the talosctl on the jump host. */
 function withTalosctl(settings: Settings, { talosctl }: Flags): Settings {
   const { jumpHost } = settings;
   if (jumpHost?.mode !== 'remote') return settings;

@@ -4,7 +4,7 @@ import { createFile, isThere, makePrivateFolder } from '../../config/private-fil
 import type { JumpSettings } from '../../config/settings.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 
-/** What the user did not ask for, and should know. The screen has one line for it, so the fact comes first. */
+/** These describe side effects that the user should know of. The screen has one line, so the fact comes first. */
 const notes = {
   remote: (host: string) =>
     `your talosconfig is copied to a private directory in ${host}:/tmp until you disconnect; --jump-mode forward keeps it on this machine`,
@@ -13,9 +13,8 @@ const notes = {
 } as const;
 
 /**
- * The note about this mode, the first time that it is used with this jump host. An empty file remembers that.
- *
- * @param isConnected - without a connection a command ends before it prints the note, so this use does not count
+ * Returns a notice the first time a mode is used with a jump host. An empty file records the use.
+ * @param isConnected - if false, the use is not recorded, because a command exits before it prints the notice
  */
 export async function firstUseNotes(
   stateFolder: string,
@@ -32,7 +31,7 @@ export async function firstUseNotes(
     if (await isThere(file)) return [];
     if (isConnected) await makePrivateFolder(folder).then(() => createFile(file, async () => {}));
   } catch {
-    // If it cannot be remembered, it is shown again next time.
+    // If the use cannot be recorded, the notice is shown again next time.
   }
   return [notes[mode](sanitizeLine(destination))];
 }

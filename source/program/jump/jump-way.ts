@@ -19,23 +19,23 @@ import { fileArgument } from '../../talosctl/private-file.ts';
 import { createProcessRunner } from '../../talosctl/process-runner.ts';
 import { environmentOf, stepInputOf, type Transport, talosIdentityOf } from '../way.ts';
 
-/** A socket's path has room for about 100 characters, of which ssh needs 17 for itself, and our names 27. */
+/** A socket path is limited to about 100 characters, of which ssh needs 17 and our own names need 27. */
 const longestFolder = 60;
 
 /**
- * An SSH server takes 10 sessions on one connection (MaxSessions): our keeper, these, and two for a step or a file. While all
- * calls and streams are at work there is one more (through-the-link.ts).
+ * An SSH server allows 10 sessions per connection (MaxSessions): one guards our remote folder, these are pooled, and
+ * two serve a step or a file. One more is open while all calls and streams are busy (through-the-link.ts).
  */
 const sessionsKept = 7;
 
-/** Where the folder for the socket of the connection is made. */
+/** Returns the parent of the folder that will hold the SSH control socket. */
 function socketsFolder(): string {
   const runtime = process.env.XDG_RUNTIME_DIR;
   const folders = [...(runtime && path.isAbsolute(runtime) ? [runtime] : []), tmpdir()];
   return folders.find((one) => one.length <= longestFolder) ?? '/tmp';
 }
 
-/** A connection to the jump host that is yet to be opened. */
+/** Creates the connection to the jump host without opening it. */
 export function prepareLink({ destination, port, mode, mayForward }: JumpSettings): SshLink {
   const host = { destination, port };
   const folder = makeControlFolder(socketsFolder(), host);
@@ -49,14 +49,14 @@ export function prepareLink({ destination, port, mode, mayForward }: JumpSetting
     ...link,
     async close() {
       await link.close();
-      // A running step uses the open connection, not the socket's name.
+      // A running step is not affected, because it uses the open connection and not the socket's path.
       remove();
       process.off('exit', remove);
     },
   };
 }
 
-/** Stands in for talosctl under the supervisor: beside this bundle, or in the source of a checkout that was not built. */
+/** The supervisor runs this script in place of talosctl. An unbuilt checkout uses its source file. */
 function carrier(): string {
   const name = import.meta.url.endsWith('.ts') ? '../../jump/carry-step.ts' : './carry-step.js';
   return fileURLToPath(new URL(name, import.meta.url));
@@ -72,7 +72,7 @@ const carriedBy = (carried: Carried) => ({
 
 const nameOfStep = (): string => randomBytes(8).toString('hex');
 
-/** talosctl on the jump host. @param liesThere - the talosconfig does, too; else it is sent there for as long as we run */
+/** Runs talosctl on the jump host. Unless `isConfigRemote`, the talosconfig is copied there until we exit. */
 function wayThere(settings: Settings, link: SshLink, liesThere: boolean): Transport {
   const { wire } = link;
   const jump = { mode: 'remote', ssh: sshWords(wire) } as const;
@@ -119,13 +119,13 @@ function wayThere(settings: Settings, link: SshLink, liesThere: boolean): Transp
   };
 }
 
-/** The arguments of ssh, as one would type them. */
+/** Returns the port and destination as a user would type them. */
 const sshWords = ({ host: { destination, port } }: SshTarget): readonly string[] => [
   ...(port === null ? [] : ['-p', String(port)]),
   destination,
 ];
 
-/** talosctl on this machine, whose connections go through the jump host. */
+/** Runs talosctl on this machine and tunnels its connections through the jump host. */
 async function wayThrough(settings: Settings, link: SshLink): Promise<Transport> {
   const { wire } = link;
   const identity = { ...talosIdentityOf(settings), jump: { mode: 'forward', ssh: sshWords(wire) } } as const;
@@ -160,10 +160,7 @@ async function wayThrough(settings: Settings, link: SshLink): Promise<Transport>
   };
 }
 
-/**
- * The way by a jump host that is connected, or trying to. @throws the error of Node.js if it cannot listen on
- * 127.0.0.1
- */
+/** The link may still be connecting. @throws the Node.js error if the proxy cannot listen on 127.0.0.1 */
 export async function jumpWay(
   settings: Settings,
   { mode, talosconfig }: JumpSettings,

@@ -10,12 +10,11 @@ import type { KubeconfigSource, KubeconfigWanted } from '../../ui/core/data-sour
 import type { Engine } from '../engine.ts';
 import type { ClusterSetup } from '../find.ts';
 
-/** The kubeconfig of this cluster, and the files that it goes to. */
 export function kubeconfigFiles({ store, survey, beforeStop }: Engine): KubeconfigFiles {
   const files = createKubeconfigFiles({
     cluster: store,
     survey,
-    // Loaded late, because TLS is not needed before.
+    // This is imported lazily, because TLS is not needed earlier.
     openOffer: async (text) => (await import('../../kubernetes/kubeconfig-merge.ts')).openOffer(text),
     writers: { createFile, replaceFile },
     listed: listedKubeconfigs(userPlaces()),
@@ -26,13 +25,12 @@ export function kubeconfigFiles({ store, survey, beforeStop }: Engine): Kubeconf
   return files;
 }
 
-/** Where kubectl writes new entries: the first of its files that exists, else the last (client-go, `GetDefaultFilename`). */
+/** kubectl writes new entries to its first existing file, or else the last (client-go, `GetDefaultFilename`). */
 export function userKubeconfig(places: Places): string {
   const all = listedKubeconfigs(places);
   return all.find((file) => existsSync(file)) ?? all.at(-1) ?? '';
 }
 
-/** The kubeconfig, for the screen. */
 export function openKubeconfig(engine: Engine, { faults, stateFolder }: ClusterSetup): KubeconfigSource {
   const files = kubeconfigFiles(engine);
   const places = userPlaces();

@@ -45,7 +45,7 @@ async function save(file: string, { minute, watched, byAddress }: Meters): Promi
   if (nodes.length > 0) await keepForNextStart(file, { version: 1, minute, watched: encoded(watched), nodes });
 }
 
-/** One file per cluster, whatever its context is called. */
+/** Each cluster has one file, whatever its context is called. */
 export function meterFile(
   stateFolder: string,
   { clusterKey, context, endpoints }: Pick<ClusterState, 'clusterKey' | 'context' | 'endpoints'>,

@@ -9,7 +9,7 @@ import type { Engine } from '../engine.ts';
 import type { ClusterSetup } from '../find.ts';
 import { meterFile } from './meter-file.ts';
 
-/** The history is loaded after the screen is drawn. In ms. */
+/** The history is loaded only after the first screen has been drawn. */
 const afterFirstScreenMs = 100;
 
 /** Feeds the graphs and gauges of the first screen until the engine stops. */

@@ -14,10 +14,9 @@ import { wayHere } from '../way.ts';
 import { faultsOf, openWorld, type PracticeWorld } from './practice.ts';
 import { recordPracticeNight } from './practice-night.ts';
 
-/** Its machines reboot within half a minute, so the wait after that is shorter, too. In seconds. */
+/** Practice machines reboot within half a minute, so the wait after a reboot is shorter too. */
 const practiceSteadyTime = 5;
 
-/** With the absolute path of its snapshot, where it has one. */
 function inPlaces(demo: Demo, { workingDirectory, homeDirectory }: Places): Demo {
   if (typeof demo === 'string') return demo;
   return { snapshot: expandPath(demo.snapshot, workingDirectory, homeDirectory) };
@@ -32,10 +31,10 @@ async function settle(
 ): Promise<Settings> {
   const { practice } = world.of(context);
   const { role, notAfter } = practice.certificate();
-  // Flags for a real cluster (nodes, endpoints) say nothing about this one, unless it was asked for by flag.
+  // Flags such as nodes and endpoints are meant for a real cluster, unless a flag also requested this one.
   const isMeant = wanted.demo !== null && context === world.first;
   const own = isMeant ? { ...wanted.flags, config: undefined, context: undefined } : {};
-  // Machines without a cluster have none until it is made.
+  // Bare machines have no talosconfig until their cluster is created.
   const talosconfig = existsSync(practice.talosconfigPath) ? practice.talosconfigPath : undefined;
   const flags = { ...own, readOnly: wanted.flags.readOnly, talosconfig };
   const settings = await resolveSettings({ ...places, flags, practice: true });
@@ -54,7 +53,7 @@ async function settle(
 const practiceWay: typeof wayHere = (settings, program) =>
   Object.assign(wayHere(settings, program), { isPractice: true as const });
 
-/** A practice cluster, which is there until it is removed. @throws AppError for a mistake in what is wanted */
+/** Creates a practice cluster, which exists until `remove` is called. @throws AppError for invalid options */
 export async function findPractice(wanted: ProgramOptions, demo: Demo, places: Places): Promise<ClusterSetup> {
   if (demo === 'bare' && wanted.flags.folder) {
     const hint = 'Omit --folder: the files of a practice deployment are deleted on exit.';
@@ -80,7 +79,7 @@ export async function findPractice(wanted: ProgramOptions, demo: Demo, places: P
       faults: faultsOf(practice),
       stateFolder,
       practiceFingerprint: practice.fingerprint,
-      // A folder of the user's own takes its place: config.json counts for nothing here, so it was typed.
+      // The user's own folder wins. config.json is ignored here, so such a folder must come from a flag.
       practiceConfiguration: settings.configDirectory === null ? configuration : null,
       practiceFactory: async (url, _redirects, body) => answerAsFactory(practice.directory, url, body),
       reopen: () => open(context),

@@ -4,8 +4,8 @@ import type { Scenario } from '../../simulator/practice.ts';
 import { writeNotes } from '../../state/timeline/note-files.ts';
 
 /**
- * Records that somebody watched the practice homelab the evening before, and that its first node was configured after
- * that. The reboot and the memory kill of that night are in the nodes' own logs.
+ * Seeds the practice timeline: a user watched the homelab last evening, and its first node was configured later. That
+ * night's reboot and out-of-memory kill are in the nodes' own logs.
  */
 export function recordPracticeNight(folder: string, { startedAt, nodes }: Scenario): void {
   const until = startedAt - 9 * hour - 20 * minute;

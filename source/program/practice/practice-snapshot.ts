@@ -7,11 +7,11 @@ import type { OwnCluster, OwnNode } from '../../simulator/practice.ts';
 import { AppError } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 
-/** More than any cluster that one screen is for. */
+/** This is more than any cluster that a single screen is meant for. */
 const mostNodes = 1000;
-/** A node takes 2 to 3 kB, and more with its problems. */
+/** A node takes 2 to 3 kB, or more if it has problems. */
 const mostMebibytes = 16;
-/** Mistakes in one message; more are counted. */
+/** Further errors are only counted. */
 const mostMistakes = 10;
 
 const remedy = 'Create it with `talos-tui --json > FILE` while every node responds (talos-tui docs json).';
@@ -30,7 +30,7 @@ const role = z.enum(['controlplane', 'worker'], '"controlplane" or "worker"');
 const memberId = matching(/^[0-9a-f]{16}$/, 'an etcd member id, 16 hexadecimal digits');
 const bytes = z.int('a number of bytes').positive('a number of bytes');
 
-/** What a rehearsal takes from a node of a snapshot. Of the rest, more may be there. */
+/** A practice cluster uses only these fields of a node. The snapshot may contain others. */
 const node = z.object(
   {
     address: matching(addressPattern, addressRule),
@@ -85,7 +85,7 @@ function mistakesOf(issues: readonly z.core.$ZodIssue[], value: unknown): readon
   return limitLines(lines, mostMistakes);
 }
 
-/** What blocks practising on these nodes, beyond each of their values. */
+/** Finds problems across nodes, which validating each value on its own cannot catch. */
 function contradictions(nodes: readonly OwnNode[]): readonly string[] {
   const twice = (values: readonly (string | null)[], what: string): readonly string[] => {
     const known = values.filter((value) => value !== null);
@@ -131,9 +131,8 @@ function ownNode(told: z.output<typeof node>): OwnNode {
 }
 
 /**
- * The cluster of a snapshot that `--json` has printed, to practise on. Every value of the file is checked.
- *
- * @throws AppError `configuration` for a file that cannot be read, is none, or leaves out what a rehearsal needs.
+ * Reads and validates a snapshot printed by `--json`, to build a practice cluster from it.
+ * @throws AppError `configuration` if the file is unreadable, is not a snapshot, or lacks required fields
  */
 export async function readOwnCluster(file: string): Promise<OwnCluster> {
   const text = await readConfigurationFile(file, 'snapshot', mostMebibytes);

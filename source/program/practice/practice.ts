@@ -31,13 +31,13 @@ import type { Faults } from '../../ui/core/screen.ts';
 import type { Demo } from '../program-options.ts';
 import { readOwnCluster } from './practice-snapshot.ts';
 
-/** The stand-in for talosctl lies beside this bundle; in a checkout that was not built, in the source. */
+/** The simulated talosctl is next to this bundle, or in the source tree of an unbuilt checkout. */
 function standIn(): string {
   const name = import.meta.url.endsWith('.ts') ? '../../simulator/main.ts' : './simulated-talosctl.js';
   return fileURLToPath(new URL(name, import.meta.url));
 }
 
-/** It starts some times a second, so Node keeps what it has compiled of it, where it keeps that of this program. */
+/** The simulator starts several times a second, so it shares this program's Node.js compile cache. */
 function compileCache(): Readonly<Record<string, string>> {
   const folder = getCompileCacheDir();
   return folder === undefined ? {} : { NODE_COMPILE_CACHE: path.dirname(folder) };
@@ -52,15 +52,14 @@ const scenarios = {
   '1.14': upgradedScenario,
 } as const;
 
-/** A practice cluster, and what stands in for talosctl. */
 interface OpenPractice {
   readonly practice: Practice;
-  /** What a run of it leaves behind, apart from that of real ones; gone with it. */
+  /** This is separate from the state of real clusters, and is deleted with the practice cluster. */
   readonly stateFolder: string;
-  /** The folder with the machine configurations of its nodes. */
+  /** This folder holds the machine configurations of the nodes. */
   readonly configuration: string;
   readonly program: Program;
-  /** Starts its Kubernetes API, once: a second call waits for the same. */
+  /** Starts the simulated Kubernetes API. Later calls wait for the same start. */
   readonly openApi: () => Promise<void>;
 }
 
@@ -69,7 +68,6 @@ async function scenarioOf(demo: Demo): Promise<Scenario> {
   return ownScenario(await readOwnCluster(demo.snapshot), Date.now());
 }
 
-/** A living practice cluster with these faults. */
 function openScenario(scenario: Scenario, faults: readonly Fault[], others: readonly Scenario[]): OpenPractice {
   const practice = createPractice({
     scenario: { ...scenario, life: true },
@@ -103,19 +101,18 @@ function openScenario(scenario: Scenario, faults: readonly Fault[], others: read
   };
 }
 
-/** All clusters in the talosconfig of a practice. */
+/** Holds all the clusters in the practice talosconfig. */
 export interface PracticeWorld {
-  /** The context that it starts with. */
+  /** This is the context that is opened first. */
   readonly first: string;
-  /** Whether there is such a context. */
   has(context: string): boolean;
-  /** The cluster of this context, which is made when it is wanted. @throws AppError if there is none */
+  /** Returns the cluster of a context, creating it on first use. @throws AppError for an unknown context */
   of(context: string): OpenPractice;
   /** Removes everything; a second call does nothing. */
   remove(): void;
 }
 
-/** A fault as typed. @throws AppError with the name that was probably meant, or where all are listed */
+/** @throws AppError for an unknown fault, with a suggestion or a pointer to the full list */
 function faultOf(text: string): Fault {
   const [name = ''] = text.split(':');
   if (faultNames.some((one) => one === name)) return parseFault(text);
@@ -126,9 +123,8 @@ function faultOf(text: string): Fault {
 }
 
 /**
- * The practice cluster with the faults asked for, and its neighbours.
- *
- * @throws AppError `configuration` for a fault that does not exist, and for a snapshot that cannot be rehearsed with.
+ * Opens the practice cluster with the requested faults, and its neighbouring clusters.
+ * @throws AppError `configuration` for an unknown fault or an unusable snapshot
  */
 export async function openWorld(demo: Demo, faults: readonly string[]): Promise<PracticeWorld> {
   const own = await scenarioOf(demo);
@@ -161,14 +157,14 @@ export async function openWorld(demo: Demo, faults: readonly string[]): Promise<
   };
 }
 
-/** Its Kubernetes API; null if nothing may listen, which the practice cluster tells as one that is away. */
+/** Returns null if the server cannot listen. The practice cluster then reports its API as unreachable. */
 async function startApi({ directory }: Practice): Promise<KubernetesApi | null> {
-  // Only a plan needs it: nobody else waits for Node's HTTP server.
+  // This is imported lazily, because only a plan needs Node's HTTP server.
   const { startKubernetesApi } = await import('../../simulator/kubernetes-api.ts');
   return startKubernetesApi(directory).catch(() => null);
 }
 
-/** The faults of a practice cluster as the screen switches them: on the selected node, where they are one of a node. */
+/** Lets the screen list and toggle faults. A fault that affects one node applies to the selected node. */
 export function faultsOf(practice: Practice): Faults {
   const at = (name: Fault['name'], address: string): Fault => ({
     name,

@@ -6,7 +6,7 @@ import { selectNodes } from '../../state/selectors.ts';
 import type { ClusterStore } from '../../state/store.ts';
 import { type NoteFile, readNoteFiles, timelineFolder } from '../../state/timeline/note-files.ts';
 
-/** Reads the audit log and the timeline, from which a plan knows what else is on a node's disk. */
+/** Reads the audit log and the timeline, from which a plan learns what else is on a node's disk. */
 export function createPastReader(
   stateFolder: string,
   cluster: ClusterStore,

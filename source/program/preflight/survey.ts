@@ -9,7 +9,7 @@ import { readyzThrough } from '../readyz.ts';
 import { dialled, type Transport } from '../way.ts';
 import { createPastReader } from './read-past.ts';
 
-/** The configured talosctl, and those configured for a minor. */
+/** Lists the default talosctl and any that are configured for a specific minor version. */
 function programsOf({ talosctlPath, talosctlPerMinor }: Settings): Parameters<typeof createSurveyStore>[0] {
   const perMinor = Object.entries(talosctlPerMinor).map(([minor, path]) => ({ path, minor }));
   return [{ path: talosctlPath, minor: null }, ...perMinor];
@@ -25,7 +25,7 @@ export interface OpenSurveyOptions {
   readonly channel: SurveyOptions['channel'];
 }
 
-/** What is read for a plan, and who reads it once it is started. */
+/** Creates the store for the data that a plan needs, and the reader that fills it once started. */
 export function openSurvey(options: OpenSurveyOptions): {
   readonly survey: SurveyReader;
   readonly surveyStore: SurveyStore;
@@ -46,7 +46,7 @@ export function openSurvey(options: OpenSurveyOptions): {
       const said = await readProgramVersion(path, signal);
       return 'version' in said ? { value: said.version } : said;
     },
-    // TLS and HTTP are not needed before a plan is.
+    // This is imported lazily, because TLS and HTTP are needed only for a plan.
     readKubernetes: async (kubeconfig, limits) =>
       (await import('../../kubernetes/read-kubernetes.ts')).readKubernetes(kubeconfig, dialled(way, limits)),
     readPast: createPastReader(options.stateFolder, cluster, () => readHistory(options, cluster.getState())),

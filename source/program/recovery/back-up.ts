@@ -16,14 +16,14 @@ import type { ClusterSetup } from '../find.ts';
 import { type BackupWishes, openSnapshots, type Snapshots, snapshotSentences } from './snapshots.ts';
 
 export interface BackupWanted extends BackupWishes {
-  /** A file, or a directory. */
+  /** This may be a file or a directory. */
   readonly path: string;
 }
 
 type TakenFrom = TakenBackup & { readonly node: string };
 type Warn = (words: string) => void;
 
-/** A scheduled job fails when its certificate ends: nobody looks at the header of a screen there. */
+/** A scheduled job fails once its certificate expires, and has no screen header to show the warning. */
 function warnOfCertificate({ settings }: ClusterSetup, node: string, warn: Warn): void {
   const { certificateNotAfter, roles, talosconfig } = settings;
   const soon = certificateText(certificateNotAfter, Date.now());
@@ -32,11 +32,11 @@ function warnOfCertificate({ settings }: ClusterSetup, node: string, warn: Warn)
   warn(`→ renew it with an os:admin talosconfig: ${newTalosconfig(roles?.join(',') || 'os:operator', node)}`);
 }
 
-/** A member whose etcd hangs is not waited for. The name of the cluster is part of the file's. */
+/** This does not wait for a member whose etcd hangs. The cluster name is needed for the file name. */
 export const canSave = (state: ClusterState): boolean =>
   state.etcdMembers.status === 'ok' && state.clusterName.status !== 'loading' && hasWholeCopy(selectMembers(state));
 
-/** Tries one control plane after the other, and warns of each that fails. `refused`: this machine cannot save any. */
+/** Tries each control plane in turn, warning of failures. `refused` means this machine cannot save at all. */
 export async function takeFrom(
   sources: readonly string[],
   snapshots: Snapshots,
@@ -58,10 +58,10 @@ export async function takeFrom(
   return { problem };
 }
 
-/** A snapshot is of no use without the secrets of its cluster. */
+/** A snapshot is useless without its cluster's secrets. */
 type SavedBackup = TakenFrom & { readonly secrets: Awaited<ReturnType<typeof findSecretsOf>> };
 
-/** Saves a snapshot from the fittest control plane. @returns null if none was saved: the warnings say why */
+/** Saves a snapshot from the healthiest control plane. Returns null, after warnings, if none was saved. */
 export async function backUp(
   engine: Engine,
   found: ClusterSetup,
@@ -97,7 +97,7 @@ export const backupSentences = (saved: SavedBackup): readonly string[] => [
   secretsSentence(saved.secrets),
 ];
 
-/** The same for a page. */
+/** Describes a saved backup for the screen. */
 export function backupResult(
   { snapshot, info, decrypted, deleted, secrets }: SavedBackup,
   from: string,

@@ -4,7 +4,7 @@ import { phaseOf, whenIn } from '../actions/when-in.ts';
 import { shownCommand } from '../shown-command.ts';
 import type { RecoveryWork } from './work.ts';
 
-/** Says what a step waits for, whenever that changes: a machine needs minutes to restart. @returns ends it */
+/** Reports what a step is waiting for, since a restart takes minutes. Returns a function that stops it. */
 function tellProgress({ actions, guide }: RecoveryWork): () => void {
   let said = '';
   return actions.subscribe(() => {
@@ -16,11 +16,11 @@ function tellProgress({ actions, guide }: RecoveryWork): () => void {
   });
 }
 
-/** How often a control plane that is still starting is told again, and after how long, in ms. */
+/** A request is retried while the control plane is still starting. */
 const mostTries = 60;
 const againMs = 2000;
 
-/** Shows a step with its command and its risks, and has its name typed. @returns false if it is blocked */
+/** Shows a step's command and risks, and asks for the typed confirmation. Returns false if it is blocked. */
 async function agree({ found, guide, warnings }: RecoveryWork, asked: ActionState): Promise<boolean> {
   const [step] = asked.plan.steps;
   if (!step || phaseOf(asked) === 'failed') {
@@ -38,7 +38,7 @@ async function agree({ found, guide, warnings }: RecoveryWork, asked: ActionStat
   return true;
 }
 
-/** Checks a step, and does it once its name was typed. @returns whether it was done */
+/** Checks a step and runs it once the user has confirmed. Returns whether it succeeded. */
 export async function change(work: RecoveryWork, request: ActionRequest): Promise<boolean> {
   const { guide, actions } = work;
   const refusal = actions.begin(request);
@@ -53,7 +53,7 @@ export async function change(work: RecoveryWork, request: ActionRequest): Promis
       actions.close();
       return false;
     }
-    // If the check is too old by now, it is made again.
+    // If the check has gone stale by now, it is repeated.
     isAgreed = actions.confirm(asked.ticket, asked.plan.steps[0]?.word ?? '');
     if (!isAgreed) continue;
     const stopTelling = tellProgress(work);

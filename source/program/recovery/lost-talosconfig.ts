@@ -19,13 +19,13 @@ import { missingProgram } from '../find.ts';
 
 export interface RegainedTalosconfig extends Omit<Regained, 'text'> {
   readonly path: string;
-  /** The old file; null if there was none. */
+  /** This is the backup of the old file, or null if there was no old file. */
   readonly backup: string | null;
-  /** The file with the secrets. */
+  /** This is the path of the secrets file that was used. */
   readonly from: string;
 }
 
-/** Where the talosconfig is, or was: a named file may be gone. */
+/** An explicitly named path is returned even if the file no longer exists. */
 async function placeOf(places: Places, { talosconfig: flag }: Flags, config: Config): Promise<string> {
   const named = flag ?? variable(places, 'TALOSCONFIG') ?? config.talosconfig;
   if (named) return expandPath(named, places.workingDirectory, places.homeDirectory);
@@ -55,17 +55,16 @@ async function secretsOf(places: Places, flags: Flags, config: Config, from: str
 const readOnly = (why: string): AppError =>
   new AppError('configuration', `no talosconfig was created, because ${why}`, 'Run it again without that setting.');
 
-/** As typed after `talos-tui talosconfig`. */
+/** Holds the arguments of `talos-tui talosconfig`. */
 export interface TalosconfigRequest {
-  /** The file with the secrets; null: that of the user's folder. */
+  /** This is the secrets file. If it is null, the user's folder is searched. */
   readonly from: string | null;
   readonly roles: readonly string[] | null;
 }
 
 /**
- * Makes a new talosconfig from the secrets of the cluster, once the old one has expired or is lost. No machine is asked.
- *
- * @throws AppError, or what the file system says
+ * Recreates an expired or lost talosconfig from the cluster's secrets, without contacting any machine.
+ * @throws AppError or a file system error
  */
 export async function regainTalosconfig(
   flags: Flags,

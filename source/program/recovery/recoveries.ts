@@ -5,10 +5,9 @@ import type { Engine } from '../engine.ts';
 import type { ClusterSetup } from '../find.ts';
 
 /**
- * Backups, restores and replacements on the screen.
- *
- * @param whyBusy - why nothing may be done to this node now
- * @param onEnd - a snapshot may have been saved
+ * Provides backups, restores and replacements for the screen.
+ * @param getBusyReason - explains why a node must not be changed now
+ * @param onEnd - is called when a session ends, since it may have saved a snapshot
  */
 export function openRecoveries(
   engine: Engine,
@@ -35,7 +34,7 @@ export function openRecoveries(
         cleanUp();
         onEnd();
       });
-      // What a command cleans up when it exits, such as a decrypted snapshot, goes when the session ends.
+      // Cleanup that a command does on exit, such as deleting a decrypted snapshot, runs when the session ends.
       const beforeStop: Engine['beforeStop'] = (run) => {
         if (signal.aborted) started.push(run().catch(() => {}));
         else cleanUps.push(run);

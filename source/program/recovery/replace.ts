@@ -16,7 +16,7 @@ import { change } from './change.ts';
 import { openSnapshots, savingBefore, snapshotSentences } from './snapshots.ts';
 import { type RecoveryWork, stoppedWith } from './work.ts';
 
-/** Saves what etcd has before it is changed. @returns whether that went well */
+/** Saves an etcd snapshot before etcd is changed, and returns whether that succeeded. */
 async function save({ engine, found, guide }: RecoveryWork): Promise<boolean> {
   const sources = snapshotSources(selectMembers(engine.store.getState()), []);
   const snapshots = openSnapshots(engine, found);
@@ -40,10 +40,10 @@ const joinLines = (node: NodeRecord): readonly SaidLine[] => [
   `If ${nodeName(node)} ever starts again, wipe its disk first.`,
 ];
 
-/** Between two readings of the Node objects, in ms. */
+/** The Kubernetes Node objects are read again at this interval. */
 const lookMs = 3000;
 
-/** @returns whether the step has succeeded */
+/** Returns whether the step succeeded. */
 async function take(
   work: RecoveryWork,
   node: NodeRecord,
@@ -67,19 +67,19 @@ async function take(
   }
 }
 
-/** Removes what is left of a dead machine, one confirmed step after the other. */
+/** Removes what is left of a dead machine, one confirmed step at a time. */
 export async function replaceMachine(work: RecoveryWork, node: NodeRecord): Promise<RecoveryResult> {
   const { engine, actions, guide } = work;
   for (let history = nothingReplaced; ; ) {
     await engine.kubernetesNodes.read();
     const now = Date.now();
     const step = nextReplacement(remainsIn(engine.store.getState(), node, actions.plan), history, now);
-    // What stops it from here on concerns the Node object: the member is gone.
+    // The etcd member is gone, so any blocker from here on concerns the Node object.
     if (step.kind !== 'join' && history.removed.length > 0) guide.phase('delete node');
     if (step.kind === 'join') return { kind: 'complete', lines: joinLines(node) };
     if (step.kind === 'blocked') await guide.tell('blocked', step.message);
     if (step.kind === 'blocked' || !(await take(work, node, step))) {
-      // A removal that has failed may still have happened.
+      // A removal that reported failure may still have taken effect.
       const isUntouched = history.removed.length === 0 && step.kind !== 'remove';
       return stoppedWith(isUntouched ? 'Nothing was changed.' : work.left);
     }

@@ -21,15 +21,15 @@ import type { ClusterSetup } from '../find.ts';
 import { readHistory } from '../history.ts';
 import { clusterIn, type OpenedSnapshot } from './snapshots.ts';
 
-/** Reads what `nextRestore` decides on. It changes nothing in the cluster. */
+/** Reads the cluster state that `nextRestore` needs. It changes nothing in the cluster. */
 export interface RestoreReader {
   look(): Promise<RestoreSight>;
-  /** Adds what else a wipe deletes on these control planes. */
+  /** Measures what else a wipe would delete on these control planes, and adds it to `memory`. */
   measure(sight: RestoreSight, memory: RestoreMemory, planes: readonly NodeRecord[]): Promise<RestoreMemory>;
   readonly answers: StoredAnswers;
 }
 
-/** In ms. A control plane without quorum can be overloaded. For the disk usage, Talos looks at every file. */
+/** A control plane without quorum can be overloaded, and Talos scans every file to report disk usage. */
 const limits = { part: 45_000, usage: 60_000 } as const;
 
 const etcdSpec = z.object({ image: z.string().min(1) });
@@ -70,7 +70,7 @@ export function openRestoreReader(
   signal: AbortSignal,
 ): RestoreReader {
   const savedIn = path.join(found.stateFolder, 'snapshots');
-  /** These do not change until the machine restarts. */
+  /** These details do not change until the machine restarts. */
   const ofBoot = new Map<string, Pick<PlaneDetails, 'isInit' | 'volumes' | 'etcdImage'>>();
 
   async function read<K extends PartName>({ address }: NodeRecord, part: K, ...words: readonly string[]) {
@@ -117,7 +117,7 @@ export function openRestoreReader(
     ]);
     const hasImage = service?.state === 'Preparing' ? await readHasImage(node, fixed.etcdImage) : null;
     const log = service && isCrashing(service) ? await read(node, 'etcdLog') : null;
-    // A panic is followed by its stack.
+    // A panic is followed by its stack trace, so the last line is only a fallback.
     const crashLine = log?.findLast((line) => /^panic: |"level":"(fatal|panic)"/.test(line)) ?? log?.at(-1) ?? null;
     return [node.address, { ...fixed, hasImage, crashLine, configuration }];
   }

@@ -30,15 +30,14 @@ import type { RestoreReader } from './restore-reader.ts';
 import { type OpenedSnapshot, openSnapshot, openSnapshots, savingBefore } from './snapshots.ts';
 import type { RecoveryWork } from './work.ts';
 
-/* Carries out the steps that `nextRestore` chooses. Each returns the new memory, or null if the restore cannot continue. */
+/* Runs the steps that `nextRestore` chooses. Each returns the updated memory, or null to stop the restore. */
 
-/** What a step works with. */
 export interface RestoreTools {
   readonly sight: RestoreSight;
   readonly work: RecoveryWork;
   readonly reader: RestoreReader;
   readonly memory: RestoreMemory;
-  /** The snapshot that the user named. */
+  /** This is the snapshot that the user named. */
   readonly snapshot: OpenedSnapshot;
   readonly signal: AbortSignal;
 }
@@ -46,7 +45,6 @@ export interface RestoreTools {
 type Of<Kind extends RestoreStep['kind']> = Extract<RestoreStep, { readonly kind: Kind }>;
 type Outcome = Promise<RestoreMemory | null>;
 
-/** Between two looks while it waits, in ms. */
 const lookMs = 3000;
 
 async function choose(tools: RestoreTools, question: Of<'choose'>): Outcome {
@@ -55,7 +53,7 @@ async function choose(tools: RestoreTools, question: Of<'choose'>): Outcome {
   return (await openSaved(tools, question.saved.file)) && withAnswer(memory, question, true);
 }
 
-/** A saved file gets the same checks as the named one. */
+/** An automatically saved snapshot gets the same checks as the one that the user named. */
 async function openSaved({ work, signal }: RestoreTools, file: string): Promise<OpenedSnapshot | null> {
   const opened = await openSnapshot(work.engine, work.found, { typed: file, ageIdentity: null }, signal);
   if (!('problem' in opened)) return opened;
@@ -99,7 +97,6 @@ async function save(tools: RestoreTools, { plane, canAsk }: Of<'save'>): Outcome
   return null;
 }
 
-/** Explains why a control plane did not wipe its disk. */
 async function sayNotWiped(tools: RestoreTools, { plane }: WipeStep, { nodes, orders }: RestoreSight): Promise<void> {
   if ((orders.wipes.get(plane.address) ?? 0) < tools.sight.now) return;
   const name = nodeName(plane);

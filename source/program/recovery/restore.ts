@@ -24,7 +24,7 @@ function resultKindOf(end: RestoreEnd): RecoveryResult['kind'] {
   return isWhole ? 'complete' : 'incomplete';
 }
 
-/** Null for a step that can come in any phase. */
+/** Returns null for a step that can occur in any phase. */
 function phaseOfStep(step: RestoreStep): RecoveryPhase | null {
   switch (step.kind) {
     case 'save':
@@ -55,7 +55,7 @@ function introduction({ nodes }: RestoreSight, { lost }: RestoreMemory, { place 
     : 'save what each control plane still has, wipe them all, then restore etcd on one of them. The others join it.';
   return [
     'etcd is not working: running pods continue, but Kubernetes can change nothing.',
-    // The screen has shown the plan on the page before.
+    // The screen has already shown the plan on the previous page.
     ...(place === 'screen' ? [] : [`The plan: ${plan} Nothing is changed before you type a name.`]),
     ...(given.length === 0 ? [] : [`Continuing without ${nodeNames(given)}, as you confirmed before.`]),
   ];
@@ -68,7 +68,7 @@ async function tidy({ engine, found, guide }: RecoveryWork, { file }: OpenedSnap
   if (removed > 0) await guide.tell('info', `Deleted ${counted(removed, 'snapshot')} of earlier restores.`);
 }
 
-/** Decrypts and verifies the snapshot. @returns null if etcd cannot be restored from it */
+/** Decrypts and verifies the snapshot. Returns null if etcd cannot be restored from it. */
 export async function checkSnapshot(
   { engine, found, guide }: RecoveryWork,
   named: NamedSnapshot,
@@ -89,7 +89,7 @@ export async function checkSnapshot(
   return opened;
 }
 
-/** Does one confirmed step after the other, until etcd is restored. */
+/** Runs one confirmed step at a time until etcd is restored. */
 export async function restoreFrom(
   work: RecoveryWork,
   snapshot: OpenedSnapshot,
@@ -100,7 +100,7 @@ export async function restoreFrom(
 
   async function look(): Promise<RestoreSight> {
     const seen = await reader.look();
-    // The user has left: nothing more may be done or said.
+    // Once the user has left, this never resolves, so nothing more is done or printed.
     return signal.aborted ? new Promise<never>(() => {}) : seen;
   }
 
@@ -114,7 +114,7 @@ export async function restoreFrom(
     const next = await doRestoreStep({ work, reader, sight, memory, snapshot, signal }, step);
     if (next === null) return stoppedWith(work.left);
     memory = next;
-    // One question follows the other at once, because what is typed between them is dropped.
+    // Consecutive questions are asked without a new reading, because input typed between them is dropped.
     if (!isQuestion(step) || !isQuestion(nextRestore(sight, memory))) {
       if (step.kind !== 'wait') guide.doing('checking the control planes');
       sight = await look();

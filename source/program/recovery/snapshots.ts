@@ -28,16 +28,16 @@ import { sanitizeLine } from '../../text/sanitize.ts';
 import type { Engine } from '../engine.ts';
 import type { ClusterSetup } from '../find.ts';
 
-/** What a scheduled job wants beyond a snapshot in a file. */
+/** These options are mainly for scheduled jobs. */
 export interface BackupWishes {
-  /** How many snapshots of this cluster stay in the folder; null: all. */
+  /** This many snapshots of the cluster are retained in the folder. If it is null, all are. */
   readonly keep: number | null;
-  /** Who can decrypt it; none: it is not encrypted. */
+  /** These age recipients can decrypt the snapshot. If there are none, it is not encrypted. */
   readonly recipients: readonly string[];
   readonly before?: SnapshotOccasion;
 }
 
-/** Where and how a snapshot is saved before a change. A restore needs all of its own until it has finished. */
+/** Returns the path and options for a snapshot before a change. A restore needs all of its own until it ends. */
 export const savingBefore = (
   before: SnapshotOccasion,
   { stateFolder }: Pick<ClusterSetup, 'stateFolder'>,
@@ -46,17 +46,17 @@ export const savingBefore = (
   { keep: before === 'replace' ? 3 : null, recipients: [], before },
 ];
 
-/** Snapshots of etcd, into files or folders that the user names. */
+/** Saves etcd snapshots to files or folders that the user names. */
 export interface Snapshots {
-  /** In the folder where those of the upgrades are. */
+  /** Suggests a path in the folder that also holds the snapshots taken for upgrades. */
   suggestedPath(): string;
-  /** The newest one of this cluster that was saved from this account; null if none is known. */
+  /** Returns the cluster's newest snapshot saved from this user account, or null if none is known. */
   newest(): Promise<NewestBackup | null>;
-  /** @param typed - a path as a user writes it; in a folder, the snapshot gets a name with date and revision */
+  /** @param typed - the path as the user typed it; in a folder, the file is named by date and revision */
   take(address: string, typed: string, wishes?: BackupWishes): Promise<TakenBackup | NotTaken>;
 }
 
-/** Null if there is nothing of this name, or it cannot be looked at: writing then says why. */
+/** Returns null if the path is missing or inaccessible. The later write then reports the reason. */
 function isDirectory(file: string): boolean | null {
   try {
     return statSync(file).isDirectory();
@@ -65,14 +65,14 @@ function isDirectory(file: string): boolean | null {
   }
 }
 
-/** Whether the snapshot goes into a folder; `refused` if that is wanted, and a file has this name. */
+/** Decides between a file and a folder. Returns `refused` if a folder is required but the path is a file. */
 function targetOf(file: string, typed: string, { keep }: BackupWishes): BackupJob['target'] | NotTaken {
   const isFolder = isDirectory(file);
   if (isFolder || (isFolder === null && (keep !== null || typed.endsWith('/')))) return { folder: file };
   return keep === null ? { file } : { problem: `--keep needs a directory, and ${file} is a file`, isRefused: true };
 }
 
-/** The cluster, as the names of its snapshots identify it. */
+/** Returns the identity of the cluster as it appears in snapshot file names. */
 export function clusterIn(store: Engine['store']): SnapshotOwner {
   const { clusterName, context, clusterKey } = store.getState();
   const ofContext = withoutRole(context);
@@ -83,7 +83,7 @@ export function clusterIn(store: Engine['store']): SnapshotOwner {
   };
 }
 
-/** If the role may not read the cluster's name, or the answer is late, the files keep the name that they have had. */
+/** If the cluster's name is not readable with this role or has not arrived yet, the existing files' name is reused. */
 async function clusterAt(target: BackupJob['target'], store: Engine['store']): Promise<SnapshotOwner> {
   const owner = clusterIn(store);
   if ('file' in target || lastValue(store.getState().clusterName) !== null) return owner;
@@ -97,7 +97,7 @@ const databaseBytes = ({ nodes }: ClusterState, address: string): number | null 
   return (status && lastValue(status)?.dbBytes) ?? null;
 };
 
-/** One that is not done when the program ends is canceled, and nothing is left of it. */
+/** A snapshot that is unfinished when the program exits is cancelled and leaves no file behind. */
 export function openSnapshots({ store, feed, client, beforeStop }: Engine, { stateFolder }: ClusterSetup): Snapshots {
   const ending = new AbortController();
   const underWay = new Set<Promise<unknown>>();
@@ -110,7 +110,7 @@ export function openSnapshots({ store, feed, client, beforeStop }: Engine, { sta
 
   const cluster = (): SnapshotOwner => clusterIn(store);
 
-  /** A home that cannot be written is no error: the snapshot is there. */
+  /** An unwritable home directory is not an error, because the snapshot itself was saved. */
   function note({ snapshot }: TakenBackup): void {
     try {
       noteNewest({ privateFolder: folder, cluster: cluster() }, { path: snapshot.path, at: Date.now() });
@@ -128,7 +128,7 @@ export function openSnapshots({ store, feed, client, beforeStop }: Engine, { sta
       if ('problem' in target) return target;
       const { signal } = ending;
       const { recipients, keep, before } = wishes;
-      // The library is large, and few need it.
+      // This is imported lazily, because the library is large and rarely needed.
       const age = recipients.length === 0 ? null : await import('../../state/recovery/encrypt.ts');
       const wrong = age && recipients.map(age.recipientProblem).find((problem) => problem !== null);
       if (wrong) return { problem: wrong, isRefused: true };
@@ -143,7 +143,7 @@ export function openSnapshots({ store, feed, client, beforeStop }: Engine, { sta
         expectedBytes: databaseBytes(store.getState(), address),
         now: Date.now(),
         signal,
-        // Not awaited, because a full disk here must not block the cluster.
+        // This uses `askAll`, so that a local failure such as a full disk is not reported as a cluster problem.
         take: (file, limits) =>
           feed.askAll([address], (_, { endpoint }) => client.takeSnapshot(address, file, { endpoint, ...limits }), {
             signal,
@@ -158,10 +158,8 @@ export function openSnapshots({ store, feed, client, beforeStop }: Engine, { sta
 }
 
 /**
- * Deletes what earlier restores have saved, after a restore has finished.
- *
- * @param restored - the file that the user named, which stays
- * @returns how many were deleted
+ * After a restore, deletes the snapshots that earlier restores saved, and returns how many were deleted.
+ * @param restored - the file that the user named, which is never deleted
  */
 export async function removeEarlierSaves(
   { store }: Pick<Engine, 'store'>,
@@ -176,22 +174,22 @@ export async function removeEarlierSaves(
 }
 
 export interface OpenedSnapshot extends SnapshotToRestore {
-  /** Null if it is unknown. */
+  /** This is null if the revision is unknown. */
   readonly revision: number | null;
-  /** Why it was chosen among others; null if the user has named it. */
+  /** Explains why this snapshot was chosen from a folder. It is null if the user named the file. */
   readonly why: string | null;
-  /** The encrypted file that `file` was decrypted from, until the program ends; null if it was not. */
+  /** This is the encrypted original if `file` is a temporary decrypted copy, and otherwise null. */
   readonly encrypted: string | null;
-  /** The names of its nodes; none if they are unknown. */
+  /** Lists the names of the nodes in the snapshot. It is empty if they are unknown. */
   readonly nodes: readonly string[];
 }
 
-/** A snapshot as users name it. `typed`: a file, or a directory with snapshots of this cluster. */
+/** `typed` is the path that the user gave: a file, or a directory with snapshots of this cluster. */
 export interface NamedSnapshot {
   readonly typed: string;
-  /** The file with the age key; null without one. */
+  /** This is the path of the age key file, or null if none was given. */
   readonly ageIdentity: string | null;
-  /** How to name the key file, if not with the option of the command. */
+  /** Tells the user how to supply the key file, if not through the command-line option. */
   readonly keyHint?: string;
 }
 
@@ -200,7 +198,7 @@ const fullPath = (typed: string): string => {
   return path.resolve(expandPath(typed, workingDirectory, homeDirectory));
 };
 
-/** Deletes the decrypted copies of programs that were killed. A copy names its process, because a running restore still needs it. */
+/** Deletes copies left by killed processes. Each name holds a PID, so that a running restore keeps its copy. */
 async function removeLeftOver(folder: string): Promise<void> {
   for (const name of (await readdir(folder)).filter((one) => one.endsWith('.decrypted'))) {
     const pid = /\.(\d+)-[0-9a-f]+\.decrypted$/.exec(name)?.[1];
@@ -209,7 +207,7 @@ async function removeLeftOver(folder: string): Promise<void> {
   }
 }
 
-/** @returns the decrypted file, which is deleted when the program ends; or why there is none */
+/** Returns the decrypted file, which is deleted when the program exits, or the reason for the failure. */
 async function decrypted(
   file: string,
   ageIdentity: string,
@@ -228,7 +226,10 @@ async function decrypted(
   return problem === null ? { file: to } : { problem };
 }
 
-/** How to decrypt a snapshot by hand, into the working directory. age would overwrite a file of the same name. */
+/**
+ * Builds a manual command that decrypts into the working directory. The output gets a different name, because age would
+ * overwrite a file of the same name.
+ */
 export function decryptionOf(encrypted: string, keyFile: string): { readonly file: string; readonly command: string } {
   const name = path.basename(encrypted);
   const file = name.endsWith('.age') ? path.basename(name, '.age') : `decrypted-${name}`;
@@ -236,9 +237,8 @@ export function decryptionOf(encrypted: string, keyFile: string): { readonly fil
 }
 
 /**
- * A snapshot as talosctl can read it, verified. An encrypted one is decrypted into the private state directory until the program ends.
- *
- * @returns `problem`: why etcd cannot be restored from it
+ * Verifies a snapshot for talosctl. An encrypted one is decrypted into the private state directory until the program
+ * exits. Returns `problem` if etcd cannot be restored from it.
  */
 export async function openSnapshot(
   engine: Pick<Engine, 'store' | 'beforeStop'>,
@@ -277,7 +277,6 @@ export async function openSnapshot(
   }
 }
 
-/** The sentences shown after a snapshot. */
 export function snapshotSentences({ snapshot, info, decrypted, deleted }: TakenBackup): readonly string[] {
   const { path: file, bytes, sha256 } = snapshot;
   const verified = `Verified: ${(decrypted ?? snapshot).bytes} bytes, and the etcd checksum at its end is correct.`;

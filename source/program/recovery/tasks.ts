@@ -32,7 +32,7 @@ async function doBackup(wanted: BackupWanted, { engine, found, guide }: TaskTool
   return backupResult(saved, source ? nodeName(source) : saved.node);
 }
 
-/** A view of only some nodes would hide control planes, so the whole cluster is then read beside it. */
+/** A view limited to some nodes would hide control planes, so a second engine then reads the whole cluster. */
 function wholeEngine({ engine, found }: TaskTools): Engine {
   if (found.settings.nodesFrom !== 'configuration') return engine;
   const own = startEngine({ ...withAllNodes(found), keepUp: true });
@@ -40,11 +40,11 @@ function wholeEngine({ engine, found }: TaskTools): Engine {
   return own;
 }
 
-/** The page of a session has no key that opens a log. */
+/** The recovery page has no key that opens a log. */
 const logHint = (_service: string, node: string): string =>
   `for its log, select ${node} in the node list and press ${userKey('logs', 'L')}`;
 
-/** Runs the steps of the commands for a request of the screen. */
+/** Handles a request from the screen with the same steps that the commands use. */
 export async function doRecovery(request: RecoveryRequest, tools: TaskTools): Promise<RecoveryResult> {
   if (request.task === 'backup') return doBackup(request, tools);
   const { found, guide, whyBusy, signal } = tools;

@@ -9,24 +9,24 @@ import type { ClusterSetup } from '../find.ts';
 import { findClusterId } from '../run/unfinished-run.ts';
 import { readDeadlineMs } from '../whole-cluster.ts';
 
-/** What a restore or a replacement works with, as a command and on the screen. */
+/** A restore or replacement uses this context both as a command and on the screen. */
 export interface RecoveryWork {
   readonly engine: Engine;
   readonly found: ClusterSetup;
   readonly guide: RecoveryGuide;
   readonly actions: ActionsSource;
-  /** What a run of talos-tui may still do to the nodes. */
+  /** These warn of what an unfinished talos-tui run may still do to the nodes. */
   readonly warnings: readonly string[];
-  /** What stays if it ends here, and how to continue. */
+  /** This message says what remains if the recovery stops early, and how to continue. */
   readonly left: string;
 }
 
 export const stoppedWith = (...lines: readonly string[]): RecoveryResult => ({ kind: 'stopped', lines });
 
-/** A restore needs no more than this to start: without quorum, neither etcd nor Kubernetes answers. */
+/** A restore waits only for the cluster name, because neither etcd nor Kubernetes responds without quorum. */
 export const isNamed = (state: ClusterState): boolean => isSettled(state) || state.clusterName.status === 'ok';
 
-/** Waits until enough of the cluster is known. @returns the warnings for every change */
+/** Waits until enough of the cluster is known, and returns the warnings to show with every change. */
 export async function readForRecovery(
   engine: Engine,
   found: ClusterSetup,

@@ -5,11 +5,10 @@ import { tunnelThrough } from '../../kubernetes/tunnel.ts';
 import type { Download } from '../../state/releases/read-lists.ts';
 import { AppError } from '../../text/errors.ts';
 
-/** The longest list has some hundred entries. */
+/** The longest list has a few hundred entries. */
 const mostBytes = 1_000_000;
 const redirectCodes = [301, 302, 303, 307, 308];
 
-/** Why an answer cannot be used. */
 class Unusable extends Error {}
 
 /** @throws AppError if HTTPS_PROXY is not valid */
@@ -53,14 +52,14 @@ async function textOf(response: http.IncomingMessage): Promise<string> {
   return Buffer.concat(pieces).toString();
 }
 
-/** Another server is only asked over HTTPS. */
+/** A redirect to another server is followed only over HTTPS. */
 function redirected(from: URL, location: string): URL {
   const to = URL.parse(location, from.href);
   if (to && (to.protocol === 'https:' || (to.protocol === 'http:' && to.origin === from.origin))) return to;
   throw new Unusable('it redirects to an address that is not HTTPS');
 }
 
-/** Never quotes the server, so the result needs no sanitising. */
+/** The result never quotes the server, so it needs no sanitising. */
 function whyNot(error: unknown): string {
   if (error instanceof Unusable || error instanceof AppError) return error.message;
   const { code } = error as { readonly code?: unknown };
@@ -68,9 +67,8 @@ function whyNot(error: unknown): string {
 }
 
 /**
- * Gets small public files and posts schematics, through the proxy that kubectl would use.
- *
- * @param timeLimitMs - for one file, with its redirects
+ * Downloads small public files and posts schematics, through the proxy that kubectl would use.
+ * @param timeoutMs - applies to each file, including its redirects
  */
 export function downloader(environment: NodeJS.ProcessEnv, timeLimitMs = 10_000): Download {
   async function follow(url: URL, redirects: number, signal: AbortSignal, body?: string): Promise<string> {

@@ -7,15 +7,15 @@ import type { ClusterSetup } from '../find.ts';
 
 type Setup = Pick<ClusterSetup, 'settings' | 'stateFolder' | 'faults'>;
 
-/** The known releases. `getState` returns another object after each change. */
+/** Holds the known releases. `getState` returns a new object after each change. */
 interface OpenReleases extends Pick<ReleaseSource, 'getState' | 'subscribe'> {
-  /** One object whose fields are always current. */
+  /** This object keeps its identity, and its fields are always current. */
   readonly table: ReleaseTable;
-  /** null in the practice cluster, which asks nobody. */
+  /** This is null for a practice cluster, which makes no network requests. */
   readonly list: ReleaseList | null;
 }
 
-/** Someone with their own factory may not want requests to the internet, so they name the address themselves. */
+/** Users with their own Image Factory may not want internet requests, so they must set this URL themselves. */
 function kubernetesAddress({ imageFactory, kubernetesReleases }: Setup['settings']['upgrade']): string | null {
   const isPublic = URL.parse(imageFactory)?.host === publicFactory;
   return kubernetesReleases ?? (isPublic ? 'https://dl.k8s.io/release' : null);
@@ -30,7 +30,7 @@ function create({ settings: { upgrade }, stateFolder, faults }: Setup): OpenRele
     kubernetes: kubernetesAddress(upgrade),
     isAllowed: upgrade.updateReleases,
     file: path.join(stateFolder, 'releases.json'),
-    // Most starts ask nobody, and need no HTTP client.
+    // This is imported lazily, because most starts make no request and need no HTTP client.
     download: async (...request) => (await import('./download.ts')).downloader(process.env)(...request),
     now: Date.now,
   });
@@ -56,7 +56,7 @@ function create({ settings: { upgrade }, stateFolder, faults }: Setup): OpenRele
 
 const opened = new WeakMap<Setup, OpenReleases>();
 
-/** What the program knows, config.json adds, and was listed last. It sends nothing. All users of a setup share the result. */
+/** Merges the built-in, configured and last downloaded releases, once per setup. It makes no request. */
 export function openReleases(found: Setup): OpenReleases {
   const releases = opened.get(found) ?? create(found);
   opened.set(found, releases);
@@ -65,7 +65,7 @@ export function openReleases(found: Setup): OpenReleases {
 
 const checkEveryMs = 15 * 60_000;
 
-/** Refreshes the lists whenever that is allowed and due. A failure only shows in their date. @returns stops it */
+/** Refreshes the lists when allowed and due; a failure shows only in their date. Returns a stop function. */
 export function keepUpReleases(found: Setup): () => void {
   const refresh = (): void => void openReleases(found).list?.refresh();
   const timers = [setTimeout(refresh, 0).unref(), setInterval(refresh, checkEveryMs).unref()];

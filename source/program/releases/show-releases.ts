@@ -3,7 +3,7 @@ import type { ClusterSetup } from '../find.ts';
 import { readMuted } from '../muted.ts';
 import { openReleases } from './releases.ts';
 
-/** Keeps the known releases and what is muted in the store. It sends nothing. @returns stops it */
+/** Also loads the muted findings into the store. It makes no request, and returns a stop function. */
 export function showReleases(store: ClusterStore, found: ClusterSetup): () => void {
   const { getState, subscribe } = openReleases(found);
   update(store, (state) => ({ ...state, muted: readMuted(found, state) }));

@@ -27,11 +27,11 @@ export interface OpenRunOptions {
   readonly settings: Settings;
   readonly way: Transport;
   readonly releases: ReleaseTable;
-  /** Private to this program, and to this cluster where it is a practice. */
+  /** This folder is private to the program. A practice cluster has its own. */
   readonly stateFolder: string;
-  /** talosctl on this machine. */
+  /** This is the talosctl on this machine. */
   readonly program: Program;
-  /** Where new configurations come from. */
+  /** New configurations are read from this folder. */
   readonly folder: FolderOpener;
   readonly findAgainst: Parameters<typeof openConfigurations>[2]['findAgainst'];
 }
@@ -39,11 +39,11 @@ export interface OpenRunOptions {
 export interface OpenRun {
   readonly run: RunSource;
   readonly power: PowerSource;
-  /** True while a run of ours waits or works: then what is read for a plan is read on. */
+  /** Returns true while our own run is waiting or working. The survey keeps being refreshed meanwhile. */
   readonly isUnderWay: () => boolean;
 }
 
-/** What the live view learns of the node at work has it looked at, at once. */
+/** Makes the runner check its current node at once when the live view sees that node change. */
 function nudgeOnNews({ store }: Engine, runner: RunDriver): () => void {
   return store.subscribe(({ nodes }, before) => {
     if (nodes === before.nodes) return;
@@ -62,7 +62,7 @@ const storageThrough =
   async (kubeconfig, limits) =>
     (await import('../../kubernetes/read-kubernetes.ts')).readStorage(kubeconfig, dialled(way, limits));
 
-/** What screens and commands may do with the run. @param begin - starts an upgrade */
+/** Exposes the run to screens and commands. @param begin - starts an upgrade */
 function sourceOf(engine: Engine, runner: RunDriver, begin: RunSource['begin']): RunSource {
   const { getState, subscribe, confirm, choose, pause, resume, collectSupport, dismiss, leftRunning } = runner;
   return {
@@ -96,7 +96,7 @@ const workloadsThrough =
       dialled(way, limits),
     );
 
-/** The run of an upgrade: its journal, its lock and its hands, put together. */
+/** Assembles the journal, the lock and the effect handlers of a run. */
 export function openRun(options: OpenRunOptions): OpenRun {
   const { engine, settings, way, releases, stateFolder } = options;
   const { store, surveyStore, survey, feed, client, audit } = engine;
@@ -117,7 +117,7 @@ export function openRun(options: OpenRunOptions): OpenRun {
     snapshotsFolder: path.join(stateFolder, 'snapshots'),
     supportFolder: path.join(stateFolder, 'support'),
     talosconfig: talosconfig.path,
-    // TLS and HTTP are not needed before a cordon is.
+    // This is imported lazily, because TLS and HTTP are not needed before the first cordon.
     setCordon: async (kubeconfig, name, isCordoned, limits) =>
       (await import('../../kubernetes/change-nodes.ts')).cordonNode(kubeconfig, name, isCordoned, dialled(way, limits)),
     evictPods: async (kubeconfig, name, limits, ...rest) =>

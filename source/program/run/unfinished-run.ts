@@ -4,7 +4,7 @@ import type { RunDriver } from '../../state/run/runner.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import type { Engine } from '../engine.ts';
 
-/** Asks one responding node after another for the cluster ID: one that refuses says nothing about the others. */
+/** Tries each responding node in turn, because one node may refuse while the others do not. */
 export async function askClusterId({
   store,
   surveyStore,
@@ -24,10 +24,9 @@ export async function askClusterId({
   }
 }
 
-/** Between two tries to read the cluster ID, in ms. */
 const againMs = 3000;
 
-/** Looks for a run that is not finished, as soon as the cluster has told who it is. */
+/** Returns a function that looks for an unfinished run, once, as soon as the cluster ID is known. */
 export function openOnce(
   engine: Pick<Engine, 'store' | 'surveyStore' | 'survey' | 'feed' | 'client' | 'beforeStop'>,
   runner: Pick<RunDriver, 'open'>,
@@ -64,8 +63,8 @@ export function openOnce(
 }
 
 /**
- * Tells of an unfinished run before the wizard is open. Another cluster may have had the same name: where a run of that
- * name is found, this one is asked for its id, which is otherwise read for a plan only.
+ * Reports an unfinished run before the wizard opens. Another cluster may have had the same name, so a match triggers a
+ * read of the cluster ID, which is otherwise read only for a plan.
  */
 export function unfinishedRunOf(
   engine: Pick<Engine, 'store' | 'surveyStore' | 'feed' | 'client'>,
@@ -90,7 +89,7 @@ export function unfinishedRunOf(
   };
 }
 
-/** The cluster ID, by which runs and their cordons are found again; null if no node tells it. */
+/** Runs and their cordons are looked up by this ID. Returns null if no node reports it. */
 export async function findClusterId({
   store,
   feed,

@@ -14,15 +14,13 @@ import type { SupportPlan, SupportSource, SupportWanted } from '../../ui/core/da
 import type { Engine } from '../engine.ts';
 import type { ClusterSetup } from '../find.ts';
 
-/** Support bundles of this cluster. */
 export function supportFiles({ client, feed, survey, beforeStop }: Engine): SupportFiles {
   const files = createSupportFiles({ client, channel: feed, survey });
-  // The half file is taken away before the program ends.
+  // A partly written bundle is deleted before the program exits.
   beforeStop(files.close);
   return files;
 }
 
-/** Support bundles, for the screen. */
 export function openSupport(engine: Engine, { settings, stateFolder }: ClusterSetup): SupportSource {
   const { workingDirectory, homeDirectory } = userPlaces();
   const files = supportFiles(engine);

@@ -12,7 +12,7 @@ import { dialled } from '../way.ts';
 const timeoutMs = 10_000;
 const everyMs = 20_000;
 
-/** Reads what Kubernetes knows of pods into `podReports` of the store. */
+/** Reads pod data from Kubernetes into the store's `podReports`. */
 export function openPodReports(
   { store, survey }: Pick<Engine, 'store' | 'survey'>,
   { way }: Pick<ClusterSetup, 'way'>,
@@ -27,7 +27,7 @@ export function openPodReports(
     return kubeconfig.value;
   }
 
-  /** @returns the kubeconfig for the next reading; null after a failure */
+  /** Returns the kubeconfig for reuse in the next reading, or null after a failure. */
   async function read(address: string | null, signal: AbortSignal, known: string | null = null) {
     const node = store.getState().nodes.byId[address ?? ''];
     try {
@@ -58,9 +58,9 @@ export function openPodReports(
   }
 
   return {
-    /** Reads the pods of one node, or of all, once. */
+    /** Reads the pods once, for one node or for all nodes if the address is null. */
     read,
-    /** Keeps reading the pods of this node; null: of none. */
+    /** Polls the pods of this node. Passing null stops the polling. */
     want(address: string | null): void {
       if (address === (watched?.address ?? null)) return;
       watched?.ending.abort();

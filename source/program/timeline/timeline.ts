@@ -6,7 +6,7 @@ import type { Engine } from '../engine.ts';
 import type { ClusterSetup } from '../find.ts';
 import { readHistory } from '../history.ts';
 
-/** The timeline of the engine's cluster; it ends with the engine. */
+/** The recorder stops when the engine does. */
 export function openTimeline({ store: cluster, client, feed, beforeStop }: Engine, found: ClusterSetup): Recorder {
   const recorder = createRecorder({
     cluster,
@@ -22,6 +22,6 @@ export function openTimeline({ store: cluster, client, feed, beforeStop }: Engin
   return recorder;
 }
 
-/** For a command, once the cluster has been read. It does not count as having looked. */
+/** Commands call this after the cluster has been read. It does not mark the timeline as viewed. */
 export const readTimeline = (engine: Engine, found: ClusterSetup, signal: AbortSignal): Promise<Timeline> =>
   openTimeline(engine, found).read(signal);

@@ -22,10 +22,9 @@ import { dialled } from '../way.ts';
 
 type Minors = readonly [from: string, to: string];
 
-/** For metrics of some MB, in ms. */
+/** The API server's metrics can be several MB. */
 const kubernetesMs = 30_000;
 
-/** What is still used in the cluster. */
 async function inCluster(
   { survey, store }: Engine,
   { way }: ClusterSetup,
@@ -51,7 +50,7 @@ async function inCluster(
   }
 }
 
-/** Why not all of the folder can be checked; null if it can. */
+/** Explains why the folder cannot be checked completely, or returns null if it can. */
 function whyUnread(folder: Exclude<FolderReading, { readonly kind: 'none' }>): string | null {
   if (folder.kind === 'failed') return folder.error.message;
   if (folder.kind === 'untrusted') return 'its program is not allowed yet';
@@ -62,7 +61,7 @@ function whyUnread(folder: Exclude<FolderReading, { readonly kind: 'none' }>): s
   return mistake ? `${mistake.file}: ${mistake.reason}` : null;
 }
 
-/** What the user's folder would bring back with its next apply. */
+/** Warns of removed settings that the next apply of the user's folder would bring back. */
 export function inFolder(folder: FolderReading, minors: Minors): readonly Finding[] {
   if (folder.kind === 'none') return [];
   const why = whyUnread(folder);
@@ -87,7 +86,7 @@ function removedIn(folder: Extract<FolderReading, { readonly kind: 'read' }>, mi
   });
 }
 
-/** Whether every API server is well: only one may restart at a time. */
+/** Checks that every API server is healthy, because only one may restart at a time. */
 async function ofControlPlanes(
   { store: cluster, feed, client, survey }: Engine,
   { way }: ClusterSetup,
@@ -110,7 +109,7 @@ async function ofControlPlanes(
   return { upgradeFindings, repairs: down.flatMap(({ address }) => address ?? []) };
 }
 
-/** What speaks against an upgrade beyond the single nodes: in the whole cluster, and in the user's folder. */
+/** Finds the blockers and warnings that concern the whole cluster or the user's folder, not a single node. */
 export async function findAgainstUpgrade(
   engine: Engine,
   found: ClusterSetup,
@@ -123,7 +122,7 @@ export async function findAgainstUpgrade(
   const [from = to] = running.sort(compareMinors);
   const pods = ofControlPlanes(engine, found, upgrade.to, signal);
   if (compareMinors(from, to) >= 0) return pods;
-  // Nobody waits for the folder: its program must not ask for a password now.
+  // The folder is read in the background, so its program must not prompt for a password now.
   const folder = folderOpener(found, false)().then((one) => one.read(runningCluster(state, engine), signal));
   const [{ upgradeFindings, repairs }, ...others] = await Promise.all([
     pods,

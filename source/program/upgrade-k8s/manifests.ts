@@ -39,13 +39,13 @@ interface ManifestsJob {
 
 interface Standing {
   readonly input: ManifestsInput;
-  /** As {@link manifestsCommand} has it, or why it may not run. */
+  /** This is the result of {@link manifestsCommand}: the command, or the reason that it may not run. */
   readonly command: ReturnType<typeof manifestsCommand>;
-  /** Where the command goes; null if no endpoint leads there. */
+  /** Holds the node and endpoint for the command. It is null if no endpoint reaches the node. */
   readonly target: PlannedCommand | null;
 }
 
-/** What the control planes have, and those that could not be read. */
+/** Reads the configuration of each control plane, and lists those that could not be read. */
 async function readControlPlanes(engine: Engine) {
   const { store, feed, client } = engine;
   const { signal } = new AbortController();
@@ -76,14 +76,14 @@ async function readControlPlanes(engine: Engine) {
   return { read, unread, older, teller: records[0] };
 }
 
-/** Whether the last update of the manifests from here failed, or was interrupted. */
+/** Only updates made from this machine are known. An interrupted update counts as failed. */
 function hasFailed(found: ClusterSetup, state: ClusterState): boolean {
   const changes = placeChanges(readHistory(found, state), selectNodes(state.nodes));
   const last = changes.findLast(({ kind }) => kind === 'manifests');
   return last !== undefined && last.end !== 'succeeded';
 }
 
-/** By what the control planes have now; null while their parts have different versions: an upgrade is not finished. */
+/** Returns null while the control plane components differ in version, since an upgrade is then unfinished. */
 async function readStanding({ engine, found, upgrade }: ManifestsJob): Promise<Standing | null> {
   const { store, surveyStore, feed, client } = engine;
   const { read, unread, older, teller } = await readControlPlanes(engine);
@@ -117,7 +117,7 @@ async function readStanding({ engine, found, upgrade }: ManifestsJob): Promise<S
     : { input: { ...manifests, shown: shownAt(aim.command) }, command, target: aim.command };
 }
 
-/** Runs talosctl, unless the cluster has changed since `offered` was made: a configuration may have been staged, for example. */
+/** The runner refuses if the cluster has changed since `offered` was built, e.g. by a staged configuration. */
 function checkedRunner(job: ManifestsJob, offered: readonly string[]) {
   const { engine, guide } = job;
   return async (words: readonly string[], timeoutMs: number): Promise<string | null> => {
@@ -141,9 +141,8 @@ function checkedRunner(job: ManifestsJob, offered: readonly string[]) {
 }
 
 /**
- * What is left to do for the manifests, once all nodes have the new version: it is offered where it is safe.
- *
- * @param after - of an upgrade of Talos only what that has brought is news
+ * Once all nodes have the new version, offers to update the manifests if that is safe.
+ * @param after - after a Talos upgrade, the offer is made only if that upgrade brought newer manifests
  */
 export async function offerManifests(job: ManifestsJob, after: 'Kubernetes' | 'Talos'): Promise<ManifestsEnd> {
   const { engine, found, guide } = job;

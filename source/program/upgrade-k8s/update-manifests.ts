@@ -9,10 +9,10 @@ type Command = readonly string[];
 export interface ManifestsUpdate {
   readonly guide: ManifestsGuide;
   readonly clusterName: string;
-  /** The talosctl command that updates the manifests and deletes nothing. */
+  /** This talosctl command updates the manifests without deleting anything. */
   readonly command: Command;
   readonly shown: (command: Command) => string;
-  /** @returns what talosctl printed; null if it was not run or failed, which has been said */
+  /** Returns talosctl's output, or null if it failed or was not run. The user has then been told why. */
   readonly run: (command: Command, timeoutMs: number) => Promise<string | null>;
 }
 
@@ -30,7 +30,7 @@ function previewLines(changes: ManifestChanges | null): readonly string[] {
   return lines.length === 0 ? ['No other manifest changes.'] : lines;
 }
 
-/** Deleting is offered only from a list that was understood completely. */
+/** Deletion is offered only if every line of the list could be parsed. */
 const deletable = (changes: ManifestChanges | null): readonly string[] =>
   changes === null || changes.unknown.length > 0 ? [] : changes.deleted;
 
@@ -58,9 +58,8 @@ function resultLines(done: ManifestChanges | null, kept: readonly string[]): rea
 }
 
 /**
- * Shows what talosctl would change, and updates the manifests after a typed confirmation. Deletions need a confirmation of their own.
- *
- * @returns whether they were updated
+ * Previews the changes and updates the manifests after a typed confirmation. Deletions are confirmed separately.
+ * Returns whether the manifests were updated.
  */
 export async function updateManifests(update: ManifestsUpdate): Promise<boolean> {
   const { guide, clusterName, command, shown, run } = update;
@@ -70,7 +69,7 @@ export async function updateManifests(update: ManifestsUpdate): Promise<boolean>
   if (printed === null) return false;
   const changes = readManifestChanges(printed);
   await guide.say([
-    // Talos makes its manifest from the configuration, which a dry run leaves as it is.
+    // Talos generates the kube-proxy manifest from the configuration, which a dry run leaves unchanged.
     'kube-proxy gets the new version if it is used; a dry run does not show that.',
     ...previewLines(changes),
   ]);
@@ -87,7 +86,7 @@ export async function updateManifests(update: ManifestsUpdate): Promise<boolean>
   });
   if (!isAgreed) return false;
   await guide.doing('updating them, which can take a few minutes');
-  // talosctl takes no list of what to delete, and the configuration may have changed while the user was reading.
+  // talosctl accepts no list of objects to delete, and the configuration may have changed since the preview.
   if (isPruning) {
     const again = await preview();
     if (again === null) return false;

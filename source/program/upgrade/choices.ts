@@ -14,11 +14,7 @@ function unknown(name: string, nodes: readonly NodeRecord[]): AppError {
   return new AppError('configuration', message, meant === null ? null : `did you mean ${meant}?`);
 }
 
-/**
- * The address of the node that is meant by a host name or an address.
- *
- * @throws AppError `configuration` for a name that no node has, and for one that several have.
- */
+/** Accepts a host name or an address. @throws AppError `configuration` if no node or several nodes match */
 export function addressOf(name: string, nodes: readonly NodeRecord[]): string {
   const called = nodes.filter((node) => isCalled(node, name));
   const node = onlyNode(name, called);
@@ -26,21 +22,20 @@ export function addressOf(name: string, nodes: readonly NodeRecord[]): string {
   return node.address;
 }
 
-/** What was typed about nodes, by name or address. */
+/** Holds the command-line options that select nodes, by name or address. */
 export interface TypedNodes {
-  /** Those that are upgraded. None: all. */
+  /** Lists the nodes to upgrade. An empty list means all nodes. */
   readonly nodes: readonly string[];
   readonly leaveOut: readonly string[];
   readonly canary: string | null;
-  /** Null: as configured. */
+  /** If this is null, the configured order is used. */
   readonly order: Order | null;
 }
 
 /**
- * What the command line, else the configuration, has decided.
- *
- * @param nodes - all of the cluster: names are looked up among them.
- * @throws AppError `configuration` for a node that is not there, and where none is left to upgrade.
+ * The command line takes precedence over the configuration.
+ * @param nodes - all nodes of the cluster, among which names are looked up
+ * @throws AppError `configuration` for an unknown node, or if no node is left to upgrade
  */
 export function choicesFrom(
   target: UpgradeTarget,
@@ -73,12 +68,12 @@ export function choicesFrom(
   };
 }
 
-/** A black-holed node gets its two tries, and a fleet its time, on a busy machine, too. In ms. */
+/** This allows two attempts for a node that drops packets, and time for a large fleet on a busy machine. */
 export const settleDeadlineMs = 120_000;
 
 /**
- * The choices of the command line. Where it is about nodes, all must be known first: one that is found later would be
- * upgraded with the named ones.
+ * If nodes were named, this first waits until all nodes are known. A node discovered later would otherwise be upgraded
+ * along with the named ones.
  */
 export async function typedChoices(
   engine: Pick<Engine, 'store' | 'kubernetesNodes'>,

@@ -6,13 +6,13 @@ import { type ReleaseTable, typedVersion } from '../../domain/releases.ts';
 import { AppError } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 
-/** What was typed (`--to`, `--image`); null for what was not. */
+/** Holds `--to` and `--image`. Each is null if the flag was not given. */
 export interface TypedTarget {
   readonly to: string | null;
   readonly image: string | null;
 }
 
-/** A version as it is meant: "1.13.9" has its v, "1.13" is the latest known patch. */
+/** Adds the "v" to "1.13.9", and expands "1.13" to the latest known patch. */
 function versionFrom(text: string, source: string, releases: ReleaseTable): string {
   const meant = typedVersion(text, releases);
   const said = sanitizeLine(text);
@@ -25,7 +25,6 @@ function versionFrom(text: string, source: string, releases: ReleaseTable): stri
   throw new AppError('configuration', message, 'give a full version, e.g. v1.13.9');
 }
 
-/** The version in an image's tag; null if there is none. */
 function taggedVersion(image: string | null): string | null {
   const tag = image === null ? null : (parseImage(image)?.tag ?? null);
   return tag !== null && isVersion(tag) ? tag : null;
@@ -38,12 +37,9 @@ function checkImage(image: string): void {
 }
 
 /**
- * Where the cluster is to go: what was typed, else what is configured. Both null if neither says.
- *
- * An image of the configuration is for the version in its tag: when another version was typed it does not count, and
- * `note` says so.
- *
- * @throws AppError `configuration` for what is no version or no image, and for a minor without a known release.
+ * The command line takes precedence over the configuration. Version and image are null if neither sets them. A
+ * configured image is ignored if its tag differs from the typed version, and `note` says so.
+ * @throws AppError `configuration` for an invalid version or image, or a minor without a known release
  */
 export function readTarget(
   typed: TypedTarget,

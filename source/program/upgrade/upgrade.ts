@@ -21,21 +21,19 @@ const notTyped: WantedUpgrade = {
   order: null,
 };
 
-/** The wizard's sources, and those of what is run by the same engine. */
+/** Holds the sources for the upgrade wizard and for the other tasks that share its runner. */
 export interface OpenUpgrade {
   readonly upgrade: UpgradeSource;
   readonly power: PowerSource;
   readonly folder: FolderOpener;
-  /** What is to be said about the target beforehand. */
+  /** These warnings about the target are shown before the upgrade starts. */
   readonly warnings: readonly string[];
 }
 
 /**
- * Where the wizard has its plan from, and what is to be said about the target beforehand.
- *
- * @param typed - what the command `upgrade` was given; null for the live view, where `u` opens the wizard.
- * @param folder - where configurations come from; by default it asks for no password before the user wants it
- * @throws AppError `configuration` for a target that is none.
+ * @param typed - the arguments of the `upgrade` command, or null if the wizard is opened from the live view
+ * @param folder - supplies configurations; by default it asks for no password until the user needs it
+ * @throws AppError `configuration` for an invalid target
  */
 export function openUpgrade(
   engine: Engine,
@@ -69,7 +67,7 @@ export function openUpgrade(
     commandLine: typed && (() => typedChoices(engine, target, typed, configured)),
     start: survey.start,
     stop() {
-      // Its checks look at what is read for a plan.
+      // The checks of an active run still need the survey.
       if (!isUnderWay()) survey.stop();
     },
     refresh: survey.refresh,

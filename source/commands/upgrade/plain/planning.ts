@@ -15,7 +15,7 @@ import { textOf } from '../../../ui/text/lines.ts';
 import type { Dialogue } from '../../shared/dialogue.ts';
 import { option, type Question, type QuestionOption } from '../../shared/question.ts';
 
-/** What the pages of the plan ask with, and what they plan. */
+/** The dialogue and the data sources that the planning pages use. */
 export interface Planning {
   readonly dialogue: Dialogue;
   readonly upgrade: UpgradeSource;
@@ -23,11 +23,11 @@ export interface Planning {
     readonly getState: () => ClusterState;
     readonly subscribe: (listener: () => void) => () => void;
   };
-  /** Has the live view refreshed, which the checks judge by as well. */
+  /** Refreshes the live cluster data, which the checks also use. */
   readonly refresh: () => void;
 }
 
-/** A question with options alone. Their order must stay, because their numbers work too. @returns the index of what was chosen. */
+/** Returns the index of the chosen option. Keep the options in a fixed order, because numbers also select them. */
 export async function pick(
   { dialogue }: Planning,
   key: string,
@@ -41,7 +41,7 @@ export async function pick(
 
 const notConfigured = { to: null, installerImage: null };
 
-/** What was typed as a target; or what is wrong with it. */
+/** Parses a version or an installer image, or explains what is wrong with it. */
 function targetFrom(text: string, releases: ReleaseTable): UpgradeTarget | { readonly problem: string } {
   const typed = text.includes('/') ? { to: null, image: text } : { to: text, image: null };
   try {
@@ -54,7 +54,7 @@ function targetFrom(text: string, releases: ReleaseTable): UpgradeTarget | { rea
 
 const isNamed = ({ version, image }: UpgradeTarget): boolean => version !== null || image !== null;
 
-/** The target: from the command line or the configuration, else asked for. null: quit. */
+/** Asks for a target unless the command line or the configuration sets one. Returns null if the user quits. */
 export async function askForTarget(planning: Planning, choices: Choices): Promise<Choices | null> {
   const { dialogue, upgrade, cluster } = planning;
   if (isNamed(choices.target)) return choices;
@@ -99,7 +99,7 @@ function nodeLine({ name, address, role, from, to, part, place }: NodePlan, numb
 
 const upgraded = ({ nodes }: Plan): readonly NodePlan[] => nodes.filter(({ part }) => part === 'upgrade');
 
-/** The way, and the nodes in order with those that are left out. */
+/** Lists the upgrade path, then the nodes in order, including those that are not upgraded. */
 function planLines(plan: Plan): readonly string[] {
   const going = upgraded(plan);
   const steps = plan.path.steps.length > 1 ? pathLines(plan.path, Number.POSITIVE_INFINITY).map(textOf) : [];
@@ -123,7 +123,7 @@ async function pickNode(
   return nodes[await pick(planning, key, [text], options)] ?? null;
 }
 
-/** Excludes or includes a node. */
+/** Asks which node to exclude or include. */
 async function leaveOut(planning: Planning, plan: Plan, choices: Choices): Promise<Choices> {
   const nodes = plan.nodes.filter(({ part }) => part === 'upgrade' || part === 'left out');
   const node = await pickNode(planning, 'exclude', 'Which node do you want to exclude or include?', nodes, backOption);
@@ -171,7 +171,7 @@ async function chooseCanary(planning: Planning, plan: Plan, choices: Choices): P
 
 const options = ['continue', 'exclude', 'reorder', 'canary', 'quit'].map((label) => option(label));
 
-/** Asks for the order of the nodes until the user continues. null: quit. */
+/** Lets the user choose and order the nodes until they continue. Returns null if they quit. */
 export async function chooseNodes(planning: Planning, given: Choices): Promise<Choices | null> {
   let choices = given;
   for (;;) {

@@ -17,7 +17,7 @@ function findingLines(
   ];
 }
 
-/** A check in words: one that has passed is one line, the others say what was found and what to do. */
+/** A check that has passed takes one line. Other checks also list their findings and remedies. */
 function checkLines({ title, status, summary, findings }: Check, plan: Plan): readonly string[] {
   const isTold = findings.some(({ reason }) => reason === summary);
   return [
@@ -26,7 +26,7 @@ function checkLines({ title, status, summary, findings }: Check, plan: Plan): re
   ];
 }
 
-/** The checks whose result is new or has changed. */
+/** Formats the checks whose result is new or has changed. */
 function changedCheckLines(before: Plan | null, now: Plan): readonly string[] {
   return now.checks.flatMap((check) => {
     const old = before?.checks.find(({ id }) => id === check.id);
@@ -38,11 +38,11 @@ function changedCheckLines(before: Plan | null, now: Plan): readonly string[] {
 const readingOf = ({ checks }: Plan): readonly string[] =>
   checks.filter(({ status }) => status === 'reading').map(({ title }) => title);
 
-/** A blocker that can be overridden by typing the node's name. */
+/** The user overrides such a blocker by typing the node's name. */
 interface Overridable {
   readonly check: Check;
   readonly address: string;
-  /** What is typed: the node's name; its address where two nodes have the same name. */
+  /** The word to type. It is the node's name, or its address if two nodes share that name. */
   readonly word: string;
   readonly finding: Finding;
 }
@@ -59,13 +59,12 @@ function overridablesOf({ checks, nodes }: Plan): readonly Overridable[] {
   );
 }
 
-/** Changes within this time count as one, in ms. */
+/** Changes within this window are printed together. */
 const gatherMs = 250;
-/** `talosctl health` alone waits for up to a minute where something is not well; what takes longer will not come. */
+/** `talosctl health` alone waits up to a minute on an unhealthy cluster. No result is expected after this. */
 const readingMs = 180_000;
 const lifeMs = 60_000;
 
-/** What was printed about the checks last. */
 interface Told {
   plan: Plan | null;
 }
@@ -77,7 +76,7 @@ function standingOf({ plan }: Told): readonly string[] {
 }
 
 interface Watch {
-  /** Resolves once every check has a result, or waiting longer makes no sense. */
+  /** Resolves once every check has a result, or after the timeout. */
   readonly known: Promise<void>;
   readonly stop: () => void;
 }
@@ -118,7 +117,7 @@ function watchChecks({ dialogue, upgrade, cluster }: Planning, choices: Choices,
   };
 }
 
-/** Asks for the name of the node that a blocker is about. */
+/** Asks the user to type the name of the node that the blocker concerns. */
 async function override(planning: Planning, choices: Choices, one: Overridable): Promise<Choices> {
   const answer = await planning.dialogue.ask({
     key: `override ${one.check.id} ${one.address} ${one.finding.key}`,
@@ -150,10 +149,9 @@ async function overrideOne(planning: Planning, choices: Choices): Promise<Choice
 
 const options = ['continue', 'refresh', 'override', 'quit', 'back'].map((label) => option(label));
 
-/** What the preflight leads to. */
 type Preflight = { readonly next: 'commands' | 'nodes'; readonly choices: Choices } | { readonly next: 'quit' };
 
-/** The checks as they become known, until nothing blocks the upgrade and the user continues. */
+/** Prints the checks as their results arrive, until the user leaves or continues with nothing blocked. */
 export async function preflight(planning: Planning, given: Choices): Promise<Preflight> {
   const { dialogue, upgrade, refresh } = planning;
   const told: Told = { plan: null };

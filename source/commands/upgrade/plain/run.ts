@@ -10,10 +10,10 @@ import { findPlainly } from '../../shared/print.ts';
 import { finishManifests } from '../../upgrade-k8s/manifests.ts';
 import { upgradePlainly } from './upgrade-plainly.ts';
 
-/** Lets another command change the choices before anything is planned. A number ends the program with that exit code. */
+/** Lets another command change the choices before planning. If it returns a number, that is the exit code. */
 type Prepare = (found: ClusterSetup, talk: PlainSession, choices: Choices) => Promise<Choices | number>;
 
-/** @returns the exit code. @throws AppError where nothing can be planned. */
+/** Returns the exit code. @throws AppError if no upgrade can be planned */
 async function upgradeFound(
   found: ClusterSetup,
   typed: WantedUpgrade,
@@ -42,9 +42,8 @@ async function upgradeFound(
 }
 
 /**
- * The wizard as lines and questions, for any terminal: no colours, no cursor movement.
- *
- * @throws AppError `configuration` for wrong usage, and without a talosconfig.
+ * Runs the upgrade wizard with plain lines and prompts, without colours or cursor movement.
+ * @throws AppError `configuration` for invalid usage, or if there is no talosconfig
  */
 export async function runPlain(
   program: ProgramOptions,
@@ -58,7 +57,7 @@ export async function runPlain(
     end(missing ? exitCodes.nothingRead : await upgradeFound(found, upgrade, shutdown, prepare), null);
   } catch (error) {
     if (!(error instanceof AppError)) throw error;
-    // End the child processes first.
+    // The error goes through the shutdown, so that the child processes end first.
     const { kind, message, hint } = error;
     const exitCode = kind === 'configuration' ? exitCodes.usage : exitCodes.nothingRead;
     end(exitCode, [`talos-tui: ${message}`, ...(hint === null ? [] : [hint])].join('\n'));

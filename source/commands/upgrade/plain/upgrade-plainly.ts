@@ -12,7 +12,7 @@ import { option } from '../../shared/question.ts';
 import { askForTarget, chooseNodes, type Planning, pick } from './planning.ts';
 import { preflight } from './preflight-page.ts';
 
-/** Every command of the plan, with what it is for. */
+/** Lists every command of the plan under the title of its step. */
 function commandLines({ steps, nodes }: Plan, shown: UpgradeSource['shown']): readonly string[] {
   return steps.flatMap(({ title, commands }) => [
     `${title}:`,
@@ -31,7 +31,7 @@ const text: readonly string[] = [
 ];
 const options = ['start', 'back', 'quit'].map((label) => option(label));
 
-/** The commands, until the run starts. */
+/** Shows the commands, and asks until the run starts or the user goes back or quits. */
 async function startRun(planning: Planning, choices: Choices): Promise<'begun' | 'preflight' | 'quit'> {
   const { dialogue, upgrade } = planning;
   await dialogue.say(commandLines(upgrade.plan(choices), upgrade.shown));
@@ -46,7 +46,7 @@ async function startRun(planning: Planning, choices: Choices): Promise<'begun' |
   }
 }
 
-/** From the target to the first moment of the run. @returns whether a run has started. */
+/** Leads the user from choosing a target to starting the run. Returns true if a run has started. */
 async function planRun(planning: Planning, given: Choices): Promise<boolean> {
   let choices = await askForTarget(planning, given);
   let page: 'nodes' | 'preflight' | 'commands' = 'nodes';
@@ -71,10 +71,10 @@ async function planRun(planning: Planning, given: Choices): Promise<boolean> {
 }
 
 export interface PlainOptions extends Planning {
-  /** True if the command line names nodes: those are meant, whatever run is found unfinished. */
+  /** This is true if the command line names nodes. They are upgraded even if another run must finish first. */
   readonly isNamed?: boolean;
   readonly now: () => number;
-  /** Changes the choices before a new run is planned. A number is the exit code, and nothing is planned. */
+  /** Changes the choices before a new run is planned. If it returns an exit code, nothing is planned. */
   readonly prepare?: ((choices: Choices) => Promise<Choices | number>) | undefined;
 }
 
@@ -87,10 +87,9 @@ function nodeLines({ cluster }: Planning): readonly string[] {
   });
 }
 
-/** At most this many are printed; the plan has the others. */
+/** The plan lists the remaining nodes. */
 const nodesAtMost = 20;
 
-/** Prints which nodes respond. */
 async function tellNodes(options: PlainOptions): Promise<void> {
   const lines = nodeLines(options);
   const others = lines.length - nodesAtMost;
@@ -98,13 +97,13 @@ async function tellNodes(options: PlainOptions): Promise<void> {
   await options.dialogue.say([...lines.slice(0, nodesAtMost), ...rest]);
 }
 
-/** A node that has failed for certain: a single try may be a lost packet. */
+/** A node must fail repeatedly to count as unreachable, because one failure may be a lost packet. */
 const isSilent = ({ contact }: NodeRecord): boolean => contact.failures >= triesUntilUnhealthy;
 
-/** A silent node is asked twice. In ms. */
+/** This leaves time for two requests to a node that does not respond. */
 const heardMs = 30_000;
 
-/** Resolves once each node has told its version, or has failed for certain. */
+/** Resolves once each node has reported its version or is known to be unreachable. */
 async function whenHeard({ cluster }: PlainOptions): Promise<void> {
   const isHeard = (node: NodeRecord): boolean => isSilent(node) || node.facts.version.status !== 'loading';
   const isOver = ({ nodes }: ClusterState): boolean => selectNodes(nodes).every(isHeard);
@@ -112,10 +111,9 @@ async function whenHeard({ cluster }: PlainOptions): Promise<void> {
 }
 
 /**
- * Waits for the cluster ID, and resumes an unfinished run at once.
- *
- * @returns the choices of the command line; null if a run exists.
- * @throws AppError where no node responds, and for nodes on the command line that are not there.
+ * Waits for the cluster ID, and resumes an unfinished run immediately.
+ * @returns the choices from the command line, or null if a run exists
+ * @throws AppError if no node responds, or if the command line names an unknown node
  */
 async function connect(options: PlainOptions): Promise<Choices | null> {
   const { dialogue, upgrade, cluster } = options;
@@ -128,14 +126,14 @@ async function connect(options: PlainOptions): Promise<Choices | null> {
   run.open();
   const looked = whenLooked(run);
   const choosing = upgrade.commandLine?.() ?? Promise.resolve(upgrade.defaults);
-  // By then every node is listed, also those that only other nodes or Kubernetes know.
+  // Once `choosing` settles, every node is listed, including those that only other nodes or Kubernetes know.
   const heard = choosing.catch(() => {}).then(() => whenHeard(options));
   await Promise.race([looked, heard]);
-  // A run that was found goes on whoever responds; a new one is planned from what the nodes say.
+  // An existing run continues whichever nodes respond. A new run is planned from what the nodes report.
   if (['looking', 'none'].includes(run.getState().kind)) {
     await heard;
     await tellNodes(options);
-    // The only node may be the one that is rebooting.
+    // With an unfinished run, the only node may simply be rebooting.
     const isHopeless = unfinished === null && selectNodes(cluster.getState().nodes).every(isSilent);
     if (isHopeless) throw new AppError('unavailable', 'no node responds', 'see the lines above');
     await looked;
@@ -145,10 +143,8 @@ async function connect(options: PlainOptions): Promise<Choices | null> {
 }
 
 /**
- * The wizard in lines, from the connection to the report.
- *
- * @returns the exit code: 0 for a run that is complete.
- * @throws AppError where nothing can be planned.
+ * Runs the plain wizard from the connection to the report. The exit code is 0 for a complete run.
+ * @throws AppError if no upgrade can be planned
  */
 export async function upgradePlainly(options: PlainOptions): Promise<number> {
   const { dialogue, upgrade, now } = options;
@@ -170,7 +166,7 @@ async function planAndRun(options: PlainOptions, given: Choices): Promise<number
   return (await planRun(options, choices)) ? finishRun(upgrade, dialogue, now) : exitCodes.notHealthy;
 }
 
-/** The choices of the command line if it names nodes that the finished run was not about; else null. */
+/** Returns the command line's choices if it names nodes that the finished run did not cover, or else null. */
 async function choicesForOthers({ isNamed, upgrade, cluster }: PlainOptions): Promise<Choices | null> {
   const view = upgrade.run.getState();
   if (!isNamed || view.kind !== 'ours' || !upgrade.commandLine) return null;

@@ -2,18 +2,18 @@ import type { HealthLook, NoticedChange } from '../../../domain/changes/looks.ts
 import { someOf } from '../../../domain/words.ts';
 import { clockTime } from '../../../views/words.ts';
 
-/** What is to be said about a node, or etcd. */
+/** A message about a node or about etcd. */
 interface Line {
   readonly name: string;
   readonly words: string;
 }
 
-/** If more change at once, the same words are one line for all their nodes. */
+/** Above this count, the short reasons are used, so that nodes with the same text share a line. */
 const linesAtMost = 10;
 const reasonsAtMost = 3;
 const namesAtMost = 30;
 
-/** @param since - e.g. " since 18:41" */
+/** `since` is a suffix such as " since 18:41". */
 function healthWords({ health, reasons, short }: HealthLook, since: string, isShort: boolean): string {
   const why = isShort ? short : reasons.length === 0 ? null : someOf(reasons, reasonsAtMost);
   return `${health}${since}${why === null ? '' : `: ${why}`}`;
@@ -24,7 +24,7 @@ function cordonWords(before: HealthLook, now: HealthLook): string | null {
   return now.isCordoned ? 'cordoned' : 'no longer cordoned';
 }
 
-/** One change may be several lines, e.g. a new version and that the node is healthy again. */
+/** One change may produce several messages, e.g. a new version and that the node is healthy again. */
 function linesOf({ before, now, since }: NoticedChange, isShort: boolean): readonly Line[] {
   const start = ` since ${clockTime(since)}`;
   if (!now) return before ? [{ name: before.name, words: `no longer listed${start}` }] : [];
@@ -51,13 +51,13 @@ function joined(lines: readonly Line[]): readonly string[] {
   });
 }
 
-/** A line for each change: who, what, since when. */
+/** Returns one line per change, with the node, what changed and since when. */
 export function changeLines(changes: readonly NoticedChange[]): readonly string[] {
   const isShort = changes.length > linesAtMost;
   return joined(changes.flatMap((change) => linesOf(change, isShort)));
 }
 
-/** Everything that is not healthy now. */
+/** Lists everything that is currently not healthy. */
 export function troubleLines(looks: readonly HealthLook[]): readonly string[] {
   const troubled = looks.filter(({ health }) => health !== 'healthy');
   const isShort = troubled.length > linesAtMost;

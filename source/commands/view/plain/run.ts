@@ -20,11 +20,11 @@ import { findPlainly, openPrint, warn } from '../../shared/print.ts';
 import { readDeadlineMs } from '../../shared/read-cluster.ts';
 import { changeLines, troubleLines } from './change-lines.ts';
 
-/** How long a change must last, in ms: shorter than for notifications, because nobody is called by a line. */
+/** A change must last this long. Notifications wait longer, because they interrupt the user. */
 const steadyMs = 5000;
 const gatherMs = 1000;
 
-/** Whether the nodes are listed and the health of each is known. What else is read takes longer with many nodes. */
+/** Returns true once the nodes are listed with their health. Other data takes longer with many nodes. */
 function isHealthKnown(state: ClusterState): boolean {
   const isListed = state.members.status !== 'loading' && state.clusterName.status !== 'loading';
   const isUnreachable = state.trouble !== null;
@@ -32,7 +32,7 @@ function isHealthKnown(state: ClusterState): boolean {
   return (isListed || isUnreachable) && [...selectLooks(state).values()].every((look) => look !== null);
 }
 
-/** Data that has become unavailable, or is no longer. A system that cannot be read proves no recovery. */
+/** Lists data that became unavailable or available again. An unreadable storage system proves no recovery. */
 export function dataLines(before: ClusterState | null, now: ClusterState): readonly string[] {
   const [old, current] = [before ? selectUnavailable(before) : [], selectUnavailable(now)];
   const isRead = now.storage?.status === 'ok' && now.storage.value.every((system) => storageProblem(system) === null);
@@ -44,7 +44,7 @@ export function dataLines(before: ClusterState | null, now: ClusterState): reado
   ];
 }
 
-/** The cluster in a few lines: the header of the live view, and what is not healthy. */
+/** Returns the header of the live view, followed by everything that is not healthy. */
 export function summaryLines(state: ClusterState): readonly string[] {
   const looks = [...selectLooks(state).values()].flatMap((look) => look ?? []);
   const incomplete = selectWhyIncomplete(state);
@@ -78,10 +78,9 @@ async function notify({ store }: Engine, { settings }: ClusterSetup, shutdown: S
 }
 
 /**
- * The live view as lines, for screen readers and terminals that cannot move their cursor: a summary, then a line for each change,
- * until Ctrl+C. Messages go to standard error.
- *
- * @throws AppError `configuration` without a talosconfig
+ * Prints a summary and then a line per change until Ctrl+C, for screen readers and dumb terminals. Messages go to
+ * standard error.
+ * @throws AppError `configuration` if there is no talosconfig
  */
 export async function watchPlainly(program: ProgramOptions, shutdown: Shutdown): Promise<void> {
   const { found, missing } = await findPlainly(program, shutdown);
