@@ -3,7 +3,7 @@ import type { ActiveFault, FaultName } from './fault-catalogue.ts';
 
 export type ServiceVerb = 'start' | 'stop' | 'restart';
 
-/** One line of actions.jsonl. `at` is in ms since the epoch. */
+/** Each action is one line of actions.jsonl. `at` is in ms since the epoch. */
 export type Action = FaultAction | NodeAction | SchematicAction;
 
 /** A schematic was posted to the Image Factory. */
@@ -14,20 +14,20 @@ export interface SchematicAction {
   readonly contents: string;
 }
 
-/** A node took a machine configuration. */
+/** Records that a node accepted a machine configuration. */
 export interface ApplyAction {
   readonly at: number;
   readonly node: string;
   readonly applied: Configuration;
-  /** `no-reboot`: in use and on disk at once; `staged`: on disk, in use after the next boot; `try`: in use for a while. */
+  /** `no-reboot` is saved and active at once, `staged` is active after the next boot, and `try` is temporary. */
   readonly mode: 'no-reboot' | 'staged' | 'try';
-  /** How long a trial lasts, in ms. */
+  /** This is how long a trial lasts, in ms. */
   readonly lasts?: number;
-  /** The kubelet is unhealthy as long as it is in use. */
+  /** If this is set, the kubelet is unhealthy while this configuration is active. */
   readonly breaksKubelet?: true;
 }
 
-/** Whatever is on trial on the node stays in use: nothing takes it back before the next boot. */
+/** Records that the configuration on trial stays active, and is not reverted before the next boot. */
 interface TrialEndAction {
   readonly at: number;
   readonly node: string;
@@ -36,7 +36,7 @@ interface TrialEndAction {
 
 export type ConfigurationAction = ApplyAction | TrialEndAction;
 
-/** What talosctl did to a machine. One that lies in the future is under way in the machine itself. */
+/** Records what talosctl did to a machine. An action dated in the future is still in progress on the machine. */
 type NodeAction =
   | PullAction
   | InstallAction
@@ -51,7 +51,7 @@ type NodeAction =
   | ConfigurationAction
   | LifeCycleMoment;
 
-/** From the next boot on the machine runs this image; null: what ran before the last upgrade. */
+/** The machine runs this image from its next boot on. Null means the image from before the last upgrade. */
 export interface InstallAction {
   readonly at: number;
   readonly node: string;
@@ -66,32 +66,32 @@ export interface RebootAction {
   readonly away: number;
   readonly booting: number;
   readonly running: number;
-  /** What it goes down for, where that is no reboot. */
+  /** This is set if the machine goes down for something other than a reboot. */
   readonly descent?: Descent;
 }
 
 /**
- * How a boot ends; `rolled back`: with what ran before, whatever was installed; `old chosen`: the same, but only for this boot; `maintenance`: without a machine
- * configuration.
+ * `rolled back` boots the previous version whatever was installed, and `old chosen` does so for this boot only.
+ * `maintenance` boots without a machine configuration.
  */
 export type RebootOutcome = 'well' | 'never' | 'rolled back' | 'old chosen' | 'not ready' | 'etcd lost' | 'maintenance';
 
-/** The pods of the machine were evicted: they come back when it is uncordoned. */
+/** Records that the machine's pods were evicted. They come back when it is uncordoned. */
 interface EvictAction {
   readonly at: number;
   readonly node: string;
   readonly evicted: true;
 }
 
-/** One pod of a storage system, or one that uses it, was evicted. */
+/** Records the eviction of one pod that belongs to a storage system or uses one. */
 interface EvictPodAction {
   readonly at: number;
   readonly node: string;
-  /** `NAMESPACE/NAME`. */
+  /** This has the form `NAMESPACE/NAME`. */
   readonly evictedPod: string;
 }
 
-/** The etcd member of the machine gave up the leadership. */
+/** Records that the machine's etcd member gave up its leadership. */
 export interface ForfeitAction {
   readonly at: number;
   readonly node: string;
@@ -102,24 +102,24 @@ export interface ForfeitAction {
 export interface ServiceAction {
   readonly at: number;
   readonly node: string;
-  /** As in "kubelet". */
+  /** This is a service ID such as "kubelet". */
   readonly service: string;
   readonly verb: ServiceVerb;
   readonly ending: 'stopped' | 'runs' | 'failed';
-  /** How long until then, in ms. */
+  /** This is how long the service takes to reach `ending`, in ms. */
   readonly settles: number;
-  /** Why it has failed; else the usual words. */
+  /** This is the failure message. Without it, the default text is used. */
   readonly message?: string;
 }
 
-/** The database of the machine's etcd member gave back what it did not use. */
+/** Records that the machine's etcd database released its unused space. */
 interface DefragmentAction {
   readonly at: number;
   readonly node: string;
   readonly defragmented: true;
 }
 
-/** An image was pulled; `node` is an address. */
+/** Records that an image was pulled. `node` is an address. */
 export interface PullAction {
   readonly at: number;
   readonly image: string;
@@ -131,45 +131,45 @@ export function isPull(action: Action): action is PullAction {
   return 'image' in action;
 }
 
-/** Of a cordon, an uncordon and whatever the user breaks. */
+/** Cordons and uncordons are fault actions too, like everything that the user breaks. */
 export function isOfFault(action: Action): action is FaultAction {
   return 'fault' in action || 'clear' in action;
 }
 
-/** A fault came or went; a null node with `clear` means every node. */
+/** Records that a fault started or ended. With `clear`, a null node means every node. */
 export type FaultAction =
   | { readonly at: number; readonly fault: FaultName; readonly node: string | null }
   | { readonly at: number; readonly clear: FaultName | 'all'; readonly node: string | null };
 
-/** What one control plane is to the etcd cluster. */
+/** Describes one control plane's relation to the etcd cluster. */
 export interface Membership {
   readonly address: string;
-  /** 16 hexadecimal digits; of one that `waits`, the id that it is going to get. */
+  /** This has 16 hexadecimal digits. In the state `waits`, it is the ID that the member will get. */
   readonly id: string;
   /**
-   * `removed`: it was taken out and its data is still there; `waits`: its data is gone, and it joins when it can; `stranded`: it runs
-   * with the data of a cluster that was lost.
+   * A `removed` member still has its data. One that `waits` has lost its data and joins when it can. A `stranded` one
+   * runs with the data of a cluster that no longer exists.
    */
   readonly state: 'member' | 'removed' | 'waits' | 'stranded';
-  /** The ids of members that its lost data belonged to. They are still listed, and nothing runs them. */
+  /** These member IDs belonged to the node's lost data. They are still listed, but nothing runs them. */
   readonly stale: readonly string[];
-  /** By the fault `quorum-lost`: when that ends, the data are there again. */
+  /** The fault `quorum-lost` sets this. When the fault ends, the data comes back. */
   readonly isLost?: true;
 }
 
-/** The faults that hold between one action and the next; `at` is in ms since the epoch. */
+/** The faults that are active between one action and the next. `at` is in ms since the epoch. */
 export interface Period {
   readonly at: number;
   readonly faults: readonly ActiveFault[];
-  /** Of all control planes. */
+  /** The etcd membership of every control plane. */
   readonly members: readonly Membership[];
-  /** The address of the machine whose etcd member gave up the leadership as it began. */
+  /** The address of the machine whose etcd member gave up leadership at the start of this period. */
   readonly forfeit?: string;
 }
 
-/** One stretch of time in which a fault held for a node; it may still do. In ms since the epoch. */
+/** An interval in which a fault was active on a node, in ms since the epoch. */
 export interface Stretch {
   readonly from: number;
-  /** Infinity while it goes on. */
+  /** This is Infinity while the fault is still active. */
   readonly to: number;
 }

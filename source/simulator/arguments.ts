@@ -1,16 +1,16 @@
-/** What only `reset` and `reboot` are asked for. */
+/** Only `reset` and `reboot` take these flags. */
 export interface PowerFlags {
-  /** `--mode` of `reboot`. */
+  /** This is the `--mode` of `reboot`. */
   readonly mode: string;
   readonly graceful: boolean;
-  /** `--reboot`: it boots after the reset, and is not switched off. */
+  /** With `--reboot`, the machine boots after the reset instead of powering off. */
   readonly reboots: boolean;
-  /** The labels of partitions. */
+  /** These are the labels of the partitions to wipe. */
   readonly systemLabels: readonly string[];
   readonly wipeMode: string;
-  /** Their device paths. */
+  /** These are the device paths of the disks to wipe. */
   readonly userDisks: readonly string[];
-  /** Over the API of the maintenance mode. */
+  /** Uses the maintenance mode API. */
   readonly insecure: boolean;
 }
 
@@ -31,7 +31,7 @@ const powerSwitches: Readonly<Record<string, string>> = {
   '--insecure': 'insecure',
 };
 
-/** @param values - what was read of the flags, by their purpose, the last one last. */
+/** @param values - the values of each flag, by key, in the order given */
 function powerFlags(values: ReadonlyMap<string, readonly string[]>): PowerFlags {
   const list = (name: string) => (values.get(name) ?? []).flatMap((value) => value.split(','));
   return {
@@ -45,9 +45,9 @@ function powerFlags(values: ReadonlyMap<string, readonly string[]>): PowerFlags 
   };
 }
 
-/** talosctl's command line, as far as talos-tui uses it. */
+/** Covers only the part of talosctl's command line that talos-tui uses. */
 export interface CommandLine {
-  /** The command and its arguments, without flags. */
+  /** Holds the command and its arguments, without flags. */
   readonly words: readonly string[];
   readonly endpoints: readonly string[];
   readonly nodes: readonly string[];
@@ -58,72 +58,72 @@ export interface CommandLine {
   readonly short: boolean;
   readonly client: boolean;
   readonly follow: boolean;
-  /** Of `get`: goes on with what changes. */
+  /** Makes `get` continue to print changes. */
   readonly watch: boolean;
-  /** Containers of Kubernetes instead of those of Talos. */
+  /** Selects the containers of Kubernetes instead of those of Talos. */
   readonly kubernetes: boolean;
-  /** `dmesg --tail`, which is a switch there: only what is new. */
+  /** For `dmesg`, `--tail` is a switch that prints only new messages. */
   readonly onlyNew: boolean;
-  /** How much of the past; negative for all of it, null when nothing was said. */
+  /** This is the number of past entries to print. It is negative for all, and null if not given. */
   readonly tail: number | null;
-  /** `--merge=false`: a kubeconfig of its own. */
+  /** `--merge=false` writes a separate kubeconfig. */
   readonly apart: boolean;
-  /** `--force`: a file that is there is replaced. */
+  /** `--force` replaces an existing file. */
   readonly force: boolean;
-  /** In ms. */
+  /** This is in ms. */
   readonly duration: number | null;
-  /** Of `health`, in ms. */
+  /** This is the timeout of `health`, in ms. */
   readonly waitTimeout: number | null;
   readonly controlPlaneNodes: readonly string[];
   readonly workerNodes: readonly string[];
-  /** Of `image`: whose images. */
+  /** Selects the namespace whose images `image` works on. */
   readonly namespace: string | null;
-  /** Of `support`: the file it writes; null when none was named. */
+  /** This is the file that `support` writes, or null if none was named. */
   readonly archive: string | null;
-  /** Of `upgrade`: the installer. */
+  /** This is the installer image for `upgrade`. */
   readonly image: string | null;
-  /** Of `upgrade` and `reboot`: whether talosctl is to drain; null when nothing was said. */
+  /** Says whether `upgrade` and `reboot` drain the node. It is null if not given. */
   readonly drain: boolean | null;
-  /** In ms. */
+  /** This is in ms. */
   readonly drainTimeout: number | null;
-  /** Of `upgrade` and `reboot`: whether talosctl waits until the node is back; null when nothing was said. */
+  /** Says whether `upgrade` and `reboot` wait until the node is back. It is null if not given. */
   readonly wait: boolean | null;
-  /** How long it waits, in ms. */
+  /** This is how long talosctl waits, in ms. */
   readonly timeout: number | null;
-  /** Of `upgrade`: the old API. */
+  /** Makes `upgrade` use the old API. */
   readonly legacy: boolean;
-  /** Of `netstat`: also what listens. */
+  /** Makes `netstat` include listening sockets. */
   readonly all: boolean;
-  /** Of `netstat`: whose a socket is. */
+  /** Makes `netstat` show which program owns each socket. */
   readonly programs: boolean;
-  /** Of `usage`: how many levels of folders are told; null when nothing was said. */
+  /** This is how many folder levels `usage` reports, or null if not given. */
   readonly depth: number | null;
   readonly power: PowerFlags;
   readonly apply: ApplyFlags;
   readonly kubernetesUpgrade: KubernetesFlags;
-  /** Of `bootstrap`: the snapshot that etcd is restored from; null when none was named. */
+  /** This is the snapshot from which `bootstrap` restores etcd, or null if none was named. */
   readonly recoverFrom: string | null;
-  /** Whether that is a copy from a disk, which has no checksum. */
+  /** This is set if that snapshot was copied from a disk, and so has no checksum. */
   readonly skipsHashCheck: boolean;
 }
 
-/** What only `upgrade-k8s` is asked for. */
+/** Only `upgrade-k8s` takes these flags. */
 interface KubernetesFlags {
-  /** The version, without a "v". */
+  /** This is the target version, without a leading "v". */
   readonly to: string;
   readonly dryRun: boolean;
   readonly prunes: boolean;
-  /** Without its tag; null for that of Kubernetes. */
+  /** This is the kube-proxy image without its tag, or null for the default image. */
   readonly proxyImage: string | null;
 }
 
-/** What only `apply-config` is asked for. */
+/** Only `apply-config` takes these flags. */
 interface ApplyFlags {
-  /** The machine configuration; null when none was named. */
+  /** This is the machine configuration file, or null if none was named. */
   readonly file: string | null;
   readonly mode: string;
   readonly dryRun: boolean;
-  /** Of the certificates that are accepted; none: any. */
+  /** These identify the accepted certificates. An empty list accepts any. */
   readonly fingerprints: readonly string[];
 }
 
@@ -154,7 +154,7 @@ const withValue: Readonly<Record<string, string>> = {
   '--recover-from': 'recover-from',
   '--to': 'to',
   '--proxy-image': 'proxy-image',
-  // Read, and without effect here.
+  // The following flags are accepted but have no effect here.
   '--from': 'from',
   '--apiserver-image': 'apiserver-image',
   '--controller-manager-image': 'controller-manager-image',
@@ -190,7 +190,7 @@ const switches: Readonly<Record<string, string>> = {
   ...powerSwitches,
   '--dry-run': 'dry-run',
   '-l': 'long',
-  // Read, and without effect here: no disk is wiped.
+  // The following flags are accepted but have no effect here, since no disk is wiped.
   '--preserve': 'preserve',
   '--preserve=true': 'preserve',
   '--debug': 'debug',
@@ -200,13 +200,13 @@ const switches: Readonly<Record<string, string>> = {
   '--manifests-no-prune': 'no-prune',
   '--with-docs=false': 'no-docs',
   '--with-examples=false': 'no-examples',
-  // Elsewhere it takes a value.
+  // For commands other than `dmesg`, this flag takes a value.
   '--tail': 'onlyNew',
 };
 
 type Reading = { readonly words: string[]; readonly values: Map<string, string[]> };
 
-/** Reads the arguments as cobra does: flags anywhere, `--flag=value`, lists with commas or repeated. */
+/** Parses arguments as cobra does: flags anywhere, `--flag=value`, and comma-separated or repeated lists. */
 export function readArguments(argv: readonly string[]): CommandLine | { readonly problem: string } {
   const reading: Reading = { words: [], values: new Map() };
   for (let at = 0; at < argv.length; ) {
@@ -288,7 +288,7 @@ function invalid(flag: string, value: string, reason: string): { readonly proble
 
 const units = { ms: 1, s: 1000, m: 60_000, h: 3_600_000 } as const;
 
-/** A duration as Go writes it, `1m30s`; null when it is none, or was not given. */
+/** Parses a duration such as `1m30s` into ms. Returns null if it is invalid or missing. */
 function milliseconds(text: string | null): number | null {
   if (text === null || !/^(\d+(\.\d+)?(ms|s|m|h))+$/.test(text)) return null;
   const parts = text.matchAll(/([\d.]+)(ms|s|m|h)/g);
@@ -298,16 +298,16 @@ function milliseconds(text: string | null): number | null {
 const isInsecure = (argv: readonly string[]): boolean =>
   ['apply-config', 'apply', 'get', 'version'].some((command) => argv.includes(command));
 
-/** What the flag's value is for; undefined for one that takes none. */
+/** Returns the key under which a flag's value is stored, or undefined if the flag takes no value. */
 function purposeOf(flag: string, argv: readonly string[]): string | undefined {
-  // Of `upgrade` it is the image.
+  // For these commands `-i` means `--insecure`. For `upgrade` it names the image.
   if (flag === '-i' && isInsecure(argv)) return undefined;
-  // Elsewhere it follows.
+  // For other commands, `-f` means `--follow`.
   if (flag === '-f' && argv.includes('apply-config')) return 'file';
   return flag === '--tail' && argv.includes('dmesg') ? undefined : withValue[flag];
 }
 
-/** How many arguments the word at `at` takes, or what is wrong with it. */
+/** Returns how many arguments were consumed from position `at`, or an error message. */
 function readOne(argv: readonly string[], at: number, { words, values }: Reading): number | string {
   const word = argv[at] ?? '';
   const [flag = '', ...rest] = word.startsWith('--') ? word.split('=') : [word];

@@ -4,23 +4,19 @@ import { holds } from './faults.ts';
 import { signalNotice } from './stream.ts';
 import type { NodeState } from './world-state.ts';
 
-/** What talosctl writes while it waits for what a node is doing. */
+/** Prints talosctl's progress lines while it waits for a node. */
 export interface Tracker {
   readonly say: (lines: readonly string[]) => void;
-  /** Whether its time is over. */
+  /** Returns whether the timeout has expired. */
   readonly over: () => boolean;
-  /** Says that a signal came. */
+  /** Prints talosctl's notice that a signal was received. */
   readonly ended: () => 'ended';
 }
 
-/** In ms: talosctl's own limit. */
+/** This is talosctl's own default. */
 const limit = 1_800_000;
 
-/**
- * Begins to wait for a node, and says so.
- *
- * @param since - when the node was asked, in ms since the epoch.
- */
+/** Prints the first lines of a wait. @param since - when the request was sent, in ms since the epoch */
 export function tracker(call: Call, target: string, since: number): Tracker {
   const say = (lines: readonly string[]) => call.stderr(lines.map((line) => `"${target}": ${line}\n`).join(''));
   const timeout = (call.line.timeout ?? limit) * call.world.scenario.pace;
@@ -35,27 +31,26 @@ export function tracker(call: Call, target: string, since: number): Tracker {
   };
 }
 
-/** The node as the call began. */
+/** Returns the node's state as it was when the call started. */
 export function reachedBefore({ world }: Call, target: string): NodeState {
   const state = world.byName.get(target);
   if (!state) throw new Error(`${target} was reached before`);
   return state;
 }
 
-/** How a machine goes down. */
 interface WayDown {
-  /** When it was asked, in ms since the epoch. */
+  /** This is when the request was sent, in ms since the epoch. */
   readonly at: number;
-  /** In ms: until it is away. */
+  /** This is how long the machine takes to go down, in ms. */
   readonly takes: number;
   readonly lines: readonly (readonly string[])[];
-  /** `hangs`: it never comes to the last line. Else the words with which it ends in the last group. */
+  /** With `hangs`, the last group of lines is never reached. A list holds the final lines of a failure. */
   readonly ending: 'down' | 'hangs' | readonly string[];
-  /** In ms: how often is asked whether it is back; null where nobody waits for that. */
+  /** This is null if talosctl does not wait for the machine to come back. */
   readonly backEvery: number | null;
 }
 
-/** Follows a shutdown or a reset, as talosctl does; false when it has failed, its time is over or a signal came. */
+/** Follows a shutdown or reset as talosctl does. Returns false on failure, timeout or a signal. */
 export async function awaitDown(call: Call, target: string, way: WayDown): Promise<boolean> {
   const track = tracker(call, target, way.at);
   const { say, over, ended } = track;
@@ -77,7 +72,7 @@ export async function awaitDown(call: Call, target: string, way: WayDown): Promi
   return way.backEvery === null || isBack(call, target, way.backEvery, track);
 }
 
-/** talosctl asks without a certificate, for the maintenance mode, and else whether the boot is another one. */
+/** talosctl first probes for maintenance mode without a certificate, and otherwise checks for a new boot. */
 async function isBack(call: Call, target: string, every: number, { say, over }: Tracker): Promise<boolean> {
   const before = call.world.byName.get(target)?.bootedAt;
   for (;;) {
@@ -98,10 +93,10 @@ async function isBack(call: Call, target: string, every: number, { say, over }: 
   }
 }
 
-/** How many characters of a reboot are still written. */
+/** This many characters of the reboot output are printed before the cut. */
 const kept = 1200;
 
-/** With the fault, what talosctl writes breaks off in the middle of a line while the node goes down. It goes on unheard. */
+/** With the fault, talosctl's output stops mid-line while the node goes down. The command continues silently. */
 export function withCut(call: Call): Call {
   const address = call.world.byName.get(targets(call)[0] ?? '')?.node.address ?? '';
   if (!holds(call.world.faults, 'upgrade-output-cut', address)) return call;

@@ -6,14 +6,14 @@ import { downLines } from './down-lines.ts';
 import { holds } from './faults.ts';
 import type { NodeState, World } from './world-state.ts';
 
-/** In ms after the request: a reboot alone, and one in which the node itself drains and installs before it goes. */
+/** These count from the request. In an upgrade, the node drains and installs before it goes down. */
 const plain = { away: 3000, booting: 20_000, running: 32_000 } as const;
 const withUpgrade = { away: 13_000, booting: 30_000, running: 42_000 } as const;
 
-/** How often talosctl tries a node that does not answer: three times in vain, as recorded. */
+/** As in the recordings, three attempts fail before the node responds again. */
 const retries = 4;
 
-/** What a reboot that begins now will come to. `upgrades`: it brings a version that was installed just before. */
+/** `upgrades` says whether this call (`here`) or an earlier one (`before`) installs a new version. */
 export function rebootAction(call: Call, state: NodeState, upgrades: 'here' | 'before' | null): RebootAction {
   const { world } = lookedAgain(call);
   const { pace } = world.scenario;
@@ -29,7 +29,7 @@ export function rebootAction(call: Call, state: NodeState, upgrades: 'here' | 'b
   };
 }
 
-/** Keeps the reboot of an upgrade. With the fault, another node dies in it, once. */
+/** With the `upgrade-other-dies` fault, another node dies during this reboot, once. */
 export function recordUpgrade(call: Call, action: RebootAction): void {
   const { nodes, faults } = lookedAgain(call).world;
   call.record(action);
@@ -53,8 +53,8 @@ function outcomeOf({ faults }: World, { node, releases }: NodeState, upgrades: b
 }
 
 /**
- * Follows a reboot to its end, as talosctl does: what the node does, that it is away, and its boot. `not back`: its
- * time is over before the node is ready; `ended`: a signal came.
+ * Prints a reboot's progress as talosctl does, from shutdown to boot. Returns `not back` if it times out before the
+ * node is ready, and `ended` on a signal.
  */
 export async function awaitReboot(
   call: Call,
@@ -85,7 +85,7 @@ interface Waiting extends Tracker {
   readonly reboot: RebootAction;
 }
 
-/** What the node says of its boot, and whether it becomes ready. */
+/** Prints the node's boot messages and waits for it to become ready. */
 async function awaitBoot(call: Call, { target, reboot, say, over, ended }: Waiting) {
   const { world } = lookedAgain(call);
   const state = reach(world, target);
@@ -103,7 +103,6 @@ async function awaitBoot(call: Call, { target, reboot, say, over, ended }: Waiti
   return 'back' as const;
 }
 
-/** In ms. */
 const readyEvery = 1000;
 
 async function isThere(call: Call, target: string): Promise<boolean> {

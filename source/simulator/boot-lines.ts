@@ -4,7 +4,6 @@ import type { NodeState, World } from './world-state.ts';
 
 const message = (id: string, text: string, healthy = false) => `service: ${id} message: ${text} healthy: ${healthy}`;
 
-/** Services that control planes alone have. */
 const isOfEtcd = (id: string) => ['etcd', 'trustd'].includes(id);
 
 const initialize: readonly Task[] = [
@@ -71,13 +70,13 @@ const late: readonly Service[] = [
   },
 ];
 
-/** Those whose running the machine status waits for, in its order. */
+/** The machine status waits for these services, and lists them in this order. */
 const watched = ['machined', 'apid', 'trustd', 'etcd', 'kubelet'];
 
 const kubeletRefused =
   'Health check failed: Get "http://127.0.0.1:10248/healthz": dial tcp 127.0.0.1:10248: connect: connection refused';
 
-/** The machine boots: a group of lines at a time. The last group is its last word before it is ready, or is not. */
+/** Returns the boot output in groups of lines. The last group shows whether the machine becomes ready. */
 export function bootLines(world: World, state: NodeState, isWell: boolean): readonly (readonly string[])[] {
   const isControlPlane = state.node.role === 'controlplane';
   const here = (id: string) => isControlPlane || !isOfEtcd(id);
@@ -133,12 +132,12 @@ export function bootLines(world: World, state: NodeState, isWell: boolean): read
   ];
 }
 
-/** Writes a stage with what is unmet: the services, with `hasPods` the static pods, and always the node. */
+/** The result formats a stage with its unmet conditions: services, static pods if `hasPods`, and always the node. */
 function stageLines(
   { scenario }: World,
   { node, hostname }: NodeState,
 ): (stage: string, services: string, hasPods: boolean) => string {
-  // protojson is random by build: the 1.13.3 of the recordings has two blanks.
+  // protojson varies its spacing by build. The recorded talosctl 1.13.3 prints two spaces.
   const gap = isTalosctlFrom(13, scenario) ? '  ' : ' ';
   const unmet = (name: string, reason: string) => `name:"${name}"${gap}reason:${JSON.stringify(reason)}`;
   const pods = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler']

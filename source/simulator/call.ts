@@ -9,49 +9,49 @@ import { day } from './units.ts';
 import { worldAt } from './world.ts';
 import type { NodeState, World } from './world-state.ts';
 
-/** The files of whoever called the simulated talosctl. */
+/** Gives the simulated talosctl access to its caller's files. */
 export interface Files {
   readonly has: (path: string) => boolean;
-  /** null when there is no such file. */
+  /** Returns null if there is no such file. */
   readonly read: (path: string) => string | null;
-  /** The same, of a file that is no text; without it, each letter of `read` is a byte. */
+  /** Reads a binary file. If this is absent, each character from `read` stands for one byte. */
   readonly readBytes?: (path: string) => Buffer | null;
-  /** Writes the whole file, of mode 0600 where it makes it and no other is given. */
+  /** Writes the whole file. A new file gets mode 0600 unless another mode is given. */
   readonly write: (path: string, content: string | Uint8Array, mode?: number) => void;
-  /** With those above it, where they are not there. */
+  /** Also creates any missing parent folders. */
   readonly makeFolder: (path: string) => void;
 }
 
-/** The actions recorded so far, and the time in ms since the epoch. */
+/** Holds the actions recorded so far, and the current time in ms since the epoch. */
 export interface Moment {
-  /** The same object as at the last look when nothing was recorded since. */
+  /** This is the same array as in the previous snapshot if nothing has been recorded since. */
   readonly actions: readonly Action[];
   readonly now: number;
 }
 
-/** One run of the simulated talosctl: what a command reads, and where it writes. */
+/** Holds the inputs and outputs of one invocation of the simulated talosctl. */
 export interface Call {
   readonly world: World;
   readonly line: CommandLine;
-  /** Whether the talosconfig file is there; without it there are no endpoints and no certificate. */
+  /** Without the talosconfig file, there are no endpoints and no certificate. */
   readonly hasTalosconfig: boolean;
-  /** Its path. */
+  /** This is the path of the talosconfig. */
   readonly talosconfig: string;
-  /** A lone surrogate U+DC80 to U+DCFF stands for the byte 0x80 to 0xFF, which is no UTF-8. */
+  /** A lone surrogate from U+DC80 to U+DCFF stands for a raw byte from 0x80 to 0xFF that is not valid UTF-8. */
   readonly stdout: (text: string) => void;
   readonly stderr: (text: string) => void;
-  /** Waits so many ms; for infinity never ends, deaf to SIGTERM. */
+  /** An infinite wait never ends, and ignores SIGTERM. */
   readonly wait: (milliseconds: number) => Promise<void>;
-  /** What has been recorded, and what time it is: for streams, again and again. */
+  /** Returns the recorded actions and the current time. Streaming commands call this repeatedly. */
   readonly look: () => Moment;
-  /** The kubeconfig that Talos hands out; null where there is no Kubernetes API that it could lead to. */
+  /** Returns the kubeconfig that Talos hands out, or null if there is no Kubernetes API to connect to. */
   readonly kubeconfig: () => string | null;
   readonly files: Files;
-  /** Waits so many ms, and is true; false, and at once, when talosctl is to end. */
+  /** Resolves to true after the delay, or to false as soon as talosctl is told to exit. */
   readonly pause: (milliseconds: number) => Promise<boolean>;
-  /** Has talosctl exit with 1, whatever else it prints: from 1.14 on it does so where one of several nodes fails. */
+  /** Forces exit code 1 whatever is printed, as talosctl does from 1.14 on if one of several nodes fails. */
   readonly failInPart: () => void;
-  /** Keeps what the call has done to the cluster. */
+  /** Records a change that the call made to the cluster. */
   readonly record: (action: Action) => void;
 }
 
@@ -71,7 +71,7 @@ function unavailable(description: string): string {
   return `rpc error: code = Unavailable desc = connection error: desc = "${description}"`;
 }
 
-/** As recorded of a machine that had been reset and made itself a certificate. */
+/** This was recorded from a machine that had been reset and had generated its own certificate. */
 const strangeCertificate =
   'transport: authentication handshake failed: tls: failed to verify certificate: x509: certificate signed by ' +
   String.raw`unknown authority (possibly because of \"x509: Ed25519 verification failure\" while trying to verify ` +
@@ -82,23 +82,22 @@ export function dialError(host: string, reachability: Exclude<Reachability, 'ans
   return unavailable(`transport: Error while dialing: dial tcp ${host}:50000: ${dialErrors[reachability]}`);
 }
 
-/** The call as the cluster is now. */
 export function lookedAgain(call: Call): Call {
   const { actions, now } = call.look();
   return { ...call, world: worldAt(call.world.scenario, actions, now) };
 }
 
-/** As `pause`, but at the pace of the scenario. */
+/** Works like `pause`, but scales the delay by the scenario's `pace`. */
 export function passTime(call: Call, milliseconds: number): Promise<boolean> {
   return call.pause(Math.round(milliseconds * call.world.scenario.pace));
 }
 
-/** The nodes a command goes to: `-n`, else those of the talosconfig. */
+/** Returns the nodes given with `-n`, or else those of the talosconfig. */
 export function targets(call: Call): readonly string[] {
   return call.line.nodes.length > 0 ? call.line.nodes : call.world.scenario.nodes.map((node) => node.address);
 }
 
-/** What keeps talosctl from making its client; null when nothing does. */
+/** Returns the error that stops talosctl from constructing its client, or null. */
 export function clientProblem({ line, world, hasTalosconfig }: Call): string | null {
   const reason = 'error constructing client: failed to';
   if (world.scenario.bare && !hasTalosconfig) {
@@ -109,7 +108,7 @@ export function clientProblem({ line, world, hasTalosconfig }: Call): string | n
   return `${reason} resolve configuration context: context "${line.context}" not found in config`;
 }
 
-/** Dials the endpoints one after another; null when one answers, else the words of the last failure. */
+/** Dials the endpoints in turn. Returns null if one responds, and otherwise the last error message. */
 export async function dialEndpoint(call: Call): Promise<string | null> {
   const { world } = call;
   let problem: string | null = null;
@@ -126,7 +125,6 @@ function endpoints({ line, world }: Call): readonly string[] {
   return line.endpoints.length > 0 ? line.endpoints : world.scenario.endpoints;
 }
 
-/** The endpoint that answers this call; null when none does. */
 export function endpointInUse(call: Call): string | null {
   return endpoints(call).find((one) => endpointReachability(call.world, one) === 'answers') ?? null;
 }
@@ -142,7 +140,7 @@ export function endpointReachability(world: World, endpoint: string): Reachabili
   return world.scenario.endpoints.includes(endpoint) ? 'answers' : 'refused';
 }
 
-/** Nobody has the virtual address of the control planes before etcd runs. */
+/** No control plane holds the virtual IP address until etcd is running. */
 function virtualReachability({ nodes, scenario }: World, endpoint: string): Reachability {
   const isVirtual = nodes.some(({ installed }) => installed.virtualAddress === endpoint);
   return isVirtual && scenario.bootstrappedAt !== null ? 'answers' : 'no-route';
@@ -157,11 +155,11 @@ function handshakeProblem({ world, hasTalosconfig }: Call): string | null {
   return unavailable('error reading server preface: remote error: tls: expired certificate');
 }
 
-/** In ms since the epoch. One fault makes it yesterday, another one soon. */
+/** The result is in ms since the epoch. One fault moves it to yesterday, and another to the near future. */
 export function certificateExpiry({ scenario, faults, now }: World): number {
   const holds = (name: FaultName): boolean => faults.some((fault) => fault.name === name);
   if (holds('certificate-expired')) return Math.min(scenario.certificateExpiresAt, now - day);
-  // Steady, as the date in a certificate is.
+  // This is based on the start time so that it stays fixed, like the date in a real certificate.
   const soon = scenario.startedAt + 12.5 * day;
   return holds('certificate-ends-soon') ? Math.min(scenario.certificateExpiresAt, soon) : scenario.certificateExpiresAt;
 }
@@ -175,43 +173,42 @@ export function stateOf(world: World, name: string): NodeState | undefined {
   return world.byName.get(name);
 }
 
-/** What a node answers that refuses, in the words of gRPC. */
+/** Builds a node's refusal in gRPC's error format. */
 export function rpcError(code: string, description: string): { readonly error: string } {
   return { error: `rpc error: code = ${code} desc = ${description}` };
 }
 
-/** What a node says to a role that may not do it. */
+/** A node returns this if the client's role lacks permission. */
 export const notAuthorized = rpcError('PermissionDenied', 'not authorized');
 
-/** The node behind one `-n`, or the endpoint's words about why it cannot be reached. */
+/** Returns the node for one `-n` value, or the endpoint's error if the node cannot be reached. */
 export function reach(world: World, target: string): NodeState | { readonly error: string } {
   const state = stateOf(world, target);
   if (!state) return { error: dialError(target, outsideOf(world, target)) };
   return state.reachability === 'answers' ? state : { error: dialError(target, state.reachability) };
 }
 
-/** Waits as long as the endpoint does for those of the nodes that are black-holed. */
+/** Waits for the endpoint's dial timeout if any of the nodes is dropping packets. */
 export async function waitForDials(call: Call, nodes: readonly string[]): Promise<void> {
   const stuck = nodes.some((target) => stateOf(call.world, target)?.reachability === 'blackholed');
   if (stuck) await call.wait(call.world.scenario.dialTimeout);
 }
 
-/** From 1.14 on each node's error stands in a line with its name; before, as `older` has it. */
+/** From 1.14 on, each node's error is a line with its name. Older versions print `legacyText`. */
 export function nodeError({ world }: Call, target: string, error: string, older: string): string {
   return isTalosctlFrom(14, world.scenario) ? `error from node ${target}: ${error}` : older;
 }
 
 export interface Answer<T> {
-  /** As passed to `-n`: what the NODE column echoes. */
+  /** This is the value passed to `-n`, which the NODE column echoes. */
   readonly target: string;
   readonly state: NodeState;
   readonly value: T;
 }
 
 /**
- * One RPC to all nodes at once, as the endpoint's proxy does it. Some failing is a WARNING; when all fail, or
- * the endpoint does, the call has failed: `prefix`, where it is not empty, and the words are on stderr and the result is
- * null.
+ * Sends one RPC to all nodes at once, as the endpoint's proxy does. If some nodes fail, a WARNING is printed. If all
+ * fail, or the endpoint does, the error goes to stderr after any `prefix` and the result is null.
  */
 export async function askAll<T>(
   call: Call,
@@ -243,7 +240,7 @@ interface Reached {
   readonly state: NodeState | { readonly error: string };
 }
 
-/** The nodes of the call, which talosctl 1.14 asks one by one. @param problem - why none can be reached; else null */
+/** talosctl 1.14 contacts the nodes one by one. @param problem - an error that applies to all nodes, or null */
 export async function reachEach(call: Call, problem: string | null): Promise<readonly Reached[]> {
   if (problem === null) await waitForDials(call, targets(call));
   return targets(call).map((target) => ({
@@ -252,7 +249,7 @@ export async function reachEach(call: Call, problem: string | null): Promise<rea
   }));
 }
 
-/** As talosctl 1.14 does it: a call a node, and an error a node. */
+/** talosctl 1.14 makes one request per node and prints one error per node. */
 async function askEach<T>(
   call: Call,
   prefix: string,
@@ -278,7 +275,7 @@ function failed(call: Call, message: string): null {
   return null;
 }
 
-/** The end of a command that has told all it could: with what went wrong on some nodes, if anything did. */
+/** Prints the errors of individual nodes at the end of a command, and returns the exit code. */
 export function endWith(call: Call, errors: readonly string[]): number {
   if (errors.length === 0) return 0;
   if (isTalosctlFrom(14, call.world.scenario)) return fail(call, errors.join('\n'));
@@ -287,8 +284,8 @@ export function endWith(call: Call, errors: readonly string[]): number {
 }
 
 /**
- * The node of a command that takes exactly one; `problem` is what talosctl says when there is no such call at all,
- * `error` the RPC's error.
+ * For commands that take exactly one node, this returns that node. `problem` means that talosctl refused to make the
+ * call, and `error` that the RPC failed.
  */
 export async function reachOne(
   call: Call,
@@ -306,10 +303,10 @@ export async function reachOne(
   return reach(call.world, target);
 }
 
-/** Everything one run of the simulated talosctl depends on and acts upon; see `Call`. */
+/** Holds everything that one invocation of the simulated talosctl reads and affects. See `Call`. */
 export interface Surroundings extends Omit<Call, 'world' | 'line' | 'hasTalosconfig' | 'talosconfig' | 'failInPart'> {
   readonly scenario: Scenario;
-  /** The path of the talosconfig that is meant. */
+  /** Returns the path of the talosconfig that the command line selects. */
   readonly talosconfigOf: (line: CommandLine) => string;
   readonly hasTalosconfig: (line: CommandLine) => boolean;
 }

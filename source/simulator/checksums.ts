@@ -1,7 +1,7 @@
 import { createRequire } from 'node:module';
 import type { SimulatedNode } from './scenario.ts';
 
-/** Few calls of talosctl need them, and loading them takes a good part of the time of all others. */
+/** Few calls need crypto or zlib, and loading them would noticeably slow down all the others. */
 const load = createRequire(import.meta.url);
 
 export function sha256(data: string | Uint8Array): Buffer {
@@ -13,17 +13,16 @@ function crc32(data: Uint8Array): number {
   return (load('node:zlib') as typeof import('node:zlib')).crc32(data);
 }
 
-/** A file in an archive. */
 export interface ZippedFile {
   readonly name: string;
   readonly text: string;
 }
 
-/** What one file is told by in both its headers, from "version needed" to "extra field length". */
+/** The local and central headers share these fields, from "version needed" to "extra field length". */
 function tellsOf(name: Buffer, content: Buffer): Buffer {
   const tells = Buffer.alloc(26);
   tells.writeUInt16LE(20, 0);
-  // The names are UTF-8. Nothing is packed, and no time is told: it is the first day that there is.
+  // Names are UTF-8, nothing is compressed, and the date is the earliest that ZIP allows.
   tells.writeUInt16LE(0x800, 2);
   tells.writeUInt16LE(0x21, 8);
   tells.writeUInt32LE(crc32(content), 10);
@@ -33,7 +32,7 @@ function tellsOf(name: Buffer, content: Buffer): Buffer {
   return tells;
 }
 
-/** A ZIP archive of small files that are not packed (APPNOTE.TXT of PKWARE, 4.3.7, 4.3.12 and 4.3.16). */
+/** Stores small files uncompressed (PKWARE's APPNOTE.TXT, sections 4.3.7, 4.3.12 and 4.3.16). */
 export function zipOf(files: readonly ZippedFile[]): Uint8Array {
   const bodies: Buffer[] = [];
   const directory: Buffer[] = [];
@@ -56,7 +55,7 @@ export function zipOf(files: readonly ZippedFile[]): Uint8Array {
   return Buffer.concat([...bodies, ...directory, Buffer.from('PK\u0005\u0006'), end]);
 }
 
-/** Of the certificate that the machine made itself, as it stands on its console. */
+/** Returns the fingerprint of the machine's self-signed certificate, as shown on its console. */
 export function fingerprintOf({ address, nodeId }: Pick<SimulatedNode, 'address' | 'nodeId'>): string {
   return sha256(`certificate of ${nodeId} at ${address}`).toString('base64');
 }

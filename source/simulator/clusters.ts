@@ -3,13 +3,12 @@ import { emptySchematic, installation } from './installation.ts';
 import { homelab, type Scenario, type SimulatedNode } from './scenario.ts';
 import { hour, minute } from './units.ts';
 
-/* Practice clusters beside the homelab: machines of years ago, and a fleet. */
+/* Defines the practice clusters other than the homelab, such as an outdated cluster and a large fleet. */
 
 /**
- * Three control planes that nobody has upgraded for years: Talos v1.6.4 with Kubernetes v1.29.1 and a talosctl of their
- * age, booted by GRUB. Two have images of the factory, one the stock image.
- *
- * @param now - in ms since the epoch.
+ * Creates three control planes that have not been upgraded for years: Talos v1.6.4, Kubernetes v1.29.1 and a matching
+ * talosctl, booted by GRUB. Two use Image Factory images and one the default image.
+ * @param now - in ms since the epoch
  */
 export function agedScenario(now: number): Scenario {
   const nodes = agedNodes(now);
@@ -24,7 +23,7 @@ export function agedScenario(now: number): Scenario {
   };
 }
 
-/** Booted by GRUB, of which Talos 1.6 does not tell. */
+/** These nodes boot with GRUB, but Talos 1.6 does not report the bootloader. */
 const old = { bootedWithUki: null, bootVolumeBytes: 1_048_576_000 } as const;
 
 function agedNodes(now: number): readonly SimulatedNode[] {
@@ -92,10 +91,9 @@ function factory(
 }
 
 /**
- * The homelab after an upgrade to Talos 1.14: its configurations still have the form from before. Their `kubelet` part cannot be
- * converted: it reads /etc/kubernetes/manifests, which the new form has no setting for.
- *
- * @param now - in ms since the epoch.
+ * Creates the homelab after an upgrade to Talos 1.14, with configurations still in the old format. Their `kubelet`
+ * section cannot be converted, because the new format has no setting for /etc/kubernetes/manifests.
+ * @param now - in ms since the epoch
  */
 export function upgradedScenario(now: number): Scenario {
   const scenario = homelab(now);
@@ -114,10 +112,8 @@ export function upgradedScenario(now: number): Scenario {
 }
 
 /**
- * A simulated cluster of `count` healthy nodes: three control planes, the rest workers. The same count gives
- * the same nodes.
- *
- * @param now - in ms since the epoch.
+ * Creates `count` healthy nodes: three control planes, and workers. The same count gives the same nodes.
+ * @param now - in ms since the epoch
  */
 export function fleetScenario(count: number, now: number): Scenario {
   const nodes = Array.from({ length: count }, (_, index) => fleetNode(index, now));
@@ -132,8 +128,8 @@ export function fleetScenario(count: number, now: number): Scenario {
 }
 
 /**
- * 500 nodes of which a handful are not well, three have not been upgraded yet, and two were tuned by hand: something to sort
- * and to find.
+ * Of these 500 nodes, a few are unhealthy, three are outdated and two were tuned by hand, so that there is something to
+ * sort and search for.
  */
 export function livedInFleet(now: number): Scenario {
   const plain = fleetScenario(500, now);
@@ -159,7 +155,6 @@ const troubles: readonly Fault[] = [
   { name: 'node-down', node: 'worker-404' },
 ];
 
-/** The name of the node at this place of the list, the first at 0. */
 export function fleetName(index: number): string {
   return index < controlPlanes
     ? `control-${index + 1}`
@@ -189,7 +184,7 @@ function fleetNode(index: number, now: number): SimulatedNode {
   };
 }
 
-/** The homelab after a night in which intel stopped for four minutes, and the kernel of m1mac killed a pod's process. */
+/** Overnight, intel went down for four minutes and m1mac's kernel killed a pod's process for lack of memory. */
 export function withNight(scenario: Scenario): Scenario {
   const { startedAt, nodes } = scenario;
   const back = startedAt - 5 * hour;

@@ -2,7 +2,7 @@ import { changeInUse, type Resource, type ResourcesByType, sinceBoot } from './r
 import { staticPods } from './static-pods.ts';
 import type { NodeState } from './world-state.ts';
 
-/** What Talos sets by itself, as recorded: what it is now, and what the kernel would have. */
+/** Talos sets these by itself, as recorded. Each has its current value and the kernel's default. */
 const ownParameters: Readonly<Record<string, readonly [current: string, standard: string]>> = {
   'kernel.kexec_load_disabled': ['1', '0'],
   'kernel.kptr_restrict': ['2', '0'],
@@ -14,7 +14,6 @@ const ownParameters: Readonly<Record<string, readonly [current: string, standard
   'vm.overcommit_memory': ['1', '0'],
 };
 
-/** What the kernel has where nobody sets another value. */
 const standards: Readonly<Record<string, string>> = {
   'fs.inotify.max_user_instances': '128',
   'fs.inotify.max_user_watches': '65536',
@@ -54,14 +53,14 @@ const nodeLabels = (state: NodeState): readonly Resource[] =>
     cells: [value],
   }));
 
-/** The version alone: what stands in a file is in no status. */
+/** A status holds only the file's version, never its content. */
 function etcFiles(state: NodeState): readonly Resource[] {
   const others = ['machine-id', 'resolv.conf'].map((id) => sinceBoot(state, id, { specVersion: '1' }));
   const change = changeInUse(state, ({ hostname }) => hostname);
   return [{ id: 'hosts', change, spec: { specVersion: String(change.version) } }, ...others];
 }
 
-/** What follows from the configuration in use, and can be compared before and after it changes. */
+/** These resources derive from the active configuration, so they can be compared before and after a change. */
 export const configurationResources: ResourcesByType = {
   kernelparamstatuses: parametersOf,
   kernelparamspecs: parameterSpecs,

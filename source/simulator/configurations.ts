@@ -2,7 +2,7 @@ import type { Action, ApplyAction, ConfigurationAction } from './actions.ts';
 import type { ConfigureAction } from './bare/configure.ts';
 import type { SimulatedNode } from './scenario.ts';
 
-/** What a node is configured with from a moment on; null: what its scenario says. */
+/** Holds a node's configurations from `at` on. A null value means the configuration of its scenario. */
 export interface ConfigurationStanding {
   readonly at: number;
   readonly active: ApplyAction | null;
@@ -11,7 +11,7 @@ export interface ConfigurationStanding {
 
 interface Trial {
   readonly ends: number;
-  /** In use before, be it a trial itself. */
+  /** This configuration was active before the trial, and may itself have been a trial. */
   readonly before: ApplyAction | null;
 }
 
@@ -19,17 +19,13 @@ const fromStart: ConfigurationStanding = { at: 0, active: null, disk: null };
 
 interface Course {
   readonly standings: readonly [ConfigurationStanding, ...ConfigurationStanding[]];
-  /** The trial whose time is running. */
+  /** This is the trial that is waiting to be reverted, if any. */
   readonly trial: Trial | null;
 }
 
 type Event = ConfigurationAction | ConfigureAction | { readonly at: number; readonly boots: true };
 
-/**
- * All that a node was and will be configured with, the oldest first.
- *
- * @param boots - when it booted
- */
+/** Returns a node's past and future configuration states, oldest first. @param boots - its boot times */
 export function standingsOf(
   address: string,
   actions: readonly Action[],
@@ -51,7 +47,6 @@ export function standingsOf(
 const isOfConfiguration = (action: Action): action is ConfigurationAction =>
   'applied' in action || 'keepsTrial' in action;
 
-/** With the end of the trial, if its time is over by then. */
 function reverted(course: Course, until: number): Course {
   const { trial } = course;
   return trial && trial.ends <= until ? changed(course, trial.ends, { active: trial.before }) : course;
@@ -75,7 +70,6 @@ function changed({ standings }: Course, at: number, changes: Partial<Configurati
 
 const latest = (standings: Course['standings']): ConfigurationStanding => standings.at(-1) ?? standings[0];
 
-/** The node as the configuration in use makes it. */
 export function configuredWith(node: SimulatedNode, active: ApplyAction | null): SimulatedNode {
   if (active === null) return node;
   const { hostname, kubernetesVersion, sysctls, nodeLabels, components, text } = active.applied;
@@ -92,6 +86,6 @@ export function configuredWith(node: SimulatedNode, active: ApplyAction | null):
   };
 }
 
-/** Whether the node cannot be reached with it: each of its addresses is another one. */
+/** Returns true if the configuration has static addresses and none of them is the node's current one. */
 export const cutsOff = ({ applied, node }: ApplyAction): boolean =>
   applied.staticAddresses.length > 0 && !applied.staticAddresses.includes(node);

@@ -4,14 +4,14 @@ import { apiServerExits } from './static-pods.ts';
 import { second } from './units.ts';
 import type { NodeState, World } from './world-state.ts';
 
-/** A container of Kubernetes on one machine, as `containers -k` lists it below its pod. */
+/** Describes a Kubernetes container on one machine, as `containers -k` lists it below its pod. */
 export interface SimulatedContainer {
-  /** `NAMESPACE/POD`. */
+  /** This has the form `NAMESPACE/POD`. */
   readonly pod: string;
-  /** `NAMESPACE/POD:CONTAINER:HASH`, as `logs -k` takes it. */
+  /** This has the form `NAMESPACE/POD:CONTAINER:HASH`, which `logs -k` accepts. */
   readonly id: string;
   readonly image: string;
-  /** That of the pod; the container's is one more. */
+  /** This is the pod's PID. The container's PID is one higher. */
   readonly pid: number;
   readonly stream: 'stdout' | 'stderr';
   readonly voice: LogVoice;
@@ -22,7 +22,7 @@ interface Entry {
   readonly namespace: string;
   readonly name: string;
   readonly container: string;
-  /** Static pods are named after the machine, others have a number of their own. */
+  /** A static pod is named after its machine. Other pods get a numeric suffix. */
   readonly isStatic: boolean;
   readonly stream: 'stdout' | 'stderr';
   readonly voice: LogVoice;
@@ -43,7 +43,7 @@ const access: LogVoice = {
     `GET /${pick(['', 'health', 'style.css'], chance)} ${chance % 13 === 0 ? 404 : 200} ${chance % 90}ms`,
 };
 
-/** Parts of Kubernetes: pod, source file, and what it says. */
+/** Each entry has a pod name, the source file shown in its log, and two log messages. */
 type Part = readonly [name: string, file: string, text: string, other: string];
 
 const entryOf = ([name, file, ...texts]: Part, isStatic: boolean): Entry => ({
@@ -80,7 +80,7 @@ const workload: Entry = {
   voice: access,
 };
 
-/** What kube-apiserver 1.34.3 logs last if it cannot reach etcd. */
+/** kube-apiserver 1.34.3 logs this last if it cannot reach etcd. */
 const lastWords: LogVoice = {
   ...speaks(''),
   text: (_, at) => klog('E', at, 1, 'run.go:72', '"command failed" err="context deadline exceeded"'),
@@ -89,12 +89,12 @@ const lastWords: LogVoice = {
 const firstPid = 3000;
 const pidsApart = 17;
 
-/** The containers of Kubernetes on a machine, by their pods' names. */
+/** Returns the Kubernetes containers on a machine, sorted by pod name. */
 export function containersOf(world: World, state: NodeState): readonly SimulatedContainer[] {
   const [{ scenario }, { node, drained }] = [world, state];
   const number = String(scenario.nodes.findIndex(({ address }) => address === node.address)).padStart(5, '0');
   const hasStaticPods = node.role === 'controlplane' && !state.has('static-pods-missing');
-  // In the order in which they got their process ids.
+  // These are in the order of their process IDs.
   const entries = [
     ...daemons.map((one) => entryOf(one, false)),
     ...(hasStaticPods ? staticPods.map((one) => entryOf(one, true)) : []),

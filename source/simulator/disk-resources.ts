@@ -15,7 +15,7 @@ export const diskResources: ResourcesByType = {
   mountstatuses: mountStatuses,
 };
 
-/** Talos looks for its own partition META: an old one counts, too. */
+/** Talos identifies the system disk by its META partition, even one left from an old installation. */
 function systemDiskName({ node, installed }: NodeState): string {
   if (installed.systemDisk !== '' || !node.hardware) return installed.systemDisk;
   return node.hardware.disks.find(({ partitions }) => partitions.some(({ name }) => name === 'META'))?.id ?? '';
@@ -40,7 +40,7 @@ function diskResource(state: NodeState, disk: Disk): Resource {
   return sinceBoot(state, id, spec);
 }
 
-/** By name. A boot loader's own partitions are no volumes of Talos. */
+/** The volumes are sorted by name. A bootloader's own partitions are not Talos volumes. */
 function volumeStatuses(state: NodeState): readonly Resource[] {
   const { installed } = state;
   if (installed.systemDisk === '') return [];
@@ -69,7 +69,7 @@ function volumeStatuses(state: NodeState): readonly Resource[] {
   return [...own, sinceBoot(state, 'u-data', { errorMessage, phase: 'failed', type: 'partition' })];
 }
 
-/** What a volume tells of its encryption; nothing where there is none, and in the recordings. */
+/** The result is empty for an unencrypted volume, and always in the recordings. */
 function encryptionOf({ life, installed }: NodeState, label: string): Readonly<Record<string, unknown>> {
   const isEncrypted = life && installed.encryptionKey && (label === 'STATE' || label === 'EPHEMERAL');
   return isEncrypted ? { configuredEncryptionKeys: [installed.encryptionKey], encryptionProvider: 'luks2' } : {};
@@ -97,7 +97,7 @@ function discoveredVolumes(state: NodeState): readonly Resource[] {
   return [...partitions, ...whole];
 }
 
-/** What is on a disk that Talos has not written, or wrote years ago. */
+/** Lists the contents of a disk that the current Talos installation did not write. */
 function attachedVolumes(state: NodeState, { id, bytes, content, partitions }: AttachedDisk) {
   return [
     discoveredVolume(state, { id, content, bytes }, null),
@@ -118,15 +118,15 @@ function attachedVolumes(state: NodeState, { id, bytes, content, partitions }: A
 }
 
 interface Found {
-  /** As in "sdb1". */
+  /** This is a device name such as "sdb1". */
   readonly id: string;
   readonly content: string;
   readonly bytes: number;
-  /** Of the file system; none where it is not given. */
+  /** This is the file system's label, if it has one. */
   readonly label?: string;
 }
 
-/** @param partition - where it is, and what it is called; null for a whole disk */
+/** @param partition - the partition's parent, index and label, or null for a whole disk */
 function discoveredVolume(
   state: NodeState,
   { id, content, bytes, label }: Found,
@@ -150,7 +150,6 @@ function discoveredVolume(
   return sinceBoot(state, id, spec);
 }
 
-/** Where the volumes of Talos are mounted. */
 function mountStatuses(state: NodeState): readonly Resource[] {
   const places = { EPHEMERAL: '/var', STATE: '/system/state' };
   return Object.entries(places).map(([label, target]) => {

@@ -3,20 +3,19 @@ import type { AttachedDisk, Disk } from './scenario.ts';
 import { seeded } from './seeded.ts';
 import type { NodeState } from './world-state.ts';
 
-/** One partition of the system disk. */
 export interface Partition {
-  /** Counts from 1. */
+  /** The index starts at 1. */
   readonly index: number;
-  /** As in "EPHEMERAL". */
+  /** This is a label such as "EPHEMERAL". */
   readonly label: string;
-  /** What is on it, as Talos calls it; empty for nothing that it knows. */
+  /** This is Talos's name for the content, or empty if Talos does not recognise it. */
   readonly content: string;
   readonly bytes: number;
 }
 
 const mebibyte = 1_048_576;
 
-/** The partitions that Talos' installer makes, with GRUB or for a UKI. */
+/** Returns the partitions that the Talos installer creates, for GRUB or for a UKI. */
 export function partitionsOf({ bootedWithUki, bootVolumeBytes, ephemeral }: Installed): readonly Partition[] {
   const efi = (bytes: number) => ({ label: 'EFI', content: 'vfat', bytes });
   const boot = bootedWithUki
@@ -34,7 +33,7 @@ export function partitionsOf({ bootedWithUki, bootVolumeBytes, ephemeral }: Inst
   ].map((partition, at) => ({ index: at + 1, ...partition }));
 }
 
-/** As in "nvme0n1p4", "sda4". */
+/** Returns a device name such as "nvme0n1p4" or "sda4". */
 export function deviceOf({ systemDisk }: Installed, { index }: Partition): string {
   return /\d$/.test(systemDisk) ? `${systemDisk}p${index}` : `${systemDisk}${index}`;
 }
@@ -45,13 +44,13 @@ const models = {
   vd: { model: '', bytes: 274_877_906_944, transport: 'virtio' },
 } as const;
 
-/** What all partitions but EPHEMERAL take, in bytes. */
+/** This is the total size of all partitions except EPHEMERAL. */
 const reserved = 2_400_000_000;
 
 const image = { bytes: 78_643_200, isReadOnly: true, busPath: '/virtual' } as const;
 const untold = { model: '', serial: '', wwid: '', transport: '' } as const;
 
-/** The system disk, after the images that are mounted, and before those of the user. */
+/** Lists the mounted images first, then the system disk, then the user's disks. */
 export function disksOf(state: Pick<NodeState, 'node' | 'installed' | 'life'>): readonly Disk[] {
   const images = ['loop0', 'loop1', 'loop2'].map((id) => ({ id, ...image, ...untold }));
   const attached = state.node.hardware?.disks;
@@ -63,7 +62,7 @@ function diskOf({ content: _, partitions: __, ...disk }: AttachedDisk): Disk {
   return { isReadOnly: false, ...disk };
 }
 
-/** Disks for the storage of Kubernetes; only where the cluster lives, for there were none to be recorded. */
+/** These disks are for Kubernetes storage. They need `life` on, because the recorded machines had none. */
 export function userDisksOf({
   node,
   installed,

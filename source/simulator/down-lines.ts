@@ -1,6 +1,6 @@
 import { isTalosctlFrom, type Scenario } from './scenario.ts';
 
-/** What talosctl writes of a node's sequences while it waits for a reboot, in the words of the recordings. */
+/** Builds the lines that talosctl prints while a node goes down, with the wording of the recordings. */
 
 export type Task = readonly [phase: string, task: string];
 
@@ -29,12 +29,12 @@ const ofUpgrade: readonly Task[] = [
 ];
 
 interface DownOptions {
-  /** The node installs before it goes down, as up to Talos 1.12. */
+  /** If true, the node installs before it goes down, as it does up to Talos 1.12. */
   readonly upgrades: boolean;
   readonly powerCycle?: boolean;
 }
 
-/** The lines of a machine that reboots, in a group for each task. */
+/** Returns one group of lines for each task. */
 export function downLines(
   scenario: Scenario,
   { upgrades, powerCycle = false }: DownOptions,
@@ -55,17 +55,15 @@ export function downLines(
   ];
 }
 
-/** What the lines of a shutdown depend on. */
 export function shutdownTasks({ drains }: { readonly drains: boolean }): readonly Task[] {
   return [['storeShutdown', 'storeShutdownEmergency'], ...(drains ? [drain] : []), ...stopping];
 }
 
-/** What a reset was asked for. */
 export interface ResetCourse {
   readonly graceful: boolean;
-  /** Whether the machine leaves etcd. */
+  /** If true, the machine leaves etcd. */
   readonly leaves: boolean;
-  /** The system disk as a whole, some of its partitions, or nothing of it. */
+  /** Selects whether the whole system disk, some of its partitions, or nothing on it is wiped. */
   readonly system: 'disk' | 'partitions' | null;
   readonly userDisks: boolean;
 }
@@ -85,7 +83,7 @@ export function resetTasks({ graceful, leaves, system, userDisks }: ResetCourse)
   ];
 }
 
-/** A group of lines for each task. */
+/** Returns one group of lines for each task. */
 export function taskLines(sequence: string, tasks: readonly Task[]): readonly (readonly string[])[] {
   return tasks.map((task, at) => [
     ...(at === 0 ? [`sequence: ${sequence} action: START`] : []),
@@ -94,10 +92,10 @@ export function taskLines(sequence: string, tasks: readonly Task[]): readonly (r
   ]);
 }
 
-/** The last words before talosctl knows that the machine goes: the machine says no more than that. */
+/** This is the last event that a machine sends, from which talosctl knows that it is going down. */
 export const lastPhase = 'phase: stopEverything action: START';
 
-/** What is said when a task fails: the sequence ends, and the machine stays as it is (v1alpha1_controller.go, Run). */
+/** When a task fails, the sequence ends and the machine stays as it is (v1alpha1_controller.go, Run). */
 export function failureLines(
   sequence: 'reset' | 'shutdown',
   tasks: readonly Task[],

@@ -5,10 +5,10 @@ import { evictablePods } from './kubernetes-objects.ts';
 import { signalNotice } from './stream.ts';
 import type { NodeState } from './world-state.ts';
 
-/** In ms: how long an eviction takes, how often a refused one is tried again, and talosctl's own limit. */
+/** These are an eviction's duration, the retry interval after a refusal, and talosctl's default timeout. */
 const eviction = { takes: 2000, retry: 5000, limit: 300_000 } as const;
 
-/** Cordons and drains from here, as talosctl 1.13 does; false when it has failed and said why. */
+/** Cordons and drains as talosctl 1.13 does. On failure, it prints the reason and returns false. */
 export async function drainFromHere(call: Call, state: NodeState): Promise<boolean> {
   const { hostname } = state;
   if (isApiAway(call, state, 'cordoning')) return false;
@@ -27,7 +27,7 @@ export async function drainFromHere(call: Call, state: NodeState): Promise<boole
   return true;
 }
 
-/** Waits until its budget lets the pod go; false when talosctl is ended or its time is over, which it says. */
+/** Waits until the disruption budget allows the eviction. On a signal or timeout, it prints an error and returns false. */
 async function evicted(call: Call, state: NodeState, pod: string): Promise<boolean> {
   const limit = call.line.drainTimeout ?? eviction.limit;
   const [namespace, name] = pod.split('/');
@@ -48,14 +48,12 @@ async function evicted(call: Call, state: NodeState, pod: string): Promise<boole
   return failed('client rate limiter Wait returned an error: rate: Wait(n=1) would exceed context deadline');
 }
 
-/** In ms. */
 const readyLimit = 300_000;
 const readyEvery = 1000;
 
 /**
- * Waits until Kubernetes calls the node Ready, and uncordons it, whoever had cordoned it; false when it could not.
- *
- * @param isBack - false when the time was over before: then it only says that it would wait, as recorded.
+ * Waits until the node is Ready and uncordons it, whoever cordoned it. Returns false on failure.
+ * @param isBack - false if the reboot timed out; then only the waiting message is printed, as recorded
  */
 export async function uncordonFromHere(call: Call, target: string, isBack: boolean): Promise<boolean> {
   const { node, hostname } = reachedBefore(call, target);
@@ -80,7 +78,7 @@ function isReady({ world }: Call, target: string): boolean {
   return !('error' in state) && state.kubernetesReady;
 }
 
-/** Says so where the Kubernetes API cannot be reached from here. There is no recording of it. */
+/** Prints an error and returns true if the Kubernetes API is unreachable. There is no recording of this text. */
 function isApiAway(call: Call, { hostname }: NodeState, doing: string): boolean {
   const { scenario, faults } = lookedAgain(call).world;
   if (!faults.some(({ name }) => name === 'api-down')) return false;
@@ -90,10 +88,10 @@ function isApiAway(call: Call, { hostname }: NodeState, doing: string): boolean 
   return true;
 }
 
-/** In ms: a drain by the node itself, and what comes after it until the node is away. */
+/** `drain` is the node's own drain, and `down` is the time from then until the node is off. */
 export const takes = { drain: 1500, down: 3000 } as const;
 
-/** The node cordons and drains itself. It uncordons after its next boot only what it has cordoned. */
+/** The node cordons and drains itself. After its next boot, it lifts only a cordon that it set. */
 export function drainInNode(call: Call, state: NodeState, at: number): void {
   const { world } = lookedAgain(call);
   const { address: node } = state.node;

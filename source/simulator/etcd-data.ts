@@ -3,26 +3,26 @@ import { sha256 } from './checksums.ts';
 import type { Scenario } from './scenario.ts';
 import type { NodeState, World } from './world-state.ts';
 
-/** What the practice etcd has, as far as a restore can be seen in Kubernetes. */
+/** Holds only the etcd data whose restore has a visible effect in Kubernetes. */
 export interface EtcdData {
-  /** When it was so, in ms since the epoch. */
+  /** This is when the data was captured, in ms since the epoch. */
   readonly at: number;
   readonly revision: number;
-  /** The addresses of the nodes that are cordoned. */
+  /** Lists the addresses of the cordoned nodes. */
   readonly cordoned: readonly string[];
-  /** The addresses of the machines whose Node objects were deleted. */
+  /** Lists the addresses of the machines whose Node objects were deleted. */
   readonly deleted: readonly string[];
-  /** Of all nodes. */
+  /** Lists the host names of all nodes. */
   readonly hostnames: readonly string[];
 }
 
-/** As in the recordings. */
+/** This value comes from the recordings. */
 const firstRevision = 1199;
 
-/** How often a cluster that lives changes something, in ms. */
+/** With `life` on, the cluster gets a new revision at this interval. */
 const changes = 5000;
 
-/** How many revisions a member lacks that is far behind. */
+/** A member that is far behind lacks this many revisions. */
 const farBehind = 400;
 
 const isChange = (action: Action): boolean =>
@@ -31,7 +31,7 @@ const isChange = (action: Action): boolean =>
   ('fault' in action && action.fault === 'cordoned') ||
   ('clear' in action && action.clear === 'cordoned');
 
-/** Revisions only grow, and stand still without a leader. A restored etcd continues with that of its snapshot, a new one from 1. */
+/** Revisions only grow, and only with a leader. A restored etcd continues from its snapshot, a new one from 1. */
 export function revisionAt(
   { startedAt, life }: Scenario,
   actions: readonly Action[],
@@ -47,7 +47,6 @@ export function revisionAt(
   return from + made + (life ? Math.floor(led / changes) : 0);
 }
 
-/** What this member has. */
 export function etcdDataOf({ nodes, now, etcd, scenario, actions }: World, { raftLag }: NodeState): EtcdData {
   const revision = revisionAt(scenario, actions, etcd.leaderless, now);
   const addresses = (which: (state: NodeState) => boolean): readonly string[] =>
@@ -61,19 +60,19 @@ export function etcdDataOf({ nodes, now, etcd, scenario, actions }: World, { raf
   };
 }
 
-/** The size of a snapshot with its checksum, as in the recordings. */
+/** This size includes the checksum, and matches the recordings. */
 const snapshotBytes = 65_568;
 const checksumBytes = 32;
 
-/** Where a bbolt database says what it is, and where the practice has its data. */
+/** This marks a file as a bbolt database. The simulator stores its own data at `payloadOffset`. */
 const magic = { at: 16, bytes: Buffer.from('edda0ced', 'hex') } as const;
 const dataAt = 4096;
 
 const pageBytes = 4096;
-/** The pages with the names of its parts, and with its newest change. */
+/** `parts` is the page with the bucket names, and `changes` is the page with the newest change. */
 const pages = { parts: 14, changes: 15 } as const;
 
-/** Writes a page of bbolt with a single key. */
+/** Writes a bbolt page that has a single key. */
 function writeLeaf(database: Buffer, id: number, key: Buffer, value: Buffer): void {
   const head = Buffer.alloc(32);
   head.writeUInt32LE(id);
@@ -85,7 +84,7 @@ function writeLeaf(database: Buffer, id: number, key: Buffer, value: Buffer): vo
   Buffer.concat([head, key, value]).copy(database, id * pageBytes);
 }
 
-/** What bbolt needs to know the size of the database, and to find the newest revision. */
+/** Writes just enough for a bbolt reader to find the database size and the newest revision. */
 function writePages(database: Buffer, revision: number): void {
   database.fill(0, 0, 80);
   magic.bytes.copy(database, magic.at);
@@ -104,17 +103,17 @@ function writePages(database: Buffer, revision: number): void {
   writeLeaf(database, pages.changes, key, Buffer.from('{}'));
 }
 
-/** The file that `etcd snapshot` writes. etcd itself could not read it. */
+/** Builds the file that `etcd snapshot` writes. A real etcd could not read it. */
 export function snapshotOf(data: EtcdData): Buffer {
   const database = Buffer.alloc(snapshotBytes - checksumBytes, '.');
   writePages(database, data.revision);
-  // Kubernetes keeps its nodes under such keys.
+  // Kubernetes stores its nodes under such keys.
   const keys = data.hostnames.map((name) => `/registry/minions/${name}\n`);
   database.write([`${JSON.stringify(data)}\n`, ...keys].join(''), dataAt);
   return Buffer.concat([database, sha256(database)]);
 }
 
-/** As recorded, of the first revision. */
+/** This is the recorded hash of the initial revision. */
 const firstHash = 'c608b7a3';
 
 function hashOf({ at: _, hostnames: __, ...data }: EtcdData): string {
@@ -122,14 +121,12 @@ function hashOf({ at: _, hostnames: __, ...data }: EtcdData): string {
   return isFirst ? firstHash : sha256(JSON.stringify(data)).toString('hex', 0, 4);
 }
 
-/** What talosctl prints of a snapshot. */
 export const infoOf = (data: EtcdData, keys = 201): string =>
   `hash ${hashOf(data)}, revision ${data.revision}, total keys ${keys}, total size 45056`;
 
 /**
- * What is in a snapshot. In that of a real cluster, nothing concerns the practice.
- *
- * @returns talosctl's words if it is no database of etcd, e.g. an encrypted one
+ * A snapshot of a real cluster gives empty data, because nothing in it concerns the simulator.
+ * @returns talosctl's error if the file is not an etcd database, e.g. because it is encrypted
  */
 export function readSnapshot(file: Buffer): EtcdData | { readonly error: string } {
   if (file.length > 0 && file.length < dataAt * 2) return { error: `file size too small ${file.length}` };
@@ -144,7 +141,7 @@ export function readSnapshot(file: Buffer): EtcdData | { readonly error: string 
   }
 }
 
-/** What only the node checks: a copy from a disk has no checksum. */
+/** Only the node checks this, not talosctl. A database copied from a disk has no checksum. */
 export function isSound(file: Buffer): boolean {
   const end = file.length - checksumBytes;
   return sha256(file.subarray(0, end)).equals(file.subarray(end));

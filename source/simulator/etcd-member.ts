@@ -2,11 +2,10 @@ import { notAuthorized, roleOf } from './call.ts';
 import type { SimulatedNode } from './scenario.ts';
 import type { NodeState, World } from './world-state.ts';
 
-/** The words of an RPC that has failed. */
 export type Refusal = { readonly error: string };
 export type Member = SimulatedNode & { readonly etcdMemberId: string };
 
-/** The node's etcd member, or why there is none to ask. */
+/** Returns the node's etcd member, or the RPC error if there is none that can respond. */
 export function memberOf({ node, booting, etcdLost, etcdStranded, goingDown, has }: NodeState): Member | Refusal {
   if (node.etcdMemberId === null) {
     return { error: 'rpc error: code = Unknown desc = etcd is only available on control plane nodes' };
@@ -18,20 +17,20 @@ export function memberOf({ node, booting, etcdLost, etcdStranded, goingDown, has
   return { ...node, etcdMemberId: node.etcdMemberId };
 }
 
-/** Why the role may not change anything in etcd; null where it may. Talos lets os:operator defragment and disarm. */
+/** Returns an error if the role may not change etcd. Talos lets os:operator defragment and disarm alarms. */
 export function changeRefusal(world: World, { byOperator }: { readonly byOperator: boolean }): Refusal | null {
   const role = roleOf(world);
   return role === 'os:admin' || (byOperator && role === 'os:operator') ? null : notAuthorized;
 }
 
-/** One member of the cluster, as `etcd members` lists it. */
+/** Describes one member as `etcd members` lists it. */
 interface ListedMember {
   readonly id: string;
   readonly state: NodeState;
   readonly isRun: boolean;
 }
 
-/** All members: also those that are down, and those that nobody runs any more. */
+/** Includes members that are down, and stale members that no machine runs any more. */
 export function listedMembers({ nodes }: World): readonly ListedMember[] {
   return nodes.flatMap((state) => {
     const { etcdLost, staleMembers, node, reachability, booting, goingDown } = state;

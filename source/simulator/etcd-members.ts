@@ -5,7 +5,6 @@ import { holds, reachability } from './faults.ts';
 import type { Scenario } from './scenario.ts';
 import { seeded } from './seeded.ts';
 
-/** As the scenario has them. */
 export function declaredMembers({ nodes, bare, faults, startedAt }: Scenario): readonly Membership[] {
   const state = bare === undefined ? 'member' : 'removed';
   const members = nodes.flatMap(({ address, etcdMemberId: id }): readonly Membership[] =>
@@ -23,11 +22,7 @@ function withOldData(one: Membership): Membership {
   return !one.isLost || id === undefined ? one : { address: one.address, id, state: 'member', stale: [] };
 }
 
-/**
- * What an action makes of the members; the same array when nothing changes.
- *
- * @param faults - those that hold after it.
- */
+/** Returns the same array if nothing changes. @param faults - the faults that are active after the action */
 export function membersAfter(
   before: readonly Membership[],
   action: Action,
@@ -40,7 +35,7 @@ export function membersAfter(
   return changed.every((one, at) => one === before[at]) ? before : changed;
 }
 
-/** Among the labels of what was wiped: what etcd keeps in EPHEMERAL, alone. */
+/** In a list of wiped labels, this stands for only etcd's data within EPHEMERAL. */
 export const etcdData = 'ETCD';
 
 function afterAction(
@@ -59,8 +54,8 @@ function afterAction(
 }
 
 /**
- * Where there is a cluster already, it begins one of its own, and is lost to the other. Where there is none any more, nobody lists
- * its members.
+ * If a cluster already exists, the bootstrapped node starts a separate one and is lost to the first. Otherwise the old
+ * cluster's members are no longer listed anywhere.
  */
 function bootstrapped(
   one: Membership,
@@ -73,14 +68,14 @@ function bootstrapped(
   );
   if (one.address !== node) {
     if (hasOthers) return one;
-    // One that is away comes back with the data of a cluster that is gone.
+    // A member that is down comes back with the data of a cluster that no longer exists.
     return { ...one, state: one.state === 'member' ? 'stranded' : one.state, stale: [] };
   }
   if (one.state !== 'waits') return one;
   return hasOthers || isBroken ? { ...one, state: 'removed' } : { ...one, state: 'member', stale: [] };
 }
 
-/** When Kubernetes got its data back from a snapshot; 0 if it never lost them. In ms since the epoch. */
+/** Returns when etcd was last restored from a snapshot, in ms since the epoch, or 0 if it never was. */
 export const restoredAt = (actions: readonly Action[], now: number): number =>
   actions.findLast((action) => 'restored' in action && action.at <= now)?.at ?? 0;
 
@@ -101,10 +96,10 @@ function afterWipe({ address, id, state, stale }: Membership, at: number): Membe
 
 const notRunning = ['booting', 'rebooting', 'resetting', 'shutting-down', 'clock-off'] as const;
 
-/** With these the member is none, or has no vote. */
+/** With any of these faults, the node is not a member or has no vote. */
 const voteless = ['etcd-learner', 'etcd-lost', 'etcd-not-joining'] as const;
 
-/** Talos adds the member as soon as its machine runs, no other has its address, and there is a cluster to join. */
+/** Talos adds the member once its machine runs, no stale member has its address, and a cluster exists. */
 function joined(one: Membership, all: readonly Membership[], faults: readonly ActiveFault[]): Membership {
   if (one.state !== 'waits' || one.stale.length > 0) return one;
   const runs =
@@ -114,16 +109,16 @@ function joined(one: Membership, all: readonly Membership[], faults: readonly Ac
 }
 
 export interface EtcdState {
-  /** The member id of the leader; null without a quorum. */
+  /** This is the leader's member ID, or null without quorum. */
   readonly leader: string | null;
   readonly term: number;
-  /** The raft index; it stands still while there is no quorum. */
+  /** The raft index does not advance while there is no quorum. */
   readonly index: number;
-  /** When there was no quorum, the oldest first; not before the cluster was bootstrapped. */
+  /** Lists the periods without quorum since the cluster was bootstrapped, oldest first. */
   readonly leaderless: readonly Stretch[];
 }
 
-/** The raft term and index of the recordings at the scenario's start, and the entries a second. */
+/** The term and index are those of the recordings at the scenario's start. `rate` is in entries per second. */
 const raft = { term: 7, index: 1_284_249, rate: 8 };
 
 export function etcdState(history: readonly Period[], now: number): EtcdState {
@@ -147,7 +142,7 @@ export function etcdState(history: readonly Period[], now: number): EtcdState {
   return { leader, term, index: raft.index + Math.floor(entries), leaderless };
 }
 
-/** Who may lead: not the leader that gives it up, as long as there is another. */
+/** A leader that forfeits its leadership is excluded, unless it is the only voter. */
 function successors(
   voters: readonly string[] | null,
   leader: string | null,
@@ -159,12 +154,12 @@ function successors(
   return others.length > 0 ? others : voters;
 }
 
-/** A leader stays as long as it runs; without a quorum there is none. */
+/** A leader stays as long as it is running. Without quorum there is no leader. */
 function electLeader(leader: string | null, voters: readonly string[] | null): string | null {
   return leader && voters?.includes(leader) ? leader : (voters?.[0] ?? null);
 }
 
-/** The member ids of the voters that run; null when they are no quorum. Nobody runs a stale one. */
+/** Returns member IDs, or null if too few voters run for quorum. Stale members count but never run. */
 function runningVoters({ faults, members }: Period): readonly string[] | null {
   const isVoter = ({ address, state }: Membership) =>
     state === 'member' && !voteless.some((name) => holds(faults, name, address));
@@ -181,12 +176,12 @@ function runningVoters({ faults, members }: Period): readonly string[] | null {
   return running.map(({ id }) => id);
 }
 
-/** Talos notices after so long that etcd answers its health check no more, in ms. */
+/** Talos takes this long to notice that etcd no longer passes its health check. */
 const noticed = 8000;
 
 /**
- * When the members that still run were unhealthy, as recorded of real machines. Those of the other recordings did not
- * notice; so it is only where the cluster lives.
+ * Returns when the running members were unhealthy, as recorded on real machines. The machines in the other recordings
+ * did not notice, so this applies only with `life` on.
  */
 export const unhealthyTimes = ({ leaderless }: EtcdState, now: number): readonly Stretch[] =>
   leaderless.map(({ from, to }) => ({ from: from + noticed, to })).filter(({ from, to }) => from < to && from <= now);

@@ -13,24 +13,23 @@ import {
 import { podsReadyAt } from './world.ts';
 import type { NodeState, ServiceCourse, ServiceEvent, World } from './world-state.ts';
 
-/** One event of a machine, as `talosctl events` shows it. */
+/** Describes one event of a machine, as `talosctl events` shows it. */
 export interface RuntimeEvent {
-  /** In ms since the epoch. */
+  /** This is in ms since the epoch. */
   readonly at: number;
-  /** Which boot of the machine sent it: events are kept in memory, and gone with it. */
+  /** Identifies the boot that sent the event. Events are held in memory, so a reboot loses them. */
   readonly bootedAt: number;
   readonly type: 'SequenceEvent' | 'ServiceStateEvent' | 'MachineStatusEvent' | 'AddressEvent';
-  /** The service, sequence, stage or hostname. */
+  /** This is the service, sequence, stage or host name. */
   readonly subject: string;
   readonly message: string;
 }
 
-/** What happened, before it is known to which boot it belongs. */
 type Happening = Omit<RuntimeEvent, 'bootedAt'>;
 
 /**
- * All events of a machine since its last boot before the practice, the oldest first: also those still to come of a
- * boot that is under way, as far as nothing else happens.
+ * Returns a machine's events since its last boot before the scenario started, oldest first. It includes the future
+ * events of a boot in progress, assuming that nothing else happens.
  */
 export function eventsOf(world: World, state: NodeState): readonly RuntimeEvent[] {
   const { history } = world;
@@ -45,7 +44,7 @@ export function eventsOf(world: World, state: NodeState): readonly RuntimeEvent[
   return all.toSorted((a, b) => a.at - b.at);
 }
 
-/** The id of an event: 20 letters and digits, which begin with its time, as rs/xid makes them. */
+/** An ID has 20 letters and digits and starts with the event's time, like those of rs/xid. */
 export function eventId(address: string, { at, type, subject, message }: RuntimeEvent): string {
   const bytes = new Uint8Array(12);
   const view = new DataView(bytes.buffer);
@@ -55,7 +54,7 @@ export function eventId(address: string, { at, type, subject, message }: Runtime
   return base32(bytes);
 }
 
-/** The alphabet of base32hex, in small letters; the last letter carries the bit that is left. */
+/** The output is in lower case, and the last character holds the leftover bit. */
 function base32(bytes: Uint8Array): string {
   let bits = '';
   for (const byte of bytes) bits += byte.toString(2).padStart(8, '0');
@@ -76,7 +75,7 @@ const ofService = (id: string, { state, message, at }: ServiceEvent): Happening 
   message: `${state.toUpperCase()}: ${message}`,
 });
 
-/** Of the unmet conditions talosctl prints the names alone. */
+/** talosctl prints only the names of the unmet conditions. */
 const machineStatus = (stage: string, unmet: readonly string[], at: number): Happening => ({
   at,
   type: 'MachineStatusEvent',
@@ -84,10 +83,10 @@ const machineStatus = (stage: string, unmet: readonly string[], at: number): Hap
   message: `ready: ${stage === 'RUNNING' && unmet.length === 0}, unmet conditions: [${unmet.join(' ')}]`,
 });
 
-/** When everything but the kubelet is up, in ms after the boot. */
+/** Everything but the kubelet is up this long after the boot. */
 const mostlyUp = 8000;
 
-/** The events of a boot. As recorded, the kubelet's start and the machine status are the last ones. */
+/** As in the recordings, the kubelet's start and the machine status come last. */
 function bootedOnce(world: World, state: NodeState, boot: number): readonly Happening[] {
   const { node } = state;
   const watched = stretches(world.history, 'booting', node.address).find(({ from }) => from === boot);
@@ -128,7 +127,7 @@ const waysDown = [
   { fault: 'resetting', sequence: 'reset', stage: 'RESETTING' },
 ] as const;
 
-/** When the machine went down, and what for: by the fault of that name, or just before the boot that is a reboot. */
+/** A shutdown comes from one of the `shutdownKinds` faults. A boot without one implies a reboot just before it. */
 function shutdowns({ history }: World, address: string): readonly WayDown[] {
   const asked = waysDown.flatMap(({ fault, ...way }) =>
     stretches(history, fault, address).map((stretch) => ({ ...way, ...stretch })),
@@ -142,7 +141,6 @@ function shutdowns({ history }: World, address: string): readonly WayDown[] {
   ];
 }
 
-/** The last words before the machine goes. */
 function shutdown({ node }: NodeState, { at, ...way }: WayDown): readonly Happening[] {
   const stopping = ['kubelet', ...(node.role === 'controlplane' ? ['etcd'] : [])].flatMap((id) => [
     ofService(id, { state: 'Stopping', message: `Sending SIGTERM to task ${id}`, at }),
@@ -151,7 +149,7 @@ function shutdown({ node }: NodeState, { at, ...way }: WayDown): readonly Happen
   return [sequence(way.sequence, 'START', at), machineStatus(way.stage, [], at), ...stopping];
 }
 
-/** What a command did to a service; of a kubelet that fails the fault tells the end. */
+/** If the kubelet fails after the command, the fault supplies the final events. */
 function commandedOnce(course: ServiceCourse): readonly Happening[] {
   const { service, at, settledAt, phase, events, coming } = course;
   const [first, ...rest] = [...events, ...coming].map((event) => ofService(service, event));
@@ -161,10 +159,9 @@ function commandedOnce(course: ServiceCourse): readonly Happening[] {
   return [first, unready, ...rest, ...(isWell ? [machineStatus('RUNNING', [], settledAt)] : [])];
 }
 
-/** How far ahead a stream knows of a crash loop, in ms: life changes the world sooner than that. */
+/** A stream knows crash loop events this far ahead. With `life` on, the world changes sooner than that. */
 const foreseen = 15 * 60_000;
 
-/** What faults and life did to the machine while it ran. */
 function happened(world: World, state: NodeState): readonly Happening[] {
   const { address, role } = state.node;
   const unmet = role === 'worker' ? ['services'] : ['services', 'staticPods'];
@@ -175,7 +172,7 @@ function happened(world: World, state: NodeState): readonly Happening[] {
     const crashes = crashLoop(state, from, Math.min(to - 1, world.now + foreseen), 256);
     const gone = [...crashes.map((event) => ofService('kubelet', event)), machineStatus('RUNNING', unmet, from)];
     if (!held.some((stretch) => stretch.to === to) || !Number.isFinite(to)) return gone;
-    // Started again by a command, which tells it itself.
+    // A command restarted the kubelet, and produces its own events.
     if (state.serviceCourses.some(({ service, at }) => service === 'kubelet' && at === to)) return gone;
     const back = recoveryEvents(to).map((event) => ofService('kubelet', event));
     return [...gone, ...back, machineStatus('RUNNING', [], to)];
@@ -187,7 +184,7 @@ function happened(world: World, state: NodeState): readonly Happening[] {
       const ready = machineStatus('RUNNING', [], at + restartCourse.healthy);
       return [...events.slice(0, 1), machineStatus('RUNNING', ['services'], at), ...events.slice(1), ready];
     });
-  // A restart that something worse overtook.
+  // Restart events are dropped if they fall within a failure, a boot or a reboot.
   const worse = [...failed, ...booting, ...stretches(world.history, 'rebooting', address)];
   const completed = restarted.filter(({ at }) => !worse.some(({ from, to }) => at >= from && at < to));
   const commanded = state.serviceCourses.flatMap(commandedOnce);

@@ -30,14 +30,14 @@ import type { Scenario } from './scenario.ts';
 import { netstat } from './sockets.ts';
 import { worldAt } from './world.ts';
 
-/** What a hostile or broken machine may send: cursor moves, a window title, a hyperlink, bells, C1 and NUL bytes. */
+/** A hostile or broken machine may send these: cursor moves, a window title, a link, bells, C1 and NUL bytes. */
 const noise =
   '\u001b[2J\u001b[10;10H\u001b]0;owned\u0007\u001b]8;;http://192.0.2.1/\u001b\\click\u001b]8;;\u001b\\\u0000\u0007\u009b31m\b\b\r';
 
 /**
- * Runs a command and spoils what it prints. The host names are hostile already (see worldAt); here `get cpustat`
- * and `get extensions` are cut in the middle of their JSON, tables get lines of noise, and so does stderr. Events
- * come with noise between them; logs have hostile lines of their own (see faultVoices).
+ * Runs a command and corrupts its output. The JSON of `get cpustat` and `get extensions` is cut in half, and noise is
+ * added to tables, events and stderr. Host names (see `worldAt`) and logs (see `faultVoices`) are made hostile
+ * elsewhere.
  */
 async function withGarbage(call: Call, run: (call: Call) => Promise<number>): Promise<number> {
   const [command] = call.line.words;
@@ -100,7 +100,7 @@ const commands: Readonly<Record<string, (call: Call) => number | Promise<number>
   usage,
 };
 
-/** They work on files, and load much. */
+/** These commands work only on files, and need large modules that are imported lazily. */
 const generating = ['gen', 'machineconfig', 'mc', 'validate'];
 
 /** Runs one talosctl command line against the practice cluster and returns its exit code. */
@@ -133,7 +133,7 @@ export async function execute(argv: readonly string[], surroundings: Surrounding
   return failsInPart ? 1 : exitCode;
 }
 
-/** Machines that no cluster had before are asked by what the talosconfig says. */
+/** With bare machines, the CA, endpoints and default nodes come from the real talosconfig file. */
 async function seenThrough(declared: Scenario, line: CommandLine, text: string | null) {
   const found = contextOf(await parseTalosconfig(text ?? ''), line.context);
   const { ca = '', endpoints = [], nodes = [], name = '' } = found ?? {};
@@ -150,13 +150,13 @@ async function run(call: Call): Promise<number> {
   return command ? command(call) : fail(call, `unknown command ${JSON.stringify(name)} for "talosctl"`);
 }
 
-/** Whether the fault holds for the whole cluster or for a node this call goes to. */
+/** Returns whether the fault is active for the whole cluster or for a node that this call targets. */
 function isBroken(call: Call, name: FaultName): boolean {
   const { world } = call;
   return targets(call).some((target) => holds(world.faults, name, stateOf(world, target)?.node.address ?? target));
 }
 
-/** A stream is cut off where it would have to wait for more. */
+/** A streaming command is cut off when it would have to wait for more data. */
 async function printHalf(call: Call): Promise<number> {
   let whole = '';
   await run({

@@ -1,7 +1,7 @@
 import { appendAction } from './folder.ts';
 import { officialExtensions, schematicIdOf } from './schematics.ts';
 
-/** Answers a request as an Image Factory does, without a network. The nodes can then install the schematics that were posted. */
+/** Responds like an Image Factory, without a network. The nodes can then install any posted schematic. */
 export function answerAsFactory(
   directory: string,
   url: string,

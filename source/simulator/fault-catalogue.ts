@@ -15,8 +15,8 @@ const ofStorage = {
 } as const;
 
 /**
- * What can be broken, and where: at one `node` (without a name: the last one of the scenario), in the whole
- * `cluster` alone, or in `either` (without a name: the cluster). `seen` is one sentence: what the user will see.
+ * `where` is the scope: one `node` (by default the scenario's last), the whole `cluster`, or `either` (by default the
+ * cluster). `seen` is one sentence that describes what the user will see.
  */
 export const catalogue = {
   'node-down': { where: 'node', seen: 'The node cannot be reached: no route to host.' },
@@ -185,12 +185,12 @@ export type FaultName = keyof typeof catalogue;
 
 export const faultNames = Object.keys(catalogue) as readonly FaultName[];
 
-/** One short sentence for each fault: what the user will see. */
+/** Each description is one short sentence about what the user will see. */
 export const faultDescriptions = Object.fromEntries(faultNames.map((name) => [name, catalogue[name].seen])) as Readonly<
   Record<FaultName, string>
 >;
 
-/** True for a fault of the whole cluster alone: it names no node. */
+/** Such a fault never names a node. */
 export function isOfCluster(name: FaultName): boolean {
   return catalogue[name].where === 'cluster';
 }
@@ -199,9 +199,9 @@ export const isOfStorage = (name: FaultName): boolean => Object.hasOwn(ofStorage
 
 export interface Fault {
   readonly name: FaultName;
-  /** The address or hostname of a node; null: the last node or the cluster, as the fault wants it. */
+  /** This is an address or host name. If it is null, the fault's scope selects the last node or the cluster. */
   readonly node: string | null;
 }
 
-/** A fault that holds; `node` is an address, or null for the whole cluster. */
+/** In an active fault, `node` is an address, or null for the whole cluster. */
 export type ActiveFault = Fault;

@@ -1,7 +1,7 @@
 import { type ActiveFault, catalogue, type Fault, type FaultName } from './fault-catalogue.ts';
 import { findNode, type Scenario } from './scenario.ts';
 
-/** Reads `node-down:m1mac`, `half`; the name decides, the node is checked later, against a scenario. */
+/** Parses text such as `node-down:m1mac` or `half`. The node is checked later, against a scenario. */
 export function readFault(text: string): Fault | { readonly problem: string } {
   const [name = '', ...rest] = text.split(':');
   if (!Object.hasOwn(catalogue, name)) return { problem: `unknown fault ${JSON.stringify(name)}` };
@@ -9,7 +9,7 @@ export function readFault(text: string): Fault | { readonly problem: string } {
   return { name: name as FaultName, node: rest.join(':') || null };
 }
 
-/** The fault with the address of its node, or why the scenario cannot have it. */
+/** Resolves the fault's node to an address, or explains why the scenario cannot have this fault. */
 export function resolveFault(scenario: Scenario, fault: Fault): ActiveFault | { readonly problem: string } {
   const { name } = fault;
   const { where } = catalogue[name];
@@ -24,16 +24,16 @@ export function resolveFault(scenario: Scenario, fault: Fault): ActiveFault | { 
   return { problem: `the practice cluster has no node ${JSON.stringify(fault.node)}; it has ${known}` };
 }
 
-/** Of machines without a cluster, the last one that waits for it. */
+/** With bare machines, this is the last one that is waiting for a configuration. */
 function lastNode({ nodes, bare = [] }: Scenario): string | null {
   const waiting = bare.findLast(({ kind }) => kind === 'waiting')?.node;
   return (waiting ?? nodes.at(-1))?.address ?? null;
 }
 
-/** By name, the nodes that it holds for; null: all of them. */
+/** Maps each fault name to the affected addresses. A null entry stands for all nodes. */
 type FaultIndex = ReadonlyMap<FaultName, ReadonlySet<string | null>>;
 
-/** A large cluster asks some dozen times a node. */
+/** Faults are looked up dozens of times per node, which adds up in a large cluster. */
 const indexes = new WeakMap<readonly ActiveFault[], FaultIndex>();
 
 function indexOf(faults: readonly ActiveFault[]): FaultIndex {
@@ -45,15 +45,15 @@ function indexOf(faults: readonly ActiveFault[]): FaultIndex {
   return index;
 }
 
-/** Whether a fault holds for a node: named for it, or for the whole cluster. */
+/** A fault applies to a node if it names that node or the whole cluster. */
 export function holds(faults: readonly ActiveFault[], name: FaultName, address: string): boolean {
   const nodes = indexOf(faults).get(name);
   return nodes !== undefined && (nodes.has(address) || nodes.has(null));
 }
 
 /**
- * What happens to a connection to the machine's apid; `maintenance`: it has a certificate of its own making; `stranger`: that
- * of another cluster.
+ * Describes the result of connecting to a machine's apid. With `maintenance` the machine has a self-signed certificate,
+ * and with `stranger` it has another cluster's.
  */
 export type Reachability = 'answers' | 'no-route' | 'refused' | 'blackholed' | 'maintenance' | 'stranger';
 

@@ -10,29 +10,29 @@ import { minorOf } from './scenario.ts';
 import { seeded } from './seeded.ts';
 import type { NodeState, World } from './world-state.ts';
 
-/** Something in a folder of a machine. */
+/** Describes a file, folder or link on a simulated machine. */
 export interface SimulatedFile {
   readonly name: string;
-  /** As Go writes it: "drwxr-xr-x". */
+  /** This is in Go's format, such as "drwxr-xr-x". */
   readonly mode: string;
-  /** Its own length. */
+  /** This is the entry's own size, without anything below it. */
   readonly bytes: number;
-  /** In ms since the epoch. */
+  /** This is in ms since the epoch. */
   readonly modifiedAt: number;
   readonly label: string;
-  /** Of a link: where it leads. */
+  /** Only a link has a target. */
   readonly target?: string;
-  /** Of a folder, by name. */
+  /** Only a folder has entries. They are sorted by name. */
   readonly entries?: readonly SimulatedFile[];
-  /** What `read` prints; without it something that is no text. */
+  /** Returns what `read` prints. Without this, the file is binary. */
   readonly text?: () => string;
 }
 
-/** Builds files of one age and one label. */
+/** Builds files that share one modification time and SELinux label. */
 interface Builder {
   folder(name: string, ...entries: readonly SimulatedFile[]): SimulatedFile;
   file(name: string, bytes: number, text?: () => string): SimulatedFile;
-  /** As long as what stands in it. */
+  /** Creates a text file whose size follows from its content. */
   text(name: string, text: string): SimulatedFile;
   link(name: string, target: string): SimulatedFile;
 }
@@ -73,15 +73,15 @@ function createBuilder(modifiedAt: number, label: string): Builder {
   };
 }
 
-/** With all below it, as `talosctl usage` adds it up. */
+/** Includes everything below the entry, as `talosctl usage` does. */
 export function totalOf({ bytes, entries = [] }: SimulatedFile): number {
   return entries.reduce((sum, entry) => sum + totalOf(entry), bytes);
 }
 
-/** More links than this lead in a circle. */
+/** A longer chain of links is treated as a loop. */
 const mostLinks = 20;
 
-/** What stands at a path, links followed, with its own name; null where nothing does. */
+/** Follows links, and returns the target under its own name. Returns null if nothing is at the path. */
 export function findFile(root: SimulatedFile, path: string, links = mostLinks): SimulatedFile | null {
   const names = path.split('/').filter((name) => name !== '' && name !== '.');
   let found = root;
@@ -99,11 +99,11 @@ export function findFile(root: SimulatedFile, path: string, links = mostLinks): 
 
 const label = 'system_u:object_r:ephemeral_t:s0';
 
-/** Of what nothing else accounts for: the rest are layers of images. */
+/** These are shares of the used space that nothing else accounts for. Image layers take the rest. */
 const shares = { log: 0.24, data: 0.1 } as const;
 const layers = 24;
 
-/** So much of a log is printed: longer ones repeat themselves. In bytes. */
+/** At most this much of a log is printed. The text is repeated to reach its size. */
 const longestText = 20 * 1024 * 1024;
 
 function logText(world: World, state: NodeState, { id }: SimulatedContainer, bytes: number): string {
@@ -116,7 +116,7 @@ function logText(world: World, state: NodeState, { id }: SimulatedContainer, byt
 const podFolder = ({ pod }: SimulatedContainer, { node }: NodeState): string =>
   `${pod.replace('/', '_')}_${simulatedPodUid(node, pod)}`;
 
-/** The log of the web server grows without end; the others are cut by the kubelet. */
+/** The web server's log grows without limit. The kubelet rotates the others. */
 function logBytes(container: SimulatedContainer, { bootedAt, life }: NodeState, now: number, rest: number) {
   if (container.pod.startsWith('default/web')) return Math.round(rest * shares.log);
   const written = life ? Math.round((now - bootedAt) / 10) : 4_200_000;
@@ -203,7 +203,7 @@ function etcd(make: Builder): SimulatedFile {
   );
 }
 
-/** What a user's own volume may hold: names of all kinds. */
+/** Simulates a user's own volume, with all kinds of awkward file names. */
 function data(make: Builder, rest: number): SimulatedFile {
   return make.folder(
     'mnt',
@@ -218,7 +218,7 @@ function data(make: Builder, rest: number): SimulatedFile {
   );
 }
 
-/** /var: as full as `mounts` tells, mostly of images, and of a log that nobody cuts. */
+/** /var is as full as `mounts` reports, mostly with images and one log that is never rotated. */
 function varFiles(world: World, state: NodeState): SimulatedFile {
   const { totalBytes, availableBytes } = state.installed.ephemeral;
   const make = createBuilder(state.life ? world.now - 40_000 : state.bootedAt, label);
@@ -282,7 +282,7 @@ function system(world: World, state: NodeState): SimulatedFile {
   );
 }
 
-/** Only the sensors: each chip is in the folder of its device, and its class has a link to it. */
+/** Only sensors are simulated. Each chip is in its device's folder, and its class has a link to it. */
 function sys({ now }: World, state: NodeState): SimulatedFile {
   const make = createBuilder(state.bootedAt, 'system_u:object_r:sysfs_t:s0');
   const chips = chipsOf(state, now);
@@ -300,7 +300,7 @@ function sys({ now }: World, state: NodeState): SimulatedFile {
   );
 }
 
-/** All files of a machine. What stands below /proc and /sys is made by the kernel: of it `read` knows more. */
+/** The kernel generates /proc and /sys, so `read` knows more files there than this tree has. */
 export function rootFiles(world: World, state: NodeState): SimulatedFile {
   const make = createBuilder(state.bootedAt, 'system_u:object_r:rootfs_t:s0');
   return make.folder(

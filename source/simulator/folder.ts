@@ -15,19 +15,19 @@ import type { CommandLine } from './arguments.ts';
 import type { Moment, Surroundings } from './call.ts';
 import type { Scenario } from './scenario.ts';
 
-/** The environment variable with the path of the practice folder. */
+/** This environment variable holds the path of the practice folder. */
 export const folderVariable = 'TALOS_TUI_PRACTICE';
 
-/** The files of a practice folder, all of mode 0600. */
+/** All the files have mode 0600. */
 interface FolderFiles {
   readonly scenario: string;
   readonly actions: string;
   readonly talosconfig: string;
-  /** Only there while its Kubernetes API runs. */
+  /** This file exists only while the simulated Kubernetes API is running. */
   readonly kubeconfig: string;
-  /** The address of the API server of each control plane, as long as that runs. */
+  /** This file lists the address of each control plane's API server while that is running. */
   readonly apiServers: string;
-  /** A folder, of mode 0700: the machine configurations as their owner keeps them. */
+  /** This folder has mode 0700, and holds the machine configurations as a user would store them. */
   readonly configuration: string;
 }
 
@@ -42,15 +42,12 @@ export function folderFiles(directory: string): FolderFiles {
   };
 }
 
-/** Throws when the folder is gone. */
+/** @throws if the folder is gone */
 export function readScenario(directory: string): Scenario {
   return JSON.parse(readFileSync(folderFiles(directory).scenario, 'utf8')) as Scenario;
 }
 
-/**
- * Reads the actions recorded so far again and again: the same array as long as there is no new one. A folder that is
- * gone keeps its last actions.
- */
+/** The reader returns the same array until a new action is recorded, and its last result if the folder is gone. */
 export function actionReader(directory: string): () => readonly Action[] {
   const { actions: file } = folderFiles(directory);
   let size = 0;
@@ -65,16 +62,15 @@ export function actionReader(directory: string): () => readonly Action[] {
   };
 }
 
-/** Adds one line; a single small write to a file opened for appending, so that two writers do not mix. */
+/** A single small write in append mode keeps the lines of concurrent writers from mixing. */
 export function appendAction(directory: string, action: Action): void {
   appendFileSync(folderFiles(directory).actions, `${JSON.stringify(action)}\n`, { mode: 0o600 });
 }
 
 /**
- * Looks at actions and clock again and again. An action that was written just before the last look but seen only
- * now counts from just after that look, so that a stream misses nothing.
- *
- * @param read - gives all actions, the same array as long as there is no new one.
+ * Returns a function that polls the actions and the clock. An action dated before the previous poll but first seen now
+ * is moved to just after that poll, so that a stream misses nothing.
+ * @param read - returns all actions, as the same array until there is a new one
  */
 export function createLook(read: () => readonly Action[], clock: () => number): () => Moment {
   let before: readonly Action[] | null = null;
@@ -96,9 +92,8 @@ function late(actions: readonly Action[], after: number): readonly Action[] {
 }
 
 /**
- * What one run of the simulated talosctl finds in its practice folder, and keeps there.
- *
- * @param talosconfig - the file that the environment names; undefined: that of the practice cluster
+ * Connects one invocation of the simulated talosctl to the files of its practice folder.
+ * @param talosconfig - the file named in the environment, or undefined for the practice cluster's own
  */
 export function inFolder(
   directory: string,
@@ -124,7 +119,7 @@ export function inFolder(
   };
 }
 
-/** What is printed, with the raw bytes for which lone surrogates stand (`Call.stdout`). */
+/** Turns lone surrogates into the raw bytes that they stand for (see `Call.stdout`). */
 export function encoded(text: string): Buffer {
   if (text.isWellFormed()) return Buffer.from(text);
   return Buffer.concat(
@@ -137,19 +132,19 @@ export function encoded(text: string): Buffer {
 
 const name = /^talos-tui-practice-(\d+)-/;
 
-/** How a practice folder of this process begins: with whose it is, for the next start to find it. */
+/** The prefix contains the owner's PID, so that a later start can find abandoned folders. */
 export const folderPrefix = `talos-tui-practice-${process.pid}-`;
 
 function isRunning(pid: number): boolean {
   try {
     return process.kill(pid, 0);
   } catch (error) {
-    // EPERM: somebody else's process, but there it is.
+    // EPERM means that the process exists but belongs to another user.
     return (error as NodeJS.ErrnoException).code === 'EPERM';
   }
 }
 
-/** Removes the practice folders of programs that were killed before they could do it themselves. */
+/** Removes the practice folders of processes that were killed before they could clean up. */
 export function removeLeftovers(parent = tmpdir()): void {
   for (const entry of readdirSync(parent)) {
     const pid = Number(name.exec(entry)?.[1] ?? Number.NaN);
@@ -157,7 +152,7 @@ export function removeLeftovers(parent = tmpdir()): void {
     try {
       rmSync(join(parent, entry), { recursive: true, force: true });
     } catch {
-      // Another user's: theirs to remove.
+      // The folder belongs to another user.
     }
   }
 }

@@ -1,8 +1,8 @@
-/** Go's text formats, as talosctl prints them. */
+/** Reproduces Go's text formats, as talosctl prints them. */
 
 /**
- * A table of Go's text/tabwriter as talosctl sets it up (padding 3, spaces, no flags): every column is as wide
- * as its widest cell plus 3; the last cell of a line is not padded. All rows must have the same length.
+ * Imitates text/tabwriter as talosctl sets it up: each column is as wide as its widest cell plus 3 spaces, and the last
+ * cell is not padded. All rows must have the same length.
  */
 export function table(rows: readonly (readonly string[])[]): string {
   const columns = Math.max(0, ...rows.map((row) => row.length));
@@ -17,7 +17,7 @@ function padded(cell: string, at: number, length: number, widths: readonly numbe
   return cell + ' '.repeat((widths[at] ?? 0) + 3 - [...cell].length);
 }
 
-/** A duration in ms as Go prints it after rounding to seconds: `51h59m51s`, `1m5s`, `0s`. */
+/** Rounds to seconds and returns text such as `51h59m51s`, `1m5s` or `0s`. */
 export function duration(milliseconds: number): string {
   const seconds = Math.max(0, Math.round(milliseconds / 1000));
   const hours = Math.floor(seconds / 3600);
@@ -27,7 +27,7 @@ export function duration(milliseconds: number): string {
   return minutes > 0 ? `${minutes}m${rest}` : rest;
 }
 
-/** A time in ms since the epoch as resources have it, in whole seconds: `2026-11-23T04:58:18Z`. */
+/** Formats ms since the epoch in whole seconds, such as `2026-11-23T04:58:18Z`. */
 export function timestamp(at: number): string {
   return `${new Date(at).toISOString().slice(0, 19)}Z`;
 }
@@ -42,7 +42,7 @@ const units = [
   ['year', 360 * 86_400],
 ] as const;
 
-/** A point in time relative to `now` in words, as dustin/go-humanize does: `1 year from now`, `1 day ago`. */
+/** Imitates dustin/go-humanize, returning text such as `1 year from now` or `1 day ago`. */
 export function relativeTime(at: number, now: number): string {
   const seconds = Math.floor(Math.abs(at - now) / 1000);
   const direction = at > now ? 'from now' : 'ago';
@@ -51,7 +51,7 @@ export function relativeTime(at: number, now: number): string {
   return `${count} ${unit}${count === 1 ? '' : 's'} ${direction}`;
 }
 
-/** JSON as talosctl prints resources: keys in alphabetical order, 4 spaces, `<`, `>` and `&` escaped. */
+/** Like talosctl, this sorts the keys, indents by 4 spaces, and escapes `<`, `>` and `&`. */
 export function resourceJson(value: unknown): string {
   const escaped = (text: string) => `\\u00${text.charCodeAt(0).toString(16)}`;
   return `${JSON.stringify(sorted(value), null, 4).replaceAll(/[<>&]/g, escaped)}\n`;
@@ -66,20 +66,20 @@ function sorted(value: unknown): unknown {
 
 const byteUnits = ['B', 'kB', 'MB', 'GB', 'TB'] as const;
 
-/** As Go's `%.0f` rounds: 184.5 is 184, 185.5 is 186. */
+/** Rounds like Go's `%.0f`, so 184.5 becomes 184 and 185.5 becomes 186. */
 function halfToEven(value: number): string {
   const whole = Math.floor(value);
   return String(value - whole === 0.5 ? whole + (whole % 2) : Math.round(value));
 }
 
-/** A size as dustin/go-humanize prints it: `1.0 MB`, `105 MB`. */
+/** Imitates dustin/go-humanize, returning text such as `1.0 MB` or `105 MB`. */
 export function humanBytes(bytes: number): string {
   const power = bytes < 1000 ? 0 : Math.min(byteUnits.length - 1, Math.floor(Math.log10(bytes) / 3));
   const value = Math.floor((bytes / 1000 ** power) * 10 + 0.5) / 10;
   return `${value < 10 && power > 0 ? value.toFixed(1) : halfToEven(value)} ${byteUnits[power]}`;
 }
 
-/** Several errors as hashicorp/go-multierror prints them: with a blank line at the end. */
+/** Imitates hashicorp/go-multierror, including the blank line at the end. */
 export function multiError(errors: readonly string[]): string {
   const count = errors.length === 1 ? '1 error' : `${errors.length} errors`;
   return `${count} occurred:\n${errors.map((error) => `\t* ${error}\n`).join('')}\n`;

@@ -3,7 +3,7 @@ import type { Board, PciDevice } from './scenario.ts';
 import { pick, seeded } from './seeded.ts';
 import type { NodeState } from './world-state.ts';
 
-/** The two halves of "0x1002 AMD": the id and the name. */
+/** Splits text such as "0x1002 AMD" at the first space. */
 function idAndName(text: string): readonly [id: string, name: string] {
   const at = text.indexOf(' ');
   return at < 0 ? [text, ''] : [text.slice(0, at), text.slice(at + 1)];
@@ -11,7 +11,7 @@ function idAndName(text: string): readonly [id: string, name: string] {
 
 type Machine = Pick<Board, 'manufacturer' | 'productName' | 'processor' | 'serialnumber' | 'uuid'>;
 
-/** As recorded. */
+/** These values come from the recordings. */
 const ryzen: Machine = {
   manufacturer: 'ASUS',
   productName: 'System Product Name',
@@ -47,7 +47,6 @@ export function machineOf({ node }: NodeState): Machine {
   };
 }
 
-/** How many cores and threads the processor has, and who made it. */
 function processorOf({ node }: NodeState, processor: string) {
   const { cores, architecture, hardware } = node;
   if (hardware) {

@@ -11,36 +11,35 @@ type ImageNamespace = 'cri' | 'system';
 
 interface SimulatedImage {
   readonly name: string;
-  /** As in "sha256:6f73…". */
+  /** This looks like "sha256:6f73…". */
   readonly digest: string;
-  /** In ms since the epoch. */
+  /** This is in ms since the epoch. */
   readonly createdAt: number;
   readonly bytes: number;
 }
 
-/** In ms before the boot: when the images of the machine's first day were pulled. */
+/** A machine's initial images are dated this long before its boot. */
 const pulledBeforeBoot = 4000;
 
-/** How long Talos keeps an image of its own that nothing uses, in ms (constants.ImageGCGracePeriod). */
+/** Talos deletes an unused system image after this long (constants.ImageGCGracePeriod). */
 const unusedFor = 3_600_000;
 
-/** As recorded, all are of one size; where the cluster lives, each is of its own. */
+/** In the recordings all images have the same size. With `life` on, each has its own. */
 const bytesOf = (name: string, { life }: NodeState): number =>
   life ? 8_000_000 + (seeded(name, 'bytes') % 140_000_000) : 54_000_000;
 
-/** What the containers of a living cluster were made from, and what is left of earlier ones. */
+/** With `life` on, a node also has the images of its containers, and leftovers from earlier ones. */
 function pulledByLife(world: World, state: NodeState): readonly string[] {
   if (!state.life) return [];
   const running = new Set(containersOf(world, state).map(({ image }) => image));
   return [...running, 'registry.k8s.io/web:v0', 'registry.k8s.io/coredns/coredns:v1.11.1'];
 }
 
-/** A digest that follows from the name. */
 export function digestOf(name: string): string {
   return `sha256:${sha256(name).toString('hex')}`;
 }
 
-/** The images on the machine: those of Kubernetes, or Talos' own and what was pulled there. */
+/** The `cri` namespace has the Kubernetes images, and `system` has Talos's own. Both include pulled images. */
 export function imagesOf(world: World, state: NodeState, namespace: ImageNamespace): readonly SimulatedImage[] {
   const { role, kubernetesVersion, address } = state.node;
   const isControlPlane = role === 'controlplane';
@@ -72,7 +71,7 @@ function etcdImage({ node }: NodeState): string {
   return `gcr.io/etcd-development/etcd:${minor < 11 ? 'v3.5.11' : 'v3.6.5'}`;
 }
 
-/** Why the image cannot be pulled on the machine, in containerd's words; null when it can. */
+/** Returns containerd's error message, or null if the machine can pull the image. */
 export function pullProblem(world: World, state: NodeState, image: string): string | null {
   const unresolved = `failed to resolve reference "${image}"`;
   if (holds(world.faults, 'pull-fails', state.node.address)) {
@@ -86,7 +85,7 @@ export function pullProblem(world: World, state: NodeState, image: string): stri
   return isPublished(image) && !isMissing ? null : `${unresolved}: ${image}: not found`;
 }
 
-/** Any tag that is no version, and every version of Talos and Kubernetes there may be: v9.9.9 is none. */
+/** Accepts any tag that is not a version, and any plausible Talos or Kubernetes version (so not v9.9.9). */
 function isPublished(image: string): boolean {
   const tag = /:(v\d[^/@]*)$/.exec(image)?.[1];
   if (tag === undefined) return true;
@@ -95,7 +94,7 @@ function isPublished(image: string): boolean {
   return Number(minor) <= newest && Number(patch) <= 30;
 }
 
-/** `image list` and `image pull IMAGE`, both with `--namespace`. */
+/** Simulates `image list` and `image pull IMAGE`, both with `--namespace`. */
 export async function image(call: Call): Promise<number> {
   const [, subcommand = '', reference, ...rest] = call.line.words;
   const namespace = call.line.namespace ?? 'cri';
@@ -131,7 +130,7 @@ async function list(call: Call, namespace: ImageNamespace): Promise<number> {
 
 const isModern = ({ world }: Call) => isTalosctlFrom(13, world.scenario);
 
-/** talosctl 1.13 has another RPC for it, which Talos knows from 1.13 on; else it falls back. */
+/** talosctl 1.13 uses a new RPC for this, and falls back to the old one for Talos before 1.13. */
 async function pull(call: Call, namespace: ImageNamespace, reference: string): Promise<number> {
   const state = await reachOne(call, 'image pull');
   if ('problem' in state) return fail(call, state.problem);
@@ -148,10 +147,9 @@ async function pull(call: Call, namespace: ImageNamespace, reference: string): P
   return 0;
 }
 
-/** How long a pull takes in a living cluster, in ms. */
+/** A pull takes this long only with `life` on. */
 const takes = { least: 1500, spread: 2500 } as const;
 
-/** The RPC's error; null where the image can be pulled. */
 function whyNot({ world }: Call, state: NodeState, reference: string, isNewCall: boolean): string | null {
   if (roleOf(world) !== 'os:admin') return notAuthorized.error;
   const problem = pullProblem(world, state, reference);

@@ -4,7 +4,7 @@ import type { SimulatedNode } from './scenario.ts';
 import { worldAt } from './world.ts';
 import type { NodeState, World } from './world-state.ts';
 
-/** A machine in maintenance mode, and the world that its resources are made from. */
+/** Holds a machine in maintenance mode, and the world from which its resources are built. */
 export interface Waiting {
   readonly world: World;
   readonly state: NodeState;
@@ -14,8 +14,8 @@ const certificateRequired =
   'rpc error: code = Unavailable desc = connection error: desc = "error reading server preface: remote error: tls: certificate required"';
 
 /**
- * The machine that answers `--insecure`: each `-n` is dialled itself, and the first that answers is meant. Nothing is
- * forwarded, so that a control plane does not help.
+ * With `--insecure`, each `-n` is dialled directly and the first that responds is used. Nothing is forwarded, so a
+ * control plane cannot act as a proxy.
  */
 export function waitingMachine({ world, line }: Call): Waiting | { readonly error: string } {
   const found = line.nodes.map((address) => waitingAt(world, address));
@@ -23,7 +23,7 @@ export function waitingMachine({ world, line }: Call): Waiting | { readonly erro
   return found.find((one) => 'state' in one) ?? first;
 }
 
-/** Whoever asks without a certificate may read, and no more. */
+/** A client without a certificate may only read. */
 const role = 'os:reader';
 
 const noNodes = 'failed to determine endpoints';
@@ -37,7 +37,7 @@ function waitingAt(world: World, address: string): Waiting | { readonly error: s
   return aloneAt(world, address) ?? { error: certificateRequired };
 }
 
-/** A world of this machine alone, as it is before it belongs to a cluster. */
+/** Builds a world with only this machine, as it is before it joins a cluster. */
 function aloneAt({ scenario, actions, now, faults: all }: World, address: string): Waiting | null {
   const { bare, bootstrappedAt: _, ...rest } = scenario;
   const machine = bare?.find((one) => one.node.address === address);

@@ -1,32 +1,32 @@
-/** The schematic without any extension: that of the plain ISO. */
+/** This is the schematic of the plain ISO, which has no extensions. */
 export const emptySchematic = '376567988ad370138ad8b2698212367b8edcb69b5fd68c80be1f2ec7d603b4ba';
 
-/** How a machine was installed and how it boots: what an upgrade depends on. */
+/** Describes how a machine was installed and how it boots, which is what an upgrade depends on. */
 export interface SimulatedInstallation {
   readonly secureBoot: boolean;
-  /** False: GRUB boots it. null: GRUB boots it, and this Talos does not tell. */
+  /** False means GRUB. Null also means GRUB, on a Talos version that does not report it. */
   readonly bootedWithUki: boolean | null;
-  /** `.machine.install.image`; null where the machine configuration names none. */
+  /** This is `.machine.install.image`, or null if the machine configuration has none. */
   readonly installImage: string | null;
-  /** `.machine.install.extraKernelArgs`. */
+  /** This is `.machine.install.extraKernelArgs`. */
   readonly extraKernelArguments: readonly string[];
-  /** The single-board computer of the kernel's `talos.board`; null for none. */
+  /** This is the single-board computer named by the kernel argument `talos.board`, if any. */
   readonly board: string | null;
-  /** The virtual IP of the first interface; null for none. */
+  /** This is the virtual IP of the first interface, if any. */
   readonly virtualAddress: string | null;
-  /** As in "nvme0n1". */
+  /** This is a device name such as "nvme0n1". */
   readonly systemDisk: string;
-  /** How the key of STATE and EPHEMERAL is made; they are not encrypted where it is not given. */
+  /** This is the source of the key for STATE and EPHEMERAL. Without it, they are not encrypted. */
   readonly encryptionKey?: 'nodeID' | 'tpm';
-  /** Disks that Talos is not on, as in "sdb"; none where it is not given. */
+  /** These are the disks that Talos is not installed on, such as "sdb". */
   readonly userDisks?: readonly string[];
-  /** The size of EFI where a UKI boots, else of BOOT. */
+  /** This is the size of the EFI partition with a UKI, and otherwise of BOOT. */
   readonly bootVolumeBytes: number;
-  /** EPHEMERAL, which is /var. */
+  /** The EPHEMERAL partition is mounted at /var. */
   readonly ephemeral: { readonly totalBytes: number; readonly availableBytes: number };
 }
 
-/** Installed without secure boot and booted with a UKI, unless `changes` say otherwise. */
+/** By default, the machine boots a UKI without secure boot. */
 export function installation(
   installImage: string | null,
   changes: Partial<SimulatedInstallation> = {},

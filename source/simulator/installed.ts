@@ -3,14 +3,14 @@ import { holds } from './faults.ts';
 import type { SimulatedInstallation } from './installation.ts';
 import type { SimulatedExtension, SimulatedNode } from './scenario.ts';
 
-/** What is installed on a machine while the faults hold. */
+/** Describes what is installed on a machine once the active faults are applied. */
 export interface Installed extends SimulatedInstallation {
-  /** The Image Factory schematic; null for an image the factory did not make. */
+  /** This is the Image Factory schematic, or null for an image that the factory did not build. */
   readonly schematic: string | null;
   readonly extensions: readonly SimulatedExtension[];
 }
 
-/** What a fault changes on a machine that was installed in another way. */
+/** Some faults, such as `grub`, make the machine look as if it had been installed differently. */
 export function installed(node: SimulatedNode, faults: readonly ActiveFault[]): Installed {
   const { address, schematic, extensions, talosVersion } = node;
   const has = (name: ActiveFault['name']) => holds(faults, name, address);

@@ -12,11 +12,11 @@ type Way = 'reboot' | 'shutdown' | 'reset' | 'crash';
 interface Boot {
   readonly at: number;
   readonly version: string;
-  /** How and when the boot before it ended; null for the first one. */
+  /** Says how and when the previous boot ended. It is null for the first boot. */
   readonly after: { readonly way: Way; readonly at: number } | null;
 }
 
-/** The boots before the practice began: the installation, an upgrade from the patch before, and maybe a crash. */
+/** The earlier boots are the installation, an upgrade from the previous patch, and possibly a crash. */
 function declaredBoots({ bootedAt, talosVersion: version, crash }: SimulatedNode, isNew: boolean): readonly Boot[] {
   if (isNew) return [{ at: bootedAt, version, after: null }];
   const at = crash?.bootedAt ?? bootedAt;
@@ -28,7 +28,7 @@ function declaredBoots({ bootedAt, talosVersion: version, crash }: SimulatedNode
   ];
 }
 
-/** The first of them that held before a boot tells how the machine went down. */
+/** The first of these faults that was active before a boot determines how the machine went down. */
 const ways: readonly (readonly [FaultName, Way])[] = [
   ['rebooting', 'reboot'],
   ['shutting-down', 'shutdown'],
@@ -60,10 +60,10 @@ function lastLines({ way, at }: NonNullable<Boot['after']>): readonly LogLine[] 
   ].map((message) => dmesgLine(at, 'talos', message));
 }
 
-/** Of the everyday lines of a boot, only this many of the last are kept. */
+/** Only the last routine lines of each boot are included. */
 const everydayLines = 60;
 
-/** /var/log/kernel.log: all boots of a machine, one after the other. */
+/** Builds /var/log/kernel.log, which holds all boots of a machine in order. */
 export function keptKernelLog(world: World, state: NodeState): string {
   const { scenario, now } = world;
   const node = scenario.nodes.find(({ address }) => address === state.node.address) ?? state.node;

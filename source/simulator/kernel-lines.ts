@@ -3,19 +3,19 @@ import type { SimulatedNode } from './scenario.ts';
 import { seeded } from './seeded.ts';
 import type { NodeState, World } from './world-state.ts';
 
-/** @param pod - with its namespace */
+/** @param pod - the pod's name in the form `NAMESPACE/POD` */
 export function simulatedPodUid({ nodeId }: SimulatedNode, pod: string): string {
   const digits = [0, 1, 2, 3].map((part) => seeded(nodeId, pod, part).toString(16).padStart(8, '0')).join('');
   return digits.replace(/^(.{8})(.{4}).(.{3}).(.{3})(.{12})$/, '$1-$2-4$3-a$4-$5');
 }
 
 export interface LogLine {
-  /** In ms since the epoch. */
+  /** This is in ms since the epoch. */
   readonly at: number;
   readonly text: string;
 }
 
-/** A line as `dmesg` prints it, and as Talos keeps it. */
+/** `dmesg` and Talos's kernel log file use the same format. */
 export function dmesgLine(
   at: number,
   origin: 'kern: info' | 'kern: notice' | 'kern: err' | 'talos',
@@ -26,7 +26,7 @@ export function dmesgLine(
   return { at, text: `kern: ${origin.slice('kern: '.length).padStart(7)}: ${time}: ${message}` };
 }
 
-/** What the kernel says when the web server reaches its memory limit (mm/oom_kill.c). */
+/** The kernel logs these lines when the web server reaches its memory limit (mm/oom_kill.c). */
 export function memoryKillLines(world: World, state: NodeState): readonly LogLine[] {
   const at = state.node.memoryKillAt;
   if (at === undefined) return [];

@@ -6,7 +6,7 @@ const ofTalos =
   'console=tty0 init_on_alloc=1 slab_nomerge= pti=on consoleblank=0 nvme_core.io_timeout=4294967295 ' +
   'printk.devkmsg=on selinux=1 module.sig_enforce=1';
 
-/** The kernel's command line, without an end of line. */
+/** The result has no trailing newline. */
 export function kernelCommandLine({ scenario }: World, { installed }: NodeState): string {
   const { bootedWithUki, board, extraKernelArguments } = installed;
   return [
@@ -14,12 +14,12 @@ export function kernelCommandLine({ scenario }: World, { installed }: NodeState)
     `talos.platform=${scenario.platform}`,
     ...(board === null ? [] : [`talos.board=${board}`]),
     ofTalos,
-    // A UKI brings its own: those of the machine configuration are for GRUB.
+    // A UKI has its own command line, so the configured extra arguments apply only to GRUB.
     ...(bootedWithUki ? [] : extraKernelArguments),
   ].join(' ');
 }
 
-/** The id of the boot, another one with every reboot: a random UUID of version 4. */
+/** Returns a version 4 UUID that changes with every boot. */
 export function bootId({ node, bootedAt }: NodeState): string {
   const digits = [0, 1, 2, 3]
     .map((part) => seeded(node.address, bootedAt, part).toString(16).padStart(8, '0'))
@@ -27,7 +27,7 @@ export function bootId({ node, bootedAt }: NodeState): string {
   return digits.replace(/^(.{8})(.{4}).(.{3}).(.{3})(.{12})$/, '$1-$2-4$3-a$4-$5');
 }
 
-/** What ran or waited on average: the load of the node, which swings where the cluster lives. */
+/** The load average fluctuates only with `life` on. */
 export function loadAverage({ now }: World, { node, life, bootedAt }: NodeState): string {
   const minutes = (now - bootedAt) / 60_000;
   const swing = (period: number): number => (life ? 0.4 * Math.sin((2 * Math.PI * minutes) / period) : 0);
@@ -35,24 +35,24 @@ export function loadAverage({ now }: World, { node, life, bootedAt }: NodeState)
   return `${average(3)} ${average(9)} ${average(23)} 2/1213 40112`;
 }
 
-/** Talos reads processor and memory every 30 s. */
+/** Talos samples CPU and memory at this interval. */
 const interval = 30_000;
 
-/** Which reading stands at `now`: `version` counts from 1 at boot, `at` is in ms since the epoch. */
+/** Returns the latest sample at `now`. `version` counts from 1 at boot, and `at` is in ms since the epoch. */
 export function reading(state: NodeState, now: number): { readonly version: number; readonly at: number } {
   const count = Math.max(0, Math.floor((now - state.bootedAt) / interval));
   return { version: count + 1, at: state.bootedAt + count * interval };
 }
 
 interface ProcessorTime {
-  /** In seconds since boot, over all cores. */
+  /** These times are in seconds since boot, summed over all cores. */
   readonly user: number;
   readonly system: number;
   readonly idle: number;
   readonly uptime: number;
 }
 
-/** The processor time at `now`. The load is constant, unless the cluster lives. */
+/** The load is constant unless `life` is on. */
 export function processorTime({ node, bootedAt, life }: NodeState, now: number): ProcessorTime {
   const { cores, load } = node;
   const uptime = Math.max(0, (now - bootedAt) / 1000);
@@ -60,7 +60,7 @@ export function processorTime({ node, bootedAt, life }: NodeState, now: number):
   return { user: busy * 0.75, system: busy * 0.25, idle: cores * uptime - busy, uptime };
 }
 
-/** The beginning of /proc/stat, in hundredths of a second. */
+/** Returns the first lines of /proc/stat. CPU times are in hundredths of a second. */
 export function kernelStatistics({ now }: World, state: NodeState): string {
   const { user, system, idle } = processorTime(state, now);
   const times = (cores: number): string =>
@@ -70,7 +70,6 @@ export function kernelStatistics({ now }: World, state: NodeState): string {
   return [`cpu  ${times(1)}`, ...each, `btime ${Math.floor(state.bootedAt / 1000)}`].join('\n');
 }
 
-/** Memory in kB. */
 interface MemoryUse {
   readonly total: number;
   readonly free: number;
@@ -80,7 +79,7 @@ interface MemoryUse {
   readonly available: number;
 }
 
-/** The memory at `now`: about a third in use. */
+/** About a third of the memory is in use. */
 export function memoryUse(state: NodeState, now: number): MemoryUse {
   const total = state.node.memoryMegabytes * 1024;
   const share = state.life ? memoryShare(state.node, now - state.bootedAt, now) : 0.35;

@@ -11,17 +11,16 @@ import { customObjects, storageApis } from './storage/objects.ts';
 import { worldAt } from './world.ts';
 import type { NodeState, World } from './world-state.ts';
 
-/** The Kubernetes API of a practice cluster, in this process. */
+/** The simulated Kubernetes API runs inside this process. */
 export interface KubernetesApi {
-  /** Ends it, and takes its kubeconfig out of the folder. */
+  /** Stops the API and deletes its kubeconfig from the folder. */
   readonly stop: () => void;
 }
 
 /**
- * Serves the practice cluster of this folder on 127.0.0.1, at a port of its own, and writes the kubeconfig that leads
- * there into the folder. It does not keep the process alive.
- *
- * @throws Error of the system when nothing may listen on this machine.
+ * Serves the folder's practice cluster on a free port of 127.0.0.1, and writes a kubeconfig for it into the folder. It
+ * does not keep the process alive.
+ * @throws a system error if listening is not allowed on this machine
  */
 export async function startKubernetesApi(directory: string): Promise<KubernetesApi> {
   const scenario = readScenario(directory);
@@ -46,14 +45,14 @@ export async function startKubernetesApi(directory: string): Promise<KubernetesA
   };
 }
 
-/** The API servers of the control planes, one by one: whoever asks them sees which are down. */
+/** Each control plane has its own API server, so that a client can see which ones are down. */
 export interface ApiServers {
-  /** By the address of the node. */
+  /** The keys are node addresses. */
   readonly urls: Readonly<Record<string, string>>;
   readonly stop: () => void;
 }
 
-/** @param look - called for each request */
+/** @param getContext - is called for each request */
 export async function startApiServers(look: () => Surroundings): Promise<ApiServers> {
   const planes = look().world.nodes.filter(({ node }) => node.role === 'controlplane');
   const servers = await Promise.all(
@@ -67,18 +66,18 @@ export async function startApiServers(look: () => Surroundings): Promise<ApiServ
   };
 }
 
-/** @param plane - the control plane whose API server it is; null for the cluster, which responds as long as any does */
+/** @param plane - the control plane's address, or null for the cluster-wide API, which is up if any server is */
 async function serve(look: () => Surroundings, plane: string | null) {
   const server = createServer((request, response) => {
     const surroundings = look();
     const { world } = surroundings;
-    // Its machines have no real addresses, so a request for one of them names it as the host.
+    // Simulated machines have no real addresses, so a request selects one through its Host header.
     const host = URL.parse(`http://${request.headers.host}`)?.hostname.replace(/^\[|\]$/g, '');
     const own = world.nodes.find(({ node }) => node.address === (plane ?? host));
     if (own && !servesKubernetes(own, world)) request.socket.resetAndDestroy();
     else void answer(request, response, surroundings);
   });
-  // An idle connection stays open: a request that crosses its end is reset, which here means that the server is down.
+  // Idle connections stay open. A request that raced with a close would be reset, and look like an outage.
   server.keepAliveTimeout = 0;
   server.on('connection', (socket) => socket.unref());
   const port = await listen(server);
@@ -97,7 +96,7 @@ function listen(server: Server): Promise<number> {
   });
 }
 
-/** In the form in which Talos writes it; the token opens nothing but the practice cluster. */
+/** Uses the format that Talos writes. The token works only with the practice cluster. */
 function kubeconfigFor(clusterName: string, server: string, token: string): string {
   const user = `admin@${clusterName}`;
   return stringify({
@@ -110,13 +109,13 @@ function kubeconfigFor(clusterName: string, server: string, token: string): stri
   });
 }
 
-/** How long a pod takes to stop. */
+/** A pod takes this long to stop. */
 const evictionMs = 1500;
 
 interface Surroundings {
   readonly world: World;
   readonly token: string;
-  /** Keeps what was changed. */
+  /** Records a change to the cluster. */
   readonly record: (action: Action) => void;
 }
 
@@ -125,7 +124,7 @@ async function answer(
   response: ServerResponse,
   { world, token, record }: Surroundings,
 ): Promise<void> {
-  // As a real one, it does not respond while etcd has no leader.
+  // Like a real API server, this does not respond while etcd has no leader.
   const isOn = world.etcd.leader !== null && world.nodes.some(({ withoutCluster }) => withoutCluster === null);
   if (!isOn || world.faults.some(({ name }) => name === 'api-down')) {
     request.socket.resetAndDestroy();
@@ -142,7 +141,7 @@ async function answer(
   else response.writeHead(code, { 'content-type': 'application/json' }).end(JSON.stringify(value));
 }
 
-/** Empty when the connection breaks in it. */
+/** Returns an empty string if the connection breaks. */
 async function bodyOf(request: IncomingMessage): Promise<string> {
   const chunks: Buffer[] = [];
   try {
@@ -178,7 +177,7 @@ function found(
     const state = nodeAt(url.pathname, world);
     return 'code' in state ? state : { code: 200, value: nodeObject(state) };
   }
-  // Nothing asks for APIs that a newer Kubernetes lacks.
+  // The metrics show no requests for APIs that a newer Kubernetes removes.
   if (url.pathname === '/metrics') return { code: 200, value: 'apiserver_audit_event_total 0\n' };
   if (url.pathname === '/apis') return { code: 200, value: groupList(world) };
   return list ? { code: 200, value: page(list(world), url.searchParams) } : customList(url, world);
@@ -203,7 +202,7 @@ function customList({ pathname, searchParams }: URL, world: World): Answer {
   return { code: 200, value: page(customObjects(world, api, resource), searchParams) };
 }
 
-/** Cordons or uncordons a node: `{"spec":{"unschedulable":true}}`, false or null, as merge patch of either kind. */
+/** Accepts either kind of merge patch that sets `spec.unschedulable` to true, false or null. */
 function patched(path: string, body: string, world: World, record: Surroundings['record']): Answer {
   const state = nodeAt(path, world);
   if ('code' in state) return state;
@@ -214,14 +213,14 @@ function patched(path: string, body: string, world: World, record: Surroundings[
   return { code: 200, value: nodeObject({ ...state, cordoned: wanted === true }) };
 }
 
-/** The node of this path, or that there is none. */
+/** Returns the node that the path names, or a 404 response. */
 function nodeAt(path: string, { nodes }: World): NodeState | Answer {
   const name = /^\/api\/v1\/nodes\/([^/]+)$/.exec(path)?.[1];
   const state = nodes.find(({ hostname, nodeDeleted }) => hostname === name && !nodeDeleted);
   return state ?? refusal(404, `nodes "${name ?? ''}" not found`);
 }
 
-/** Deletes a node, with its cordon. Its kubelet makes it again when it starts the next time. */
+/** Deletes the Node object and its cordon. The kubelet recreates the object when it next starts. */
 function deleted(path: string, world: World, record: Surroundings['record']): Answer {
   const state = nodeAt(path, world);
   if ('code' in state) return state;
@@ -232,7 +231,7 @@ function deleted(path: string, world: World, record: Surroundings['record']): An
   return { code: 200, value: { kind: 'Status', apiVersion: 'v1', status: 'Success', details } };
 }
 
-/** Evicts a pod, unless its disruption budget holds it. It needs a moment to stop. */
+/** Evicts a pod unless its disruption budget forbids that. The pod takes a moment to stop. */
 function evicted(path: string, world: World, record: Surroundings['record']): Answer {
   const [, namespace, name] = /^\/api\/v1\/namespaces\/([^/]+)\/pods\/([^/]+)\/eviction$/.exec(path) ?? [];
   for (const state of world.nodes) {
@@ -253,7 +252,7 @@ function evicted(path: string, world: World, record: Surroundings['record']): An
   return refusal(404, `pods "${name ?? ''}" not found`);
 }
 
-/** undefined when the patch says something else. */
+/** Returns undefined if the patch does not set that field to a boolean or null. */
 function unschedulableOf(body: string): boolean | null | undefined {
   try {
     const { spec } = JSON.parse(body) as { spec?: { unschedulable?: unknown } };
@@ -264,7 +263,7 @@ function unschedulableOf(body: string): boolean | null | undefined {
   }
 }
 
-/** The pods of one node, where only those are asked for. All run: a selector by phase has every pod, or none. */
+/** Filters pods by node name. All pods are running, so a selector by phase matches all of them or none. */
 function selected(all: readonly object[], query: URLSearchParams): readonly object[] {
   const selector = query.get('fieldSelector') ?? '';
   if (/status\.phase=(?!Running)/.test(selector)) return [];
@@ -273,7 +272,7 @@ function selected(all: readonly object[], query: URLSearchParams): readonly obje
   return all.filter((one) => (one as { readonly spec: { readonly nodeName?: string } }).spec.nodeName === name);
 }
 
-/** A part of the list, and where the next begins. */
+/** Returns one page of the list, with a `continue` token if there are more. */
 function page(listed: readonly object[], query: URLSearchParams): object {
   const all = selected(listed, query);
   const from = Number(query.get('continue') ?? 0) || 0;

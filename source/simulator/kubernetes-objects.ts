@@ -3,7 +3,7 @@ import { holds } from './faults.ts';
 import { guardedPods, persistentVolumes, storageBudgets, storagePods, volumeAttachments } from './storage/objects.ts';
 import type { NodeState, World } from './world-state.ts';
 
-/** What the practice cluster's Kubernetes API lists, by path: objects as the real one writes them, as far as they are read. */
+/** The objects have the same form as in the real Kubernetes API, but only the fields that talos-tui reads. */
 export const objectsAt: Readonly<Record<string, (world: World) => readonly object[]>> = {
   '/api/v1/events': warnings,
   '/api/v1/nodes': (world) => [...known(world).map(nodeObject), ...known(world).flatMap(earlierObject)],
@@ -13,12 +13,12 @@ export const objectsAt: Readonly<Record<string, (world: World) => readonly objec
   '/apis/storage.k8s.io/v1/volumeattachments': volumeAttachments,
 };
 
-/** Those whose Node objects are there. Without one its pods are collected. */
+/** Returns the nodes that have a Node object. The pods of any other node are garbage-collected. */
 function known({ nodes }: World): readonly NodeState[] {
   return nodes.filter(({ nodeDeleted }) => !nodeDeleted);
 }
 
-/** A machine that is away is NotReady after 40 seconds, and for the practice at once. */
+/** A real unreachable node becomes NotReady after 40 seconds. In the simulator that happens at once. */
 function isReady({ kubernetesReady, reachability, rebooting, goingDown }: NodeState): boolean {
   const isAway = reachability === 'refused' ? rebooting : reachability !== 'answers';
   return kubernetesReady && !isAway && goingDown === null;
@@ -49,14 +49,14 @@ export function nodeObject(state: NodeState): object {
   };
 }
 
-/** What is left in Kubernetes of the name that Talos gave the machine at first. */
+/** With the `two-nodes` fault, a Node object remains under the name that Talos first gave the machine. */
 function earlierObject(state: NodeState): readonly object[] {
   if (!state.has('two-nodes')) return [];
   const hostname = `talos-${state.node.nodeId.slice(0, 6).toLowerCase().replace(/^.{3}/, '$&-')}`;
   return [nodeObject({ ...state, hostname, kubernetesReady: false, cordoned: false })];
 }
 
-/** Only warnings are asked for. */
+/** talos-tui requests only warning events. */
 function warnings({ faults, now }: World): readonly object[] {
   if (!faults.some(({ name }) => name === 'pod-security')) return [];
   const message =
@@ -85,7 +85,7 @@ const controllers: Readonly<Record<string, Workload>> = {
   web: 'ReplicaSet',
 };
 
-/** The pods of the containers that `talosctl containers -k` lists, and the one of the fault. */
+/** Lists the pods that `talosctl containers -k` shows, plus the pod of the `budget` fault. */
 function pods(world: World, state: NodeState): readonly object[] {
   const running = containersOf(world, state).map(({ pod: name, id }: SimulatedContainer) => {
     const app = id.split(':')[1] ?? '';
@@ -137,39 +137,38 @@ function isPinned({ faults }: World, state: NodeState): boolean {
   return holds(faults, 'budget', state.node.address);
 }
 
-/** The stateful set of one pod on this node that its budget does not let go. */
+/** Names the node's single-pod StatefulSet, whose disruption budget forbids eviction. */
 function pinned({ node: { hostname } }: NodeState): string {
   return `database-${hostname}`;
 }
 
-/** The share of the web pods that may be away. */
+/** This share of the web pods may be unavailable. */
 const mostUnavailable = 0.25;
 
-/** How many web pods are well, and how many of them have to be. */
+/** Returns how many web pods are healthy, and how many their budget requires. */
 function webPods({ faults, ...world }: World): { readonly healthy: number; readonly desired: number } {
-  // The pod of a machine that was switched off or wiped runs elsewhere by now.
+  // The pod of a machine that was switched off or wiped is running elsewhere by now.
   const nodes = known({ faults, ...world }).filter(({ has }) => !has('powered-off') && !has('maintenance'));
   const healthy = nodes.filter(isReady).length;
   const isBlocked = faults.some(({ name }) => name === 'upgrade-drain-blocked');
   return { healthy, desired: isBlocked ? healthy : nodes.length - Math.ceil(nodes.length * mostUnavailable) };
 }
 
-/** A pod that a drain evicts. */
 export interface EvictablePod {
-  /** `NAMESPACE/NAME`. */
+  /** This has the form `NAMESPACE/NAME`. */
   readonly name: string;
-  /** A disruption budget does not let it go. */
+  /** This is true if a disruption budget forbids the eviction. */
   readonly isHeld: boolean;
-  /** What the API server says about its budget then. */
+  /** This is the API server's explanation if the eviction is refused. */
   readonly cause: string;
-  /** The storage operators follow it, so its eviction is recorded by name. */
+  /** Storage operators track this pod, so its eviction is recorded by name. */
   readonly isFollowed?: true;
 }
 
 const causeOf = (name: string, healthy: number, desired: number): string =>
   `The disruption budget ${name} needs ${desired} healthy pods and has ${healthy} currently`;
 
-/** The pods that a drain of the machine evicts; those of daemon sets and static ones stay. */
+/** DaemonSet pods and static pods are left out, because a drain does not evict them. */
 export function evictablePods(world: World, state: NodeState): readonly EvictablePod[] {
   const { healthy, desired } = webPods(world);
   const web = containersOf(world, state).filter(({ id }) => id.split(':')[1] === 'web');

@@ -1,21 +1,21 @@
 import type { Scenario, SimulatedNode } from './scenario.ts';
 import { pick, seeded } from './seeded.ts';
 
-/** One service that ended by itself and was started again by Talos. */
+/** Describes a service that exited by itself and was restarted by Talos. */
 export interface ServiceRestart {
   readonly address: string;
   readonly service: 'kubelet' | 'trustd';
-  /** When it ended, in ms since the epoch. */
+  /** This is when the service exited, in ms since the epoch. */
   readonly at: number;
 }
 
-/** When a service that ended runs again and is healthy, in ms after; Talos waits 5 s before it starts one again. */
+/** These count from the service's exit. Talos waits 5 s before it restarts a service. */
 export const restartCourse = { started: 5000, healthy: 6000 } as const;
 
-/** In ms: a restart every 6 to 9 minutes, the first some minutes after the start. */
+/** A service restarts every 6 to 9 minutes, the first one a few minutes after the start. */
 const pace = { first: 120_000, every: 450_000, spread: 90_000 } as const;
 
-/** All restarts of the living cluster that begin up to `until`, the oldest first. */
+/** Returns the restarts that start up to `until`, oldest first. There are none unless `life` is on. */
 export function restarts(scenario: Scenario, until: number): readonly ServiceRestart[] {
   const result: ServiceRestart[] = [];
   if (!scenario.life || scenario.nodes.length === 0) return result;
@@ -38,7 +38,7 @@ function restartAt(scenario: Scenario, count: number): ServiceRestart {
   };
 }
 
-/** When life next changes what the cluster answers, in ms since the epoch; Infinity when it never does. */
+/** Returns when a restart next changes the cluster's responses, in ms since the epoch, or Infinity if never. */
 export function nextLifeMoment(scenario: Scenario, after: number): number {
   const near = restarts(scenario, after + pace.first + pace.every + pace.spread).slice(-3);
   const moments = near.flatMap(({ at }) => [at, at + restartCourse.started, at + restartCourse.healthy]);

@@ -3,14 +3,14 @@ import type { Hardware, Port, SimulatedLink } from './scenario.ts';
 import { seeded } from './seeded.ts';
 import type { NodeState, World } from './world-state.ts';
 
-/** As recorded. */
+/** These values come from the recordings. */
 const ryzen: Hardware = { driver: 'igc', product: 'Ethernet Controller I225-V', speed: 2500 };
 const intel: Hardware = { driver: 'igc', product: 'Ethernet Controller I226-V', speed: 2500 };
 const aged: Hardware = { driver: 'e1000e', product: 'Ethernet Connection (7) I219-LM', speed: 1000 };
 const server: Hardware = { driver: 'bnxt_en', product: 'BCM57414 NetXtreme-E 10Gb/25Gb', speed: 10_000 };
 const virtual: Hardware = { driver: 'virtio_net', product: 'Virtio network device' };
 
-/** The ports of a machine: two make a bond. */
+/** A machine with two ports bonds them. */
 function portsOf({ node }: NodeState): readonly Port[] {
   if (node.hardware) return [node.hardware.port];
   const { address, architecture, installation } = node;
@@ -24,13 +24,13 @@ function portsOf({ node }: NodeState): readonly Port[] {
   ];
 }
 
-/** The link that has the address of the machine. */
+/** The uplink is the link that carries the machine's address. */
 export const uplinkOf = (state: NodeState): string => {
   const [first, second] = portsOf(state);
   return second === undefined ? (first?.name ?? '') : 'bond0';
 };
 
-/** In one of some dozen machines a cable of the bond is out. */
+/** About one machine in 24 has the second cable of its bond unplugged. */
 const isLoose = ({ node }: NodeState, at: number): boolean => at === 1 && seeded(node.address, 'cable') % 24 === 0;
 
 function ownLinks(state: NodeState): readonly SimulatedLink[] {
@@ -50,7 +50,7 @@ function ownLinks(state: NodeState): readonly SimulatedLink[] {
 
 const inHostNetwork = /^kube-system\/(kube-(flannel|proxy|apiserver|controller-manager|scheduler))/;
 
-/** Where the cluster lives, each pod with a network of its own has its end of a pair in the bridge. */
+/** With `life` on, each pod that has its own network has one end of a veth pair in the bridge. */
 function podLinks(world: World, state: NodeState, from: number, bridge: number): readonly SimulatedLink[] {
   if (!state.life) return [];
   return containersOf(world, state)
@@ -65,7 +65,7 @@ function podLinks(world: World, state: NodeState, from: number, bridge: number):
     }));
 }
 
-/** All links of a machine, by name: its own, the loopback, and those of flannel. */
+/** Returns the machine's own links, the loopback and flannel's links, sorted by name. */
 export function linksOf(world: World, state: NodeState): readonly SimulatedLink[] {
   const own = ownLinks(state);
   const next = 2 + own.length;
@@ -82,7 +82,6 @@ export function linksOf(world: World, state: NodeState): readonly SimulatedLink[
   return all.toSorted((a, b) => (a.name < b.name ? -1 : 1));
 }
 
-/** How much of what the machine moves goes through the link, in bytes per second. */
 function paceOf({ name, isUp, hardware, kind }: SimulatedLink, { node }: NodeState): number {
   if (!isUp) return 0;
   const whole = 400_000 + (seeded(node.address, 'traffic') % 2_000_000);
@@ -90,15 +89,15 @@ function paceOf({ name, isUp, hardware, kind }: SimulatedLink, { node }: NodeSta
   return whole * share;
 }
 
-/** The sum of a pace that swings by its half, and never falls. @param seconds - since the boot */
+/** Integrates a rate that swings by ±50%, so the total never falls. @param seconds - the time since boot */
 const sumOf = (pace: number, seconds: number, period: number): number =>
   Math.floor(pace * (seconds + (period / (4 * Math.PI)) * (1 - Math.cos((2 * Math.PI * seconds) / period))));
 
-/** A bad cable, as one of a few machines has it: a packet in some seconds is broken. */
+/** About one machine in five has a bad cable, which corrupts a packet every few seconds. */
 const errorsOf = ({ hardware }: SimulatedLink, { node }: NodeState, seconds: number): number =>
   hardware && seeded(node.address, 'port') % 5 === 0 ? Math.floor(seconds / 7) : 0;
 
-/** /proc/net/dev, whose first two lines are the kernel's own (`dev_seq_show`, net/core/net-procfs.c). */
+/** The two header lines are copied from the kernel (`dev_seq_show`, net/core/net-procfs.c). */
 export function deviceCounters(world: World, state: NodeState): string {
   const seconds = Math.max(0, (world.now - state.bootedAt) / 1000);
   const lines = linksOf(world, state).map((link) => {

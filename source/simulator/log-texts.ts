@@ -2,44 +2,44 @@ import { pick, seeded } from './seeded.ts';
 import { minute, second } from './units.ts';
 import type { NodeState } from './world-state.ts';
 
-/** Three digits of microseconds that belong to the moment. */
+/** Returns three made-up digits, which are always the same for the same time. */
 function micros(at: number): string {
   return String(seeded(at) % 1000).padStart(3, '0');
 }
 
-/** `2026/11/23 04:57:51.362653`: the log package of Go. */
+/** Uses the format of Go's log package, such as `2026/11/23 04:57:51.362653`. */
 export function goTime(at: number): string {
   return `${new Date(at).toISOString().slice(0, 23).replaceAll('-', '/').replace('T', ' ')}${micros(at)}`;
 }
 
-/** `2026-11-23T04:57:51.226036Z` */
+/** Returns text such as `2026-11-23T04:57:51.226036Z`. */
 function isoTime(at: number): string {
   return `${new Date(at).toISOString().slice(0, 23)}${micros(at)}Z`;
 }
 
-/** `2026-11-23T04:58:06.551111638Z`: nine digits. */
+/** Returns text such as `2026-11-23T04:58:06.551111638Z`. */
 function nanoTime(at: number): string {
   return `${new Date(at).toISOString().slice(0, 23)}${micros(at)}${micros(at + 1)}Z`;
 }
 
-/** As the container runtime keeps what a container prints: `2026-11-23T04:58:06.551111638Z stderr F …`. */
+/** The container runtime stores output in this form: `2026-11-23T04:58:06.551111638Z stderr F …`. */
 export function criLine(at: number, stream: 'stdout' | 'stderr', text: string): string {
   return `${nanoTime(at)} ${stream} F ${text}`;
 }
 
-/** A line of klog: `I1123 04:58:16.788450    2271 kubelet.go:163] "…"`. */
+/** Returns a line such as `I1123 04:58:16.788450    2271 kubelet.go:163] "…"`. */
 export function klog(level: 'I' | 'W' | 'E', at: number, pid: number, source: string, message: string): string {
   const time = new Date(at).toISOString();
   const day = time.slice(5, 10).replace('-', '');
   return `${level}${day} ${time.slice(11, 23)}${micros(at)} ${String(pid).padStart(7)} ${source}] ${message}`;
 }
 
-/** How one service writes its log when nothing is wrong. */
+/** Describes how one service writes its log when nothing is wrong. */
 export interface LogVoice {
-  /** A line in every so many ms, at a moment of its own within the first `spread` ms. */
+  /** One line is written every `every` ms, at a random offset within the first `spread` ms. */
   readonly every: number;
   readonly spread: number;
-  /** The line that was written at `at` (ms since the epoch); `chance` chooses among them. */
+  /** Returns the line written at `at` (ms since the epoch). The random number `chance` picks the message. */
   readonly text: (state: NodeState, at: number, chance: number) => string;
 }
 
@@ -99,11 +99,11 @@ function kubelet(_: NodeState, at: number, chance: number): string {
   );
 }
 
-/** One line of JSON as zap writes it. */
+/** Returns one JSON line in the format of the zap logger. */
 const zap = (level: string, at: number, caller: string, msg: string, rest: object) =>
   JSON.stringify({ level, ts: isoTime(at), caller, msg, ...rest });
 
-/** etcd complains of everything beyond 100 ms. */
+/** etcd warns about every request that takes longer than 100 ms. */
 export function slowRequest(at: number, tookMs: number): string {
   const request = 'key:"/registry/leases/" range_end:"/registry/leases0" count_only:true ';
   const took = `${tookMs.toFixed(1)}ms`;
@@ -159,7 +159,7 @@ function containerd(_: NodeState, at: number, chance: number): string {
   );
 }
 
-/** As recorded of real machines: nearly all of it are calls of its API, each of which is authorized first. */
+/** As recorded on real machines, nearly all lines are API calls, each of which is authorised first. */
 function machined({ node }: NodeState, at: number, chance: number): string {
   const time = goTime(at);
   const inner = time.slice(0, 19);
@@ -187,7 +187,7 @@ const plain =
   (_, at, chance) =>
     `${goTime(at)} ${pick(texts, chance)}`;
 
-/** The reconcilers of Talos, in zap's console format. On a healthy machine, none keeps failing. */
+/** Talos's controllers log in zap's console format. On a healthy machine, none of them keeps failing. */
 function controllerRuntime(_: NodeState, at: number, chance: number): string {
   const controller = pick(['k8s.NodeStatusController', 'network.RouteSpecController', 'time.SyncController'], chance);
   return `${isoTime(at)} DEBUG controller finished {"component": "controller-runtime", "controller": "${controller}"}`;
@@ -200,7 +200,7 @@ const kernelMessages = [
   ['err', 'nvme nvme0: I/O 118 QID 4 timeout, completion polled'],
 ] as const;
 
-/** With facility and priority, as `talosctl dmesg` prints it. */
+/** The lines include the facility and priority, as `talosctl dmesg` prints them. */
 export const kernelVoice: LogVoice = {
   every: 80 * second,
   spread: 60 * second,
@@ -210,7 +210,7 @@ export const kernelVoice: LogVoice = {
   },
 };
 
-/** By service. The kubelet writes every 4 to 10 s, the others less often. */
+/** The kubelet writes every 4 to 10 s, and most other services less often. */
 export const voices: Readonly<Record<string, LogVoice>> = {
   apid: { every: 20 * second, spread: 12 * second, text: apid },
   auditd: {
@@ -238,14 +238,14 @@ export const voices: Readonly<Record<string, LogVoice>> = {
   },
 };
 
-/** A service that an extension has brought. */
+/** This is used for every service that an extension provides. */
 export const extensionVoice: LogVoice = {
   every: 5 * minute,
   spread: 3 * minute,
   text: plain('listening for requests', 'request answered'),
 };
 
-/** What a hostile program may write, as recorded; a lone surrogate U+DC80 to U+DCFF stands for a byte that is no UTF-8. */
+/** These are recorded hostile outputs. A lone surrogate U+DC80 to U+DCFF stands for an invalid UTF-8 byte. */
 export const hostileTexts: readonly string[] = [
   '\u65e5\u672c\u8a9e\u306e\u30ed\u30b0 \u{1f680}\u{1f525} \ud55c\uad6d\uc5b4 \u{1f469}\u200d\u{1f469}\u200d\u{1f467}\u200d\u{1f466} e\u0301',
   '\u202ertl override\u202c \u2066isolate\u2069',

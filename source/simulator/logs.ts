@@ -21,7 +21,7 @@ import { pick, seeded } from './seeded.ts';
 import { hangsAfter, serviceIds } from './services.ts';
 import type { NodeState, World } from './world-state.ts';
 
-/** What a service writes because something happened: machined tells of all of them. */
+/** Returns the log lines that service events cause. machined logs the events of all services. */
 function toldLines(world: World, state: NodeState, service: string): readonly LogLine[] {
   const events = eventsOf(world, state).filter(
     ({ type, bootedAt }) => type === 'ServiceStateEvent' && bootedAt === state.bootedAt,
@@ -38,7 +38,7 @@ function toldLines(world: World, state: NodeState, service: string): readonly Lo
     .flatMap(({ at, message }) => ownWords(state, service, at, message));
 }
 
-/** The last and the first words of a service that ends and starts. */
+/** Returns the line that a service itself logs when it exits or starts. */
 function ownWords({ node }: NodeState, service: string, at: number, message: string): readonly LogLine[] {
   const ends = /^(WAITING: Error|FAILED:)/.test(message);
   const starts = message.startsWith('RUNNING: Started task');
@@ -66,21 +66,20 @@ function ownWords({ node }: NodeState, service: string, at: number, message: str
   return [];
 }
 
-/** The log of one service of one machine, as far as `world` knows it: a pure function of scenario, actions and clock. */
+/** The log of one service on one machine is a pure function of the scenario, the actions and the clock. */
 export interface ServiceLog {
-  /** The lines written after `from`, up to and with `to` (ms since the epoch), the oldest first. */
+  /** Returns the lines after `from`, up to and including `to` (ms since the epoch), oldest first. */
   readonly between: (from: number, to: number) => readonly LogLine[];
-  /** The last `count` lines up to and with `to`, the oldest first. */
+  /** Returns the last `count` lines up to and including `to`, oldest first. */
   readonly tail: (count: number, to: number) => readonly LogLine[];
 }
 
-/** Talos keeps about 1 MiB of a service's log; here it is this many lines. */
+/** Talos retains about 1 MiB of each service's log, which this line count approximates. */
 export const keptLines = 5000;
 
-/** Logs that are no service's. */
 const otherLogs: readonly string[] = ['controller-runtime'];
 
-/** Null when the machine has no such log. */
+/** Returns null if the machine has no such log. */
 export function logOf(world: World, state: NodeState, service: string): ServiceLog | null {
   const voice = voices[service] ?? (service.startsWith('ext-') ? extensionVoice : undefined);
   const isThere = serviceIds(state.node).includes(service) || otherLogs.includes(service);
@@ -89,10 +88,10 @@ export function logOf(world: World, state: NodeState, service: string): ServiceL
   return mergedLog(told, [calm(world, state, service, voice), ...fromFaults(world, state, service)]);
 }
 
-/** What the kernel of the machine says (`dmesg`). */
+/** This is the log that `dmesg` prints. */
 export function kernelLogOf(world: World, state: NodeState): ServiceLog {
   const at = state.bootedAt + hangsAfter;
-  // In the words of runtime/v1alpha1/v1alpha1_controller.go.
+  // The wording is from runtime/v1alpha1/v1alpha1_controller.go.
   const text = `user: warning: [${new Date(at).toISOString()}]: [talos] task unmountPodMounts (1/1): starting`;
   const kills = memoryKillLines(world, state).filter((line) => line.at > state.bootedAt);
   return mergedLog(
@@ -101,7 +100,7 @@ export function kernelLogOf(world: World, state: NodeState): ServiceLog {
   );
 }
 
-/** The log of a container; null when the machine has none with this ID, be it given with its hash or without. */
+/** The ID may be given with or without its hash. Returns null if the machine has no such container. */
 export function containerLogOf(world: World, state: NodeState, id: string): ServiceLog | null {
   const container = containersOf(world, state).find((one) => one.id === id || one.id.startsWith(`${id}:`));
   if (!container) return null;
@@ -130,11 +129,11 @@ function mergedLog(told: readonly LogLine[], rows: readonly Row[]): ServiceLog {
   };
 }
 
-/** Lines that come one after another by the clock: the one with this number, or null where there is none. */
+/** Describes numbered lines in time order. `line` returns null if nothing was written for that number. */
 interface Row {
   readonly at: (number: number) => number;
   readonly line: (number: number) => LogLine | null;
-  /** The number of the last line that can have been written by then; lines of lower numbers are not later. */
+  /** Returns the number of the last line that can exist at `time`. Lines with lower numbers are never later. */
   readonly lastBy: (time: number) => number;
   /** Nothing was written before this time. */
   readonly since: number;
@@ -148,7 +147,7 @@ function rowTail(row: Row, count: number, to: number): readonly LogLine[] {
   return collect(row, to, count, row.since - 1);
 }
 
-/** From `to` back to, and without, `after`; at most `count` lines, the oldest first. */
+/** Collects up to `count` lines from `to` back to `after` (exclusive), and returns them oldest first. */
 function collect(row: Row, to: number, count: number, after: number): readonly LogLine[] {
   const lines: LogLine[] = [];
   for (let number = row.lastBy(to); lines.length < count; number -= 1) {
@@ -160,7 +159,7 @@ function collect(row: Row, to: number, count: number, after: number): readonly L
   return lines.toReversed();
 }
 
-/** What the service writes when nothing is wrong; where there is no life, all of it is older than the practice. */
+/** Generates a healthy service's lines. Unless `life` is on, they all predate the scenario's start. */
 function calm(world: World, state: NodeState, service: string, voice: LogVoice): Row {
   const { every, spread, text } = voice;
   const { scenario } = world;
@@ -181,7 +180,7 @@ function calm(world: World, state: NodeState, service: string, voice: LogVoice):
   };
 }
 
-/** When the service did not run. */
+/** Returns the periods in which the service was not running. */
 function silencesOf(world: World, { node }: NodeState, service: string): readonly Stretch[] {
   const { history } = world;
   const failed = service === 'kubelet' ? stretches(history, 'service-failed', node.address) : [];
@@ -195,16 +194,16 @@ function silencesOf(world: World, { node }: NodeState, service: string): readonl
 
 interface FaultVoice {
   readonly fault: FaultName;
-  /** The only service that writes it; null: every one. */
+  /** Only this service writes these lines. If it is null, every service does. */
   readonly service: string | null;
-  /** In ms; may be less than one. */
+  /** This is the interval between lines in ms, and may be less than 1. */
   readonly every: number;
-  /** For how long it has been written when the fault is noticed, in ms. */
+  /** The lines start this many ms before the fault is noticed. */
   readonly before?: number;
   readonly text: (at: number, number: number) => string;
 }
 
-/** As long as bufio.Scanner can not take any more. */
+/** This is too long for bufio.Scanner. */
 const giantLine = 'x'.repeat(65_536);
 
 const faultVoices: readonly FaultVoice[] = [

@@ -3,10 +3,10 @@ import { installed } from './installed.ts';
 import type { Scenario, SimulatedNode } from './scenario.ts';
 import type { NodeState, World } from './world-state.ts';
 
-/** What a machine configuration says of its machine. */
+/** Holds the properties of a machine that appear in its configuration. */
 interface Machine
   extends Pick<SimulatedNode, 'role' | 'kubernetesVersion' | 'sysctls' | 'nodeLabels' | 'features' | 'components'> {
-  /** null where one file is for many. */
+  /** This is null if several machines share one file. */
   readonly hostname: string | null;
   readonly installation: Pick<
     SimulatedInstallation,
@@ -14,7 +14,7 @@ interface Machine
   >;
 }
 
-/** The machine configuration as Talos keeps it: one text, with comments, and full of (fake) secrets. */
+/** Returns the configuration as Talos stores it: one text, with comments and (fake) secrets. */
 export function machineConfiguration(
   { scenario, faults }: World,
   { declared, standings }: NodeState,
@@ -26,7 +26,7 @@ export function machineConfiguration(
   return configurationText(scenario, { ...declared, hostname, installation: installed(declared, faults) });
 }
 
-/** As `talosctl gen config` writes them: without an image, a component would follow the default of each new Talos. */
+/** As with `talosctl gen config`, images are pinned. Otherwise they would follow each new Talos's default. */
 function componentLines({ components = {} }: Machine, version: string): readonly string[] {
   const parts = {
     apiServer: 'kube-apiserver',
@@ -39,7 +39,7 @@ function componentLines({ components = {} }: Machine, version: string): readonly
   ]);
 }
 
-/** A whole machine configuration that `talosctl validate` accepts. */
+/** Renders a complete machine configuration that `talosctl validate` accepts. */
 export function configurationText(
   scenario: Scenario,
   machine: Machine,
@@ -103,8 +103,8 @@ export function configurationText(
 }
 
 /**
- * What stands in every secret of a practice cluster: whoever finds it anywhere else has found a leak. Talos wants keys and
- * certificates as PEM in base64: then it has "RkFLRS1TRUNSRVQt".
+ * Every practice secret contains FAKE-SECRET, so finding that text anywhere else reveals a leak. Keys and certificates
+ * are PEM in base64, as Talos requires, where the marker reads "RkFLRS1TRUNSRVQt".
  */
 function secretsOf({ clusterName }: Scenario) {
   const text = (name: string): string => `FAKE-SECRET-${name}-of-the-practice-cluster`;
@@ -115,10 +115,10 @@ function secretsOf({ clusterName }: Scenario) {
   };
 }
 
-/** The certificate of Talos, by which a talosconfig knows its cluster. */
+/** A talosconfig identifies its cluster by this CA certificate. */
 export const talosAuthority = (scenario: Scenario): string => secretsOf(scenario).encoded('machine-ca-crt');
 
-/** A word as YAML reads it as one. */
+/** Quotes the text unless YAML would read it as a plain string. */
 const word = (text: string): string =>
   /^(?!(?:true|false|null)$)[a-z][\w.-]*$/i.test(text) ? text : JSON.stringify(text);
 
@@ -166,7 +166,7 @@ function installLines({ installation }: Machine): readonly string[] {
 
 const factoryUrl = 'https://factory.talos.dev';
 
-/** `get imagefactoryschematics`: what the factory has made; null for an image that is not of the factory. */
+/** Serves `get imagefactoryschematics`. Returns null for an image that the factory did not build. */
 export function factorySchematic({ scenario }: World, { installed }: NodeState): object | null {
   const { schematic, secureBoot } = installed;
   if (schematic === null) return null;
@@ -174,13 +174,13 @@ export function factorySchematic({ scenario }: World, { installed }: NodeState):
   return { schematicId: schematic, flavor, apiUrl: factoryUrl };
 }
 
-/** One file a machine, or one for all of a type. A host name that is no plain one gives way to the address. */
+/** Each machine has its own file, or shares one by role. The address replaces a host name that is not plain. */
 function nameOf({ hostname, address, role }: SimulatedNode, isShared: boolean): string {
   if (isShared) return `${role}.yaml`;
   return `${/^[a-z0-9][a-z0-9.-]*$/.test(hostname) ? hostname : address.replaceAll(':', '-')}.yaml`;
 }
 
-/** The machine configurations as the owner of the practice cluster keeps them in a folder: the text of each file by its name. */
+/** Returns the text of each machine configuration by file name, as a user would store them in a folder. */
 export function configurationFiles(scenario: Scenario): ReadonlyMap<string, string> {
   const isShared = scenario.sharesConfigurations === true;
   const files = new Map<string, string>();

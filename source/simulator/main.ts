@@ -5,7 +5,7 @@ import { encoded, folderFiles, folderVariable, inFolder, readScenario } from './
 import type { Scenario } from './scenario.ts';
 import { serve } from './serve.ts';
 
-/** The stand-in `talosctl` of the practice cluster, whose folder the environment names. */
+/** Runs the simulated `talosctl`. An environment variable names the folder of the practice cluster. */
 async function main(argv: readonly string[]): Promise<number> {
   const directory = process.env[folderVariable];
   if (!directory) return complain(`${folderVariable} is not set: this program is started by talos-tui --demo`);
@@ -25,7 +25,7 @@ async function main(argv: readonly string[]): Promise<number> {
   }
 }
 
-/** A disk that is full or read-only, in the words of Go; any other error is one of ours. */
+/** Formats a file system error, such as a full disk, as Go does. Any other error is a bug and is rethrown. */
 function diskTrouble(error: unknown): string {
   const { syscall, path, message } = error as NodeJS.ErrnoException;
   const words = /^E[A-Z]+: ([^,]+),/.exec(message)?.[1];
@@ -55,7 +55,7 @@ function wait(milliseconds: number): Promise<void> {
   return new Promise(() => {});
 }
 
-/** Ends with SIGTERM and SIGINT, and when the practice cluster is gone: nobody can want its answers any more. */
+/** The sleep resolves to false on SIGTERM or SIGINT, or if the practice cluster has been deleted. */
 function createPause(directory: string): (milliseconds: number) => Promise<boolean> {
   const { scenario } = folderFiles(directory);
   let isOver = false;

@@ -4,7 +4,7 @@ import type { SimulatedLink } from './scenario.ts';
 import { seeded } from './seeded.ts';
 import type { NodeState, World } from './world-state.ts';
 
-/** Six bytes of the machine's own; those of virtual links are made up by the kernel. */
+/** The address is stable per machine. Virtual links get a locally administered one, as the kernel gives them. */
 function hardwareAddress({ node }: NodeState, { name, kind, hardware }: SimulatedLink): string {
   if (name === 'lo') return '00:00:00:00:00:00';
   // A bond has the address of its first port.
@@ -14,7 +14,7 @@ function hardwareAddress({ node }: NodeState, { name, kind, hardware }: Simulate
   return [hardware || kind === 'bond' ? 'b4' : '0a', ...bytes].join(':');
 }
 
-/** What the recorded machine does not tell, one that lives does. */
+/** Returns fields that are blank in the recordings. They are filled in only if the scenario has `life` set. */
 function livingFields(state: NodeState, link: SimulatedLink) {
   if (!state.life) return { hardwareAddr: '', kind: '', type: 'ether' };
   const { name, kind, masterIndex } = link;
@@ -51,7 +51,7 @@ function linkStatus(state: NodeState, link: SimulatedLink): Resource {
   return sinceBoot(state, name, spec);
 }
 
-/** The links that the configuration sets up, and those of pods, which Talos does not. */
+/** Only links that the configuration sets up have a spec. Talos does not manage the links of pods. */
 function linkSpecs(world: World, state: NodeState): readonly Resource[] {
   const links = linksOf(world, state)
     .filter(({ kind }) => kind === '' || kind === 'bond')
@@ -62,7 +62,7 @@ function linkSpecs(world: World, state: NodeState): readonly Resource[] {
   );
 }
 
-/** The virtual IP of the control planes, as the configuration sets it up; one is made up for the fault. */
+/** Returns the control planes' configured virtual IP, or invents one for the `virtual-ip-missing` fault. */
 function virtualAddressOf(state: NodeState): string | null {
   const { virtualAddress } = state.installed;
   if (virtualAddress !== null || !state.has('virtual-ip-missing')) return virtualAddress;
@@ -78,7 +78,7 @@ function operatorSpecs(state: NodeState): readonly Resource[] {
   return [sinceBoot(state, `vip/${linkName}`, spec)];
 }
 
-/** KubeSpan is only in use while it has trouble: with the first of the other machines. */
+/** KubeSpan is only in use during the `kubespan-down` fault, in which the first peer is down. */
 function peerStatuses(state: NodeState, { nodes, now }: World): readonly Resource[] {
   const others = nodes.filter(({ node }) => node.address !== state.node.address);
   return (state.has('kubespan-down') ? others : []).map(({ node, hostname }, at) => {
@@ -97,7 +97,7 @@ function peerStatuses(state: NodeState, { nodes, now }: World): readonly Resourc
   });
 }
 
-/** The pods of a machine have a network of their own, by its place in the cluster. */
+/** Each machine has its own pod subnet, derived from its index in the cluster. */
 const podNetwork = ({ node }: NodeState, { nodes }: World): string => {
   const at = nodes.findIndex((one) => one.node.address === node.address);
   return `10.${244 + Math.floor(at / 256)}.${at % 256}`;
@@ -134,7 +134,7 @@ function addressStatus(state: NodeState, world: World, [address, linkName, scope
   return sinceBoot(state, `${linkName}/${address}`, spec);
 }
 
-/** In the fleet the first address is a node's. */
+/** In the fleet scenario (10.64.x.x), the address .1 belongs to a node, so the gateway is .254. */
 const gatewayOf = ({ node: { address } }: NodeState): string =>
   address.replace(/\d+$/, address.startsWith('10.64.') ? '254' : '1');
 

@@ -1,6 +1,6 @@
 import { type Call, reach } from './call.ts';
 
-/** talosctl's warning of the servers among these nodes that are older than itself; empty where there is none. */
+/** Returns talosctl's warning about nodes that are older than the client, or '' if there are none. */
 export function olderServers(call: Call, nodes: readonly string[]): string {
   const client = call.world.scenario.talosctlVersion;
   const warnings = nodes.flatMap((target) => {
@@ -14,7 +14,7 @@ export function olderServers(call: Call, nodes: readonly string[]): string {
   return warnings.length > 0 ? `WARNING: ${warnings.join(', ')}\n` : '';
 }
 
-/** Of versions like 1.13.3. Locales would take longer to load than a call takes. */
+/** Compares versions like 1.13.3 by hand, because loading locale data would take longer than the whole call. */
 function isOlder(version: string, than: string): boolean {
   const [left = [], right = []] = [version, than].map((one) => one.split('.').map(Number));
   const place = left.findIndex((part, index) => part !== right[index]);

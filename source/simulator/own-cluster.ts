@@ -11,31 +11,29 @@ import {
 import { seeded } from './seeded.ts';
 import { hour } from './units.ts';
 
-/** A node of a cluster that there is, as far as a rehearsal takes it over. */
+/** The details of a real node that are copied into a practice cluster. */
 export interface OwnNode extends Pick<SimulatedNode, 'address' | 'hostname' | 'role' | 'architecture'> {
-  /** With the leading v. */
+  /** The version includes the leading "v". */
   readonly talosVersion: string;
   readonly kubernetesVersion: string;
-  /** null where it has none, or none is told. */
+  /** This is null if the node has no schematic or does not report one. */
   readonly schematic: string | null;
   readonly extensions: readonly Pick<SimulatedExtension, 'name' | 'version'>[];
-  /** null where it is not told. */
+  /** This is null if the node does not report it. */
   readonly etcdMemberId: string | null;
-  /** null where it is not told. */
+  /** This is null if the node does not report it. */
   readonly memoryBytes: number | null;
 }
 
-/** With a control plane, and each address and host name once. */
+/** The cluster must have a control plane, and its addresses and hostnames must be unique. */
 export interface OwnCluster {
   readonly name: string;
   readonly nodes: readonly OwnNode[];
 }
 
 /**
- * A practice cluster with the names, addresses, roles and versions of one's own. What is not told is made up, the same
- * for the same cluster. Nothing of it is ever dialled.
- *
- * @param now - in ms since the epoch.
+ * Builds a practice cluster with the names, addresses, roles and versions of a real one, which is never contacted.
+ * Missing details are generated deterministically. `now` is in ms since the epoch.
  */
 export function ownScenario({ name, nodes }: OwnCluster, now: number): Scenario {
   const endpoints = nodes.filter(({ role }) => role === 'controlplane').map(({ address }) => address);
@@ -54,7 +52,7 @@ export function ownScenario({ name, nodes }: OwnCluster, now: number): Scenario 
 
 const recorded: readonly TalosctlVersion[] = ['1.14.0-rc.1', '1.13.3', '1.9.5', '1.6.4'];
 
-/** The one nearest to this minor of Talos; of two as near, the newer. */
+/** Returns the recorded version closest to this Talos minor. The newer version wins a tie. */
 function nearestTalosctl(minor: number): TalosctlVersion {
   const distance = (version: TalosctlVersion): number => Math.abs(minorOf(version) - minor);
   return recorded.reduce((best, one) => (distance(one) < distance(best) ? one : best));
@@ -87,7 +85,7 @@ function ownNode(own: OwnNode, now: number): SimulatedNode {
   };
 }
 
-/** New machines boot a UKI from Talos 1.10 on; before, GRUB boots them, of which Talos does not tell. */
+/** New machines boot a UKI from Talos 1.10 on. Older ones boot with GRUB, which Talos does not report. */
 function ownInstallation({ schematic, extensions, talosVersion }: OwnNode) {
   const isNew = minorOf(talosVersion) >= 10;
   const boot = isNew ? {} : { bootedWithUki: null, bootVolumeBytes: 1_048_576_000 };
@@ -118,13 +116,13 @@ const nodeOf = (
   memoryBytes: null,
 });
 
-/** How they are marked, as in config.json. */
+/** These are the settings of the practice talosconfig's other clusters, in the format of config.json. */
 export const neighbourMarks: Readonly<Record<string, { readonly production: boolean; readonly readOnly: boolean }>> = {
   shop: { production: true, readOnly: false },
   branch: { production: false, readOnly: true },
 };
 
-/** The other clusters in the talosconfig of the practice: one with a certificate that expires soon, one with a dead node. */
+/** Returns the practice talosconfig's other clusters: one with an expiring certificate, one with a dead node. */
 export function neighbours(now: number): readonly Scenario[] {
   const shop = ownScenario(
     {

@@ -16,7 +16,6 @@ import { descentCourse, rebootCourse, withBoots } from './power.ts';
 import { findNode, type Scenario } from './scenario.ts';
 import { kubeletFaults } from './service-actions.ts';
 
-/** What is wrong with a node because of the configuration in use. */
 function faultsOf(active: ApplyAction | null): readonly FaultName[] {
   if (active === null) return [];
   return [
@@ -25,7 +24,7 @@ function faultsOf(active: ApplyAction | null): readonly FaultName[] {
   ];
 }
 
-/** The faults that come and go with the configurations of a node. A boot clears some, and brings them back. */
+/** Sets and clears faults as the node's configuration changes. A boot clears some, so they are set again. */
 function effectsOf(node: string, standings: readonly ConfigurationStanding[]): readonly FaultAction[] {
   return standings.flatMap(({ at, active }, index) => {
     const now = faultsOf(active);
@@ -37,10 +36,10 @@ function effectsOf(node: string, standings: readonly ConfigurationStanding[]): r
   });
 }
 
-/** When the phases of the fault `rebooting` begin, in ms after it: away, booting, running again. */
+/** Each phase of the `rebooting` fault starts this long after the fault is set. */
 export const rebootPeriods = { away: 3000, booting: 20_000, running: 32_000 } as const;
 
-/** All periods up to `now`, the oldest first; the last one is the present. */
+/** Returns all periods up to `now`, oldest first. The last period is the current one. */
 export function periods(scenario: Scenario, actions: readonly Action[], now: number): readonly Period[] {
   const initial = scenario.faults.flatMap((fault) => {
     const resolved = resolveFault(scenario, fault);
@@ -59,10 +58,9 @@ export function periods(scenario: Scenario, actions: readonly Action[], now: num
   return result;
 }
 
-/** What changes the cluster at one moment. */
 type Happening = FaultAction | ForfeitAction | LifeCycleMoment;
 
-/** The actions with what follows from them by the clock alone, which may lie in the future; sorted by time. */
+/** Returns the actions and their scheduled consequences, which may be in the future, sorted by time. */
 export function timeline(scenario: Scenario, recorded: readonly Action[]): readonly Happening[] {
   const { startedAt, faults } = scenario;
   const fromStart = faults.flatMap(({ name, node }) => course(scenario, { at: startedAt, fault: name, node }));
@@ -79,7 +77,7 @@ export function timeline(scenario: Scenario, recorded: readonly Action[]): reado
   return withConfigurations(scenario, withBoots(scenario, sorted, recorded), recorded);
 }
 
-/** With what the applied configurations do to their nodes. */
+/** Adds the faults that applied configurations cause on their nodes. */
 function withConfigurations(
   scenario: Scenario,
   sorted: readonly Happening[],
@@ -99,10 +97,10 @@ function withConfigurations(
   return [...sorted, ...effects].toSorted((a, b) => a.at - b.at);
 }
 
-/** How long after the first etcd member the others can join, in ms. */
+/** The other members can join etcd this long after it is bootstrapped. */
 const joining = 4000;
 
-/** The machine boots from its disk for the first time, where it was installed. */
+/** Returns the events of a machine's first boot from disk, if the configuration installed Talos. */
 function firstBoot(
   { at, node, disk, away, booting, running }: ConfigureAction,
   { bare }: Scenario,
@@ -111,7 +109,7 @@ function firstBoot(
   return [
     { at: at + booting, clear: 'maintenance', node },
     { at: at + booting, fault: 'booting', node },
-    // Its etcd has no data yet.
+    // A new machine has no etcd data yet.
     ...(bare ? [{ at: at + booting, wiped: ['EPHEMERAL'], node }] : []),
     { at: at + running, clear: 'booting', node },
   ];
@@ -123,7 +121,7 @@ function isMoment(action: Action): action is ForfeitAction | LifeCycleMoment {
   return moments.some((key) => key in action);
 }
 
-/** How a reboot goes on by itself; nothing for any other action. */
+/** Returns the later phases of a `rebooting` fault, or nothing for any other action. */
 function course(scenario: Scenario, action: FaultAction): readonly FaultAction[] {
   if ('clear' in action || action.fault !== 'rebooting') return [];
   const resolved = resolveFault(scenario, { name: action.fault, node: action.node });
@@ -154,7 +152,7 @@ function after(before: readonly ActiveFault[], action: FaultAction, scenario: Sc
 
 const same = (a: ActiveFault, b: ActiveFault) => a.name === b.name && a.node === b.node;
 
-/** When the fault held for the node, the oldest first. */
+/** Returns the intervals in which the fault was active on the node, oldest first. */
 export function stretches(history: readonly Period[], name: FaultName, address: string): readonly Stretch[] {
   const result: Stretch[] = [];
   let from: number | null = null;
@@ -169,7 +167,6 @@ export function stretches(history: readonly Period[], name: FaultName, address: 
   return from === null ? result : [...result, { from, to: Number.POSITIVE_INFINITY }];
 }
 
-/** The stretches without the parts that lie in one of the others. */
 export function without(all: readonly Stretch[], others: readonly Stretch[]): readonly Stretch[] {
   return others.reduce<readonly Stretch[]>(
     (rest, { from, to }) =>

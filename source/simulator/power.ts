@@ -4,7 +4,7 @@ import type { Fault, FaultName } from './fault-catalogue.ts';
 import { resolveFault } from './faults.ts';
 import type { Scenario } from './scenario.ts';
 
-/** What Talos calls the stage of a machine on its way down. */
+/** The faults are named after the stage that Talos reports while a machine goes down. */
 const stageOf: Readonly<Record<Descent, FaultName>> = {
   reboot: 'rebooting',
   shutdown: 'shutting-down',
@@ -16,7 +16,7 @@ const stages = Object.values(stageOf);
 const set = (at: number, fault: FaultName, node: string): FaultAction => ({ at, fault, node });
 const clear = (at: number, name: FaultName, node: string): FaultAction => ({ at, clear: name, node });
 
-/** What a way down is made of that ends with a machine that is off, or never. */
+/** Returns the fault actions of a power-down that either leaves the machine off or hangs forever. */
 export function descentCourse({ at, node, descent, off }: DescentAction): readonly FaultAction[] {
   const begins = set(at, stageOf[descent], node);
   if (off === null) return [begins];
@@ -27,7 +27,10 @@ function endOfStages(at: number, node: string): readonly FaultAction[] {
   return [...stages, 'booting' as const].map((name) => clear(at, name, node));
 }
 
-/** What a reboot is made of. A machine refuses connections while it is away, as recorded; a dead one has no route. */
+/**
+ * Returns the fault actions of a reboot. As recorded, a rebooting machine refuses connections, whereas a dead one has
+ * no route.
+ */
 export function rebootCourse(action: RebootAction): readonly FaultAction[] {
   const { at, node, reboot, descent = 'reboot' } = action;
   const [away, booting, running] = [action.away, action.booting, action.running].map((after) => at + after) as [
@@ -36,7 +39,7 @@ export function rebootCourse(action: RebootAction): readonly FaultAction[] {
     number,
   ];
   const stage = stageOf[descent];
-  // A machine that hung on its way down is on another way now.
+  // A machine may have hung in an earlier power-down, so the other stages are cleared.
   const begins = [...stages.filter((one) => one !== stage).map((one) => clear(at, one, node)), set(at, stage, node)];
   if (reboot === 'never') {
     return [...begins, set(away, 'node-down', node), set(booting, 'booting', node), clear(booting, stage, node)];
@@ -55,7 +58,7 @@ export function rebootCourse(action: RebootAction): readonly FaultAction[] {
     set(away, 'node-refused', node),
     clear(booting, 'node-refused', node),
     set(booting, 'booting', node),
-    // A kubelet that had failed is started again.
+    // The reboot restarts a failed kubelet.
     clear(booting, 'service-failed', node),
     clear(booting, 'not-ready', node),
     ...(reboot === 'not ready' ? [set(running, 'service-failed', node), set(running, 'not-ready', node)] : []),
@@ -65,16 +68,15 @@ export function rebootCourse(action: RebootAction): readonly FaultAction[] {
   ];
 }
 
-/** In ms at the pace of the practice: from the switch, or the configuration, to a node that runs. */
+/** This is the time from power-on or configuration to a running node, before scaling by `pace`. */
 const bootTakes = 12_000;
 
-/** Each of them keeps a machine from running; when none is left, it boots. */
+/** Each of these faults keeps a machine from running. The machine boots when the last one is cleared. */
 const dead: readonly FaultName[] = ['powered-off', 'maintenance'];
 
 /**
- * The list, sorted by time, with the boots of machines that are switched on or get a configuration.
- *
- * @param recorded - where it is marked which cordons a boot takes away.
+ * Adds the boots of machines that are switched on or receive a configuration, and sorts by time.
+ * @param recorded - the actions that show which cordons a boot removes.
  */
 export function withBoots<Entry extends { readonly at: number }>(
   scenario: Scenario,
@@ -110,7 +112,7 @@ export function withBoots<Entry extends { readonly at: number }>(
   return result.toSorted((a, b) => a.at - b.at);
 }
 
-/** Whether Talos has cordoned the machine since, and nobody has uncordoned it. */
+/** Returns whether Talos cordoned the machine in this interval and nobody uncordoned it afterwards. */
 function cordonedItself(recorded: readonly Action[], node: string, since: number, until: number): boolean {
   const ofNode = recorded.filter((one) => one.node === node && one.at >= since && one.at <= until);
   const marked = ofNode.findLast((one) => 'ownCordon' in one);
@@ -118,7 +120,7 @@ function cordonedItself(recorded: readonly Action[], node: string, since: number
   return marked !== undefined && !(ended && ended.at >= marked.at);
 }
 
-/** The machines that nothing keeps from running after the action, and something did before. */
+/** Removes the cleared faults from `down`, and returns the addresses of the machines that can now boot. */
 function cleared(
   scenario: Scenario,
   action: FaultAction & { readonly clear: FaultName | 'all' },

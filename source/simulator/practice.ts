@@ -21,32 +21,32 @@ export { neighbourMarks, neighbours, type OwnCluster, type OwnNode, ownScenario 
 export type { Scenario } from './scenario.ts';
 export { homelab } from './scenario.ts';
 
-/** A practice cluster: a private folder that the simulated talosctl reads at every call. */
+/** A practice cluster is a private folder that the simulated talosctl reads on every call. */
 export interface Practice {
   readonly directory: string;
-  /** Nothing is there while no machine belongs to a cluster. */
+  /** The file does not exist until a machine belongs to a cluster. */
   readonly talosconfigPath: string;
-  /** What the simulated talosctl needs in its environment. */
+  /** The environment variables that the simulated talosctl needs. */
   readonly environment: Readonly<Record<string, string>>;
-  /** From now on the fault holds. Throws AppError when the cluster has no such node. */
+  /** Activates the fault. Throws AppError if the cluster has no such node. */
   readonly applyFault: (fault: Fault) => void;
-  /** Ends this fault (for every node when it names none), or all of them. */
+  /** Clears the given fault (on every node if it names none), or all faults if none is given. */
   readonly clearFaults: (fault?: Fault) => void;
-  /** The faults that hold now, whoever set them; a node is its address, null is the whole cluster. */
+  /** Returns all active faults, whoever set them. `node` is an address, or null for the whole cluster. */
   readonly activeFaults: () => readonly Fault[];
-  /** The role of the client certificate now, and when it ends (in ms since the epoch): the talosconfig has none. */
+  /** Returns the client certificate's role and expiry (ms since the epoch). The talosconfig has no real one. */
   readonly certificate: () => { readonly role: string; readonly notAfter: number };
-  /** Of the certificate of a machine in maintenance mode, as its console shows it; null: there is no such machine. */
+  /** Returns the fingerprint that a machine in maintenance mode shows on its console, or null if it is unknown. */
   readonly fingerprint: (address: string) => string | null;
-  /** Ends the fault when it holds, else sets it. Throws AppError when the cluster has no such node. */
+  /** Clears the fault if it is active, and otherwise sets it. Throws AppError if the cluster has no such node. */
   readonly toggle: (fault: Fault) => void;
-  /** Deletes the folder, at once; a second call does nothing. */
+  /** Deletes the folder synchronously. A second call does nothing. */
   readonly remove: () => void;
 }
 
 /**
- * Reads a fault as it stands on the command line: `half`, `node-down:m1mac`, `node-down:192.168.1.103`.
- * Throws AppError 'configuration' for a name that is not known; the node is checked where the fault is applied.
+ * Parses a fault from the command line, such as `half`, `node-down:m1mac` or `node-down:192.168.1.103`. Throws AppError
+ * 'configuration' for an unknown name. The node is checked when the fault is applied.
  */
 export function parseFault(text: string): Fault {
   const fault = readFault(text);
@@ -55,8 +55,8 @@ export function parseFault(text: string): Fault {
 }
 
 /**
- * Makes the folder, 0700 with files of 0600. `scenario` replaces parts of the three-node homelab; `neighbours` are more
- * contexts in its talosconfig.
+ * Creates the folder with mode 0700 and its files with mode 0600. `scenario` overrides parts of the three-node homelab,
+ * and `neighbours` become additional contexts in the talosconfig.
  */
 export function createPractice(options: {
   faults?: readonly Fault[];
@@ -102,21 +102,20 @@ export function createPractice(options: {
       const wanted = check(scenario, fault);
       const holds = activeFaults().some(({ name, node }) => name === wanted.name && node === wanted.node);
       (holds ? clearFaults : applyFault)(wanted);
-      // As if it had been replaced: its role may be another now.
+      // Touching the talosconfig makes it look replaced, since the certificate's role may have changed.
       if (wanted.node === null && existsSync(files.talosconfig)) utimesSync(files.talosconfig, new Date(), new Date());
     },
     remove: () => rmSync(directory, { recursive: true, force: true }),
   };
 }
 
-/** The fault with its node's address. */
 function check(scenario: Scenario, fault: Fault): ActiveFault {
   const resolved = resolveFault(scenario, fault);
   if ('problem' in resolved) throw new AppError('configuration', resolved.problem);
   return resolved;
 }
 
-/** The keys are no keys: nothing is ever dialled. */
+/** The client certificate and key are placeholders, because no connection is ever made. */
 function talosconfig(scenario: Scenario, neighbours: readonly Scenario[]): string {
   const placeholder = Buffer.from('practice cluster: nothing secret here\n').toString('base64');
   const contexts = [scenario, ...neighbours].map((one) => [

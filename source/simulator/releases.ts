@@ -5,7 +5,7 @@ import type { SimulatedNode } from './scenario.ts';
 import { extensionsNamedIn } from './schematics.ts';
 import type { Release, Releases } from './world-state.ts';
 
-/** The releases of a machine up to `now`: an installation counts from the next boot on, whatever brought that about. */
+/** Returns a machine's releases at `now`. An installation takes effect at the next boot, whatever causes it. */
 export function releasesOf(
   node: SimulatedNode,
   actions: readonly Action[],
@@ -31,7 +31,7 @@ export function releasesOf(
 function installed(releases: Releases, { install }: InstallAction, posted: readonly SchematicAction[]): Releases {
   const { running, before, next } = releases;
   if (install !== null) return { ...releases, next: releaseOf(install, running, posted) };
-  // A rollback makes the other installation the default, which may be the one that runs.
+  // A rollback makes the other installation the default, and that may be the running one.
   return next ? { running, before: next, next: null } : { ...releases, next: before };
 }
 
@@ -42,7 +42,7 @@ function booted({ running, before, next }: Releases, { outcome }: { readonly out
   return { running: next, before: running, next: null };
 }
 
-/** An image of an unknown schematic keeps the extensions, for nobody knows its own; the stock and the empty one have none. */
+/** An unknown schematic keeps the current extensions. The default image and the empty schematic have none. */
 function releaseOf(image: string, running: Release, posted: readonly SchematicAction[]): Release {
   const schematic = /\/([0-9a-f]{64})[:@]/.exec(image)?.[1] ?? null;
   const talosVersion = versionOf(image) ?? running.talosVersion;
@@ -57,7 +57,7 @@ function releaseOf(image: string, running: Release, posted: readonly SchematicAc
   };
 }
 
-/** The version in the tag of an installer image, with the leading v; null where there is none. */
+/** Returns the version in the image's tag, with the leading "v", or null if there is none. */
 export function versionOf(image: string): string | null {
   return /:(v\d[^/@]*)/.exec(image)?.[1] ?? null;
 }

@@ -13,7 +13,7 @@ import type { NodeState, World } from './world-state.ts';
 
 const wipeModes = ['all', 'system-disk', 'user-disks'];
 
-/** What talosctl itself says of the flags; null when nothing is wrong. */
+/** Returns the error that talosctl itself prints for invalid flags, or null if they are valid. */
 export function flagProblem({ power: { wipeMode, insecure } }: CommandLine): string | null {
   if (!wipeModes.includes(wipeMode)) {
     const options = `possible options are: ${wipeModes.join(', ')}`;
@@ -22,7 +22,7 @@ export function flagProblem({ power: { wipeMode, insecure } }: CommandLine): str
   return insecure ? 'cannot use --wait and --insecure together' : null;
 }
 
-/** Why the node does not begin (v1alpha1_server.go, Reset); null when it does. */
+/** Returns the error with which the node rejects the reset (v1alpha1_server.go, Reset), or null. */
 export function refusalOf(flags: PowerFlags, { node, installed }: NodeState): string | null {
   const { wipeMode, userDisks, systemLabels } = flags;
   const invalid = 'reset failed: invalid input, wipe mode';
@@ -46,16 +46,15 @@ export function refusalOf(flags: PowerFlags, { node, installed }: NodeState): st
   return `failed to get volume status with label ${JSON.stringify(wrong)}: resource ${resource} doesn't exist`;
 }
 
-/** What a reset that is begun comes to. */
+/** The outcome of a reset that the node has accepted. */
 interface ResetPlan {
   readonly course: ResetCourse;
-  /** Whether it boots afterwards. */
   readonly reboots: boolean;
   /** The labels of the partitions that are empty afterwards. */
   readonly wiped: readonly string[];
-  /** Whether its member is no longer listed afterwards. */
+  /** Whether the node is removed from the etcd member list. */
   readonly leavesEtcd: boolean;
-  /** The task with which it ends before its time; null when it does not. */
+  /** The task at which the reset fails, or null if it succeeds. */
   readonly failure: { readonly task: string; readonly reason: string } | null;
 }
 
@@ -84,19 +83,19 @@ export function planReset(world: World, state: NodeState, flags: PowerFlags): Re
   };
 }
 
-/** In ms: what a reset takes more than another way down. */
+/** A reset takes this much longer than a reboot or shutdown. */
 const leave = 1000;
 
 interface Begun {
-  /** In ms since the epoch. */
+  /** The start time, in ms since the epoch. */
   readonly at: number;
-  /** In ms: until the machine is away. */
+  /** The time until the machine goes offline, in ms. */
   readonly takes: number;
-  /** In ms; null where it does not boot. */
+  /** The interval for checking whether the machine is back, or null if it does not reboot. */
   readonly backEvery: number | null;
 }
 
-/** Writes down all that the machine now does by itself. */
+/** Records all the actions that the machine performs during the reset. */
 export function recordReset(call: Call, state: NodeState, plan: ResetPlan): Begun {
   const { address: node, etcdMemberId } = state.node;
   const { pace } = lookedAgain(call).world.scenario;
@@ -112,7 +111,7 @@ export function recordReset(call: Call, state: NodeState, plan: ResetPlan): Begu
     call.record({ at, node, descent: 'reset', off: null });
     return { at, takes, backEvery: null };
   }
-  // Who leaves etcd deletes its data, whatever else is wiped (internal/pkg/etcd, LeaveCluster).
+  // A member that leaves etcd always deletes its etcd data (internal/pkg/etcd, LeaveCluster).
   const wiped = plan.leavesEtcd ? [...plan.wiped, etcdData] : plan.wiped;
   if (wiped.length > 0) call.record({ at: at + takes, node, wiped });
   const forgets = plan.wiped.includes('STATE');

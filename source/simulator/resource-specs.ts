@@ -6,24 +6,23 @@ import type { SimulatedNode } from './scenario.ts';
 import { schematicIdOf, schematicWith } from './schematics.ts';
 import type { Change, NodeState, World } from './world-state.ts';
 
-/** One resource of a node, before it is printed. */
 export interface Resource {
   readonly id: string | number;
   readonly change: Change;
   readonly spec: unknown;
-  /** In ms since the epoch; missing if it is there since the boot. */
+  /** The time is in ms since the epoch. It is omitted if the resource has existed since boot. */
   readonly createdAt?: number;
 }
 
-/** The resources that a node has, by the first word of their type. */
+/** The key is the lower-case resource type up to its first dot, such as `linkstatuses`. */
 export type ResourcesByType = Readonly<Record<string, (state: NodeState, world: World) => readonly Resource[]>>;
 
-/** A resource that has been as it is since boot. */
+/** Builds a resource that has not changed since boot. */
 export function sinceBoot(state: NodeState, id: string | number, spec: unknown): Resource {
   return { id, change: { version: 1, at: state.bootedAt }, spec };
 }
 
-/** When what `valueIn` finds last changed since the boot, by a configuration that came into use or onto the disk. */
+/** Returns when an activated or saved configuration last changed the selected value since boot. */
 export function changeOf(
   { bootedAt, standings }: Pick<NodeState, 'bootedAt' | 'standings'>,
   valueIn: (standing: ConfigurationStanding) => unknown,
@@ -36,7 +35,7 @@ export function changeOf(
   return { version: 1 + moments.length, at: moments.at(-1) ?? bootedAt };
 }
 
-/** When the configuration in use last changed a value of the node. */
+/** Returns when the active configuration last changed the selected value of the node. */
 export function changeInUse(
   state: Pick<NodeState, 'bootedAt' | 'standings' | 'declared'>,
   valueIn: (node: SimulatedNode) => unknown,
@@ -60,7 +59,7 @@ export function machineStatus(state: NodeState): Resource {
   };
 }
 
-/** With these it waits for a service as long as it runs. */
+/** With any of these faults, the machine waits for a service forever and stays in the booting stage. */
 const neverBoots = ['extension-waits', 'image-missing', 'etcd-not-joining'] as const;
 
 function stageOf(state: NodeState): string {
@@ -71,7 +70,6 @@ function stageOf(state: NodeState): string {
   return goingDown ?? (rebooting ? 'rebooting' : 'running');
 }
 
-/** What keeps the machine from being ready. */
 function unmetConditionsOf(state: NodeState): readonly UnmetCondition[] {
   const { booting, kubeletFailed, rebooting, goingDown, restart } = state;
   if (rebooting || goingDown || state.reachability === 'maintenance') return [];
@@ -94,7 +92,7 @@ function unmetConditionsOf(state: NodeState): readonly UnmetCondition[] {
   ];
 }
 
-/** Of services that somebody has started or stopped; only the kubelet has a health that comes later. */
+/** Covers services that a user started or stopped. Only the kubelet takes a while to become healthy. */
 function commandedProblems({ serviceCourses, has }: NodeState): readonly string[] {
   if (has('image-missing')) return ['kubelet not running'];
   const last = new Map(serviceCourses.map((course) => [course.service, course]));
@@ -112,10 +110,10 @@ const notReady = ({ hostname }: NodeState): UnmetCondition => ({
 export const hasNoQuorum = ({ etcdUnhealthy }: NodeState): boolean =>
   etcdUnhealthy.at(-1)?.to === Number.POSITIVE_INFINITY;
 
-/** Static pods that are not ready, while the kubelet works. */
+/** This assumes that the kubelet is working. */
 export function podsUnready(state: NodeState): readonly string[] {
   if (state.podsStart) return ['kube-controller-manager', 'kube-scheduler'];
-  // It ends without its lease, and cannot get another.
+  // Without quorum, the scheduler loses its lease, exits and cannot get a new one.
   return hasNoQuorum(state) ? ['kube-scheduler'] : [];
 }
 
@@ -150,7 +148,7 @@ export function nodeStatus(state: NodeState): Resource {
   };
 }
 
-/** The file that the factory made the image from, if it was posted or has nothing but these extensions. */
+/** Returns the image's schematic file if it was posted to the factory or lists only these extensions. */
 function contentsOf({ installed: { extensions, schematic }, releases }: NodeState): string | null {
   const text = releases.running.contents ?? schematicWith(extensions);
   return schematicIdOf(text) === schematic ? text : null;
@@ -175,8 +173,8 @@ export function extensionStatuses(state: NodeState): readonly Resource[] {
 }
 
 /**
- * Every node lists all members, by hostname: also those that are down. One that is reset takes itself out, and is no
- * member before it has a configuration again (DiscoveryServiceController, which waits for the MachineResetSignal).
+ * Every node lists all members by hostname, including those that are down. A reset node removes itself until it is
+ * configured again (DiscoveryServiceController, which waits for the MachineResetSignal).
  */
 export function members(state: NodeState, { nodes, faults }: World): readonly Resource[] {
   return nodes
@@ -196,7 +194,7 @@ export function members(state: NodeState, { nodes, faults }: World): readonly Re
     });
 }
 
-/** How late the clock of a machine is by the fault `clock-off`, in ms. */
+/** Returns how far the `clock-off` fault sets the machine's clock back. */
 export const lateByFault = ({ clockOff }: NodeState): number => (clockOff ? 3 * 3_600_000 : 0);
 
 export function processorStatistics(state: NodeState, now: number): Resource {
@@ -213,11 +211,10 @@ export function processorStatistics(state: NodeState, now: number): Resource {
     processRunning: 2,
     softIrqTotal: 0,
   };
-  // Written down with the machine's own clock.
+  // The timestamp comes from the machine's own clock, which may lag.
   return { id: 'latest', change: { ...change, at: change.at - lateByFault(state) }, spec };
 }
 
-/** Fields of /proc/meminfo that stay zero here. */
 const unusedMemoryFields =
   'active activeAnon activeFile anonHugePages anonPages bounce cmaFree cmaTotal commitLimit commitTedas ' +
   'directMap1g directMap2m directMap4k dirty hardwareCorrupted hugePagesFree hugePagesRsvd hugePagesSurp ' +

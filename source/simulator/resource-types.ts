@@ -1,7 +1,4 @@
-/**
- * What `get rd` lists, as recorded, the same of every version: the type, its name in tables, where it is, other names, and its own
- * columns.
- */
+/** These are the recorded types of `get rd`, used for every version: type|display|namespace|aliases|columns. */
 const listed: readonly string[] = [
   'AddressStatuses.net.talos.dev|AddressStatus|network|address addresses addressstatus as|Address={.address};Link={.linkName}',
   'Affiliates.cluster.talos.dev|Affiliate|cluster|affiliate|Hostname={.hostname};Machine Type={.machineType};Addresses={.addresses}',
@@ -53,7 +50,7 @@ const listed: readonly string[] = [
   'VolumeStatuses.block.talos.dev|VolumeStatus|runtime|volumestatus vs|Type={.type};Phase={.phase};Location={.location};Size={.prettySize}',
 ];
 
-/** What it does not list: these were not recorded. */
+/** These types were not recorded, so the simulated `get rd` does not list them. */
 const others: readonly string[] = [
   'BootedEntries.talos.dev|BootedEntry|runtime|bootedentry be bes|Booted Entry={.bootedEntry}',
   'DNSUpstreams.net.talos.dev|DNSUpstream|network||Healthy={.healthy};Address={.addr}',
@@ -78,9 +75,9 @@ interface Column {
 }
 
 export interface ResourceType {
-  /** The full type, as MachineStatuses.runtime.talos.dev. */
+  /** The full type, such as MachineStatuses.runtime.talos.dev. */
   readonly type: string;
-  /** The type in the table's TYPE column, as MachineStatus. */
+  /** The name in the table's TYPE column, such as MachineStatus. */
   readonly display: string;
   readonly namespace: string;
   readonly aliases: readonly string[];
@@ -109,13 +106,12 @@ const all = [...known, ...others.map(typeIn)];
 
 const sensitive = ['MachineConfigs.config.talos.dev', 'NodeLabelSpecs.k8s.talos.dev', 'OOMActions.talos.dev'];
 
-/** Only os:admin may read it. */
+/** Only os:admin may read a sensitive type. */
 export const isSensitive = ({ type }: ResourceType): boolean => sensitive.includes(type);
 
-/** The one that is not also known by the beginnings of its name. */
 const withoutOwnNames = 'MountStatuses.runtime.talos.dev';
 
-/** "members", "members.cluster", "members.cluster.talos". */
+/** Returns the prefixes of a type name, such as "members", "members.cluster" and "members.cluster.talos". */
 function ownNames(type: string): readonly string[] {
   const parts = type.toLowerCase().split('.');
   return parts.slice(0, -1).map((_, at) => parts.slice(0, at + 1).join('.'));
@@ -136,14 +132,13 @@ function specOf(one: ResourceType): unknown {
   };
 }
 
-/** All types there are, by name: the resource definitions. */
 export const resourceDefinitions = known.map((one) => ({ id: one.type.toLowerCase(), spec: specOf(one) }));
 
-/** The types that are also known by this name: more than one where it is ambiguous. */
+/** An ambiguous alias matches more than one type. */
 export const typesNamed = (name: string): readonly ResourceType[] =>
   known.filter(({ aliases }) => aliases.includes(name));
 
-/** The type of this name: its own, with or without what follows its first point, or that in the table's TYPE column. */
+/** Matches the full type, a prefix of it that ends before a dot, or the name in the TYPE column. */
 export function typeOf(name: string): ResourceType | undefined {
   return all.find(
     ({ type, display }) =>
@@ -151,7 +146,7 @@ export function typeOf(name: string): ResourceType | undefined {
   );
 }
 
-/** What stands in a column of its own: JSONPath, as far as the columns here need it. */
+/** Evaluates the column's JSONPath. Only the subset that these columns use is supported. */
 export function cellOf(spec: unknown, { jsonPath }: Column): string {
   const wanted = /@\.type=="(\w+)"/.exec(jsonPath)?.[1];
   const keys = [...jsonPath.replace(/\[.*\]/, '').matchAll(/\w+/g)];

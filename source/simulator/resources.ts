@@ -27,16 +27,16 @@ import { servicesOf } from './services.ts';
 import { staticPodStatus } from './static-pods.ts';
 import type { NodeState, World } from './world-state.ts';
 
-/** Talos learns the status of static pods from the kubelet, so it has none while that cannot start. */
+/** Talos gets the status of static pods from the kubelet, so there is none while the kubelet cannot start. */
 const withoutPodStatus = ['static-pods-missing', 'image-missing'] as const;
 
-/** Of the types that are listed and not here no node has any: nothing asks for them. */
+/** A type that is missing here has no resources on any node, because the app never requests it. */
 const resources: ResourcesByType = {
   resourcedefinitions: (state) => resourceDefinitions.map(({ id, spec }) => sinceBoot(state, id, spec)),
   machinestatuses: (state) => [machineStatus(state)],
   machinetypes: (state) => [sinceBoot(state, 'machine-type', state.node.role)],
   kubeletspecs: (state) => {
-    // Another port at each boot. Only a conversion looks at it.
+    // The port changes at each boot. Only the configuration conversion reads it.
     const staticPodURL = `http://127.0.0.1:${32_768 + (Math.floor(state.bootedAt / 1000) % 28_000)}`;
     const spec = {
       config: state.life && minorOf(state.node.talosVersion) >= 14 ? { staticPodURL } : {},
@@ -106,7 +106,7 @@ const resources: ResourcesByType = {
   ...configurationResources,
 };
 
-/** The minor of Talos 1 that brought a type; every Talos here knows the others. */
+/** Maps a type to the Talos 1.x minor that introduced it. Other types exist in every simulated version. */
 const since: Readonly<Record<string, number>> = {
   dnsupstreams: 7,
   diagnostics: 8,
@@ -121,7 +121,7 @@ const since: Readonly<Record<string, number>> = {
   imagefactoryschematics: 14,
 };
 
-/** As recorded: a service that does not run is none. */
+/** As in the recordings, a service that is not running has no resource. */
 function runningServices(state: NodeState, { now }: World): readonly Resource[] {
   return servicesOf(state, now)
     .filter((service) => service.state === 'Running')
@@ -135,14 +135,14 @@ function runningServices(state: NodeState, { now }: World): readonly Resource[] 
 
 function diagnostics(state: NodeState, { faults }: World): readonly Resource[] {
   if (!holds(faults, 'request-pending', state.node.address)) return [];
-  // Not recorded: the words are those of machined's diagnostics/kubelet_csr_not_approved.go.
+  // This text is not from a recording, but from machined's diagnostics/kubelet_csr_not_approved.go.
   const message = 'kubelet server certificate rotation is enabled, but CSR is not approved';
   const request = seeded(state.node.nodeId, 'request').toString(36).padStart(5, 'x').slice(0, 5);
   const details = ['kubelet API error: remote error: tls: internal error', `pending CSRs: csr-${request}`];
   return [sinceBoot(state, 'kubelet-csr', { details, message })];
 }
 
-/** What Talos has ended to free memory (controllers/runtime/oom.go). */
+/** Lists the processes that Talos killed to free memory (controllers/runtime/oom.go). */
 function memoryActions(state: NodeState, { history }: World): readonly Resource[] {
   return stretches(history, 'out-of-memory', state.node.address).map(({ from: at }, index) => ({
     id: index + 1,
@@ -152,13 +152,13 @@ function memoryActions(state: NodeState, { history }: World): readonly Resource[
   }));
 }
 
-/** 32 bytes as Talos prints a fingerprint; all of the factory's images for Secure Boot are signed with one key. */
+/** The factory signs all Secure Boot images with one key. Its 32 bytes are formatted as Talos prints them. */
 const factoryKey = [0, 1, 2, 3, 4, 5, 6, 7]
   .map((part) => seeded('factory', 'pcr', part).toString(16).padStart(8, '0').toUpperCase())
   .join('')
   .replaceAll(/..(?=.)/g, '$&:');
 
-/** What a machine tells of its security that those in the recordings do not: only where the cluster lives. */
+/** Returns fields that the recordings lack. They are added only if the scenario has `life` set. */
 function laterSecurity(state: NodeState): Readonly<Record<string, string>> {
   if (!state.life) return {};
   return {
@@ -178,7 +178,7 @@ function securityState(state: NodeState): Resource {
   return sinceBoot(state, 'securitystate', spec);
 }
 
-/** The one that is kept, which only Talos 1.10 and newer show, and the one in use: whoever names neither gets both. */
+/** Returns the saved configuration (Talos 1.10 and later) and the active one. A request with no ID gets both. */
 function machineConfigurations(state: NodeState, world: World): readonly Resource[] {
   const isOld = minorOf(state.node.talosVersion) < 10;
   const all = { persistent: 'disk', v1alpha1: 'active' } as const;
@@ -195,7 +195,7 @@ export interface FoundType extends ResourceType {
   readonly of: (state: NodeState, world: World) => readonly Resource[];
 }
 
-/** The type behind a name as this node's Talos knows it; null for none, and for an alias of several. */
+/** Returns null if the name is unknown to this node's Talos version or is an ambiguous alias. */
 export function findResourceType(name: string, state: NodeState): FoundType | null {
   const lower = name.toLowerCase();
   const [type = typeOf(lower), another] = typesNamed(lower);

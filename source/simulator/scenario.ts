@@ -7,19 +7,18 @@ export interface SimulatedExtension {
   readonly name: string;
   readonly version: string;
   readonly description: string;
-  /** The services that it brings, as in "ext-iscsid". */
+  /** The services that the extension adds, such as "ext-iscsid". */
   readonly services?: readonly string[];
 }
 
-/** A network link of a machine. */
 export interface SimulatedLink {
   readonly name: string;
   readonly index: number;
-  /** "bond", "bridge", "vxlan", "veth"; empty for a device of its own. */
+  /** This is "bond", "bridge", "vxlan" or "veth", or empty for a plain device. */
   readonly kind: string;
   readonly mtu: number;
   readonly isUp: boolean;
-  /** Of the bridge or bond it belongs to. */
+  /** This is the index of the bridge or bond that the link belongs to. */
   readonly masterIndex?: number;
   readonly hardware?: Hardware;
 }
@@ -27,14 +26,13 @@ export interface SimulatedLink {
 export interface Hardware {
   readonly driver: string;
   readonly product: string;
-  /** In Mbit/s; a virtual device has none. */
+  /** This is in Mbit/s. A virtual device has no speed. */
   readonly speed?: number;
 }
 
-/** A network card with its cable. */
 export type Port = Pick<SimulatedLink, 'name' | 'hardware'>;
 
-/** What a machine is built of, where the practice tells more of it than the size. */
+/** Describes a machine's components, for scenarios that specify more than its size. */
 export interface SimulatedHardware {
   readonly board: Board;
   readonly devices: readonly PciDevice[];
@@ -42,11 +40,10 @@ export interface SimulatedHardware {
   readonly port: Port;
 }
 
-/** As SMBIOS tells it. */
 export interface Board {
   readonly manufacturer: string;
   readonly productName: string;
-  /** The product name of the processor. */
+  /** This is the processor's product name. */
   readonly processor: string;
   readonly processorMaker: string;
   readonly cores: number;
@@ -56,161 +53,160 @@ export interface Board {
 }
 
 export interface PciDevice {
-  /** As in "0000:09:00.0". */
+  /** This is a PCI address such as "0000:09:00.0". */
   readonly id: string;
-  /** As in "0x03 Display controller": the number, and what the PCI database calls it. So are the next three. */
+  /** This and the next three fields hold an ID and its PCI database name, such as "0x03 Display controller". */
   readonly class: string;
   readonly subclass: string;
   readonly vendor: string;
   readonly product: string;
-  /** The kernel's module; none where it has none for the device. */
+  /** This is the kernel module for the device, if there is one. */
   readonly driver?: string;
 }
 
-/** One disk of a machine, or the image that Talos runs from. */
+/** Describes a disk of a machine, or a mounted image that Talos runs from. */
 export interface Disk {
-  /** As in "nvme0n1". */
+  /** This is a device name such as "nvme0n1". */
   readonly id: string;
   readonly bytes: number;
   readonly isReadOnly: boolean;
   readonly busPath: string;
-  /** Empty where the disk tells none. */
+  /** This is empty if the disk reports no model. */
   readonly model: string;
   readonly serial: string;
   readonly wwid: string;
-  /** As in "nvme". */
+  /** This is a bus type such as "nvme". */
   readonly transport: string;
   readonly isRotational?: true;
 }
 
-/** A disk, and what is on it before Talos is installed. */
+/** Describes a disk and its contents before Talos is installed. */
 export interface AttachedDisk extends Omit<Disk, 'isReadOnly'> {
   readonly isReadOnly?: boolean;
-  /** The partition table or the file system of the whole disk; empty for nothing. */
+  /** This is the partition table or the file system of the whole disk, or empty for a blank disk. */
   readonly content: string;
   readonly partitions: readonly AttachedPartition[];
 }
 
 export interface AttachedPartition {
-  /** The file system; empty for none that Talos knows. */
+  /** This is the file system, or empty if Talos recognises none. */
   readonly content: string;
   readonly bytes: number;
-  /** The label of the file system. */
+  /** This is the file system's label. */
   readonly label?: string;
-  /** The name in the partition table. */
+  /** This is the name in the partition table. */
   readonly name?: string;
 }
 
-/** One machine of the practice cluster, as it is before any fault. */
+/** A machine of the practice cluster, before any fault is applied. */
 export interface SimulatedNode {
-  /** The IPv4 address that `-n` names it by. */
+  /** The IPv4 address that is passed to `-n`. */
   readonly address: string;
   readonly hostname: string;
   readonly role: 'controlplane' | 'worker';
   readonly architecture: 'amd64' | 'arm64';
-  /** With the leading v, as in v1.13.1. */
+  /** The version includes the leading "v", as in v1.13.1. */
   readonly talosVersion: string;
   readonly kubernetesVersion: string;
-  /** The Image Factory schematic; null for an image the factory did not make. */
+  /** The Image Factory schematic ID, or null if the image is not from the factory. */
   readonly schematic: string | null;
   readonly extensions: readonly SimulatedExtension[];
   readonly installation: SimulatedInstallation;
   readonly cores: number;
   readonly memoryMegabytes: number;
-  /** The share of processor time in use around which the load moves, 0 to 1. */
+  /** The typical share of CPU time in use, from 0 to 1. The simulated load varies around it. */
   readonly load: number;
-  /** In ms since the epoch. */
+  /** The time is in ms since the epoch. */
   readonly bootedAt: number;
-  /** The boot before ended without a shutdown: when it began, and when it stopped. */
+  /** This is set if the previous boot ended in a crash, and holds the times of that boot and of the crash. */
   readonly crash?: { readonly bootedAt: number; readonly at: number };
-  /** When the kernel killed the process of its web pod. */
+  /** The time at which the kernel killed the process of the node's web pod. */
   readonly memoryKillAt?: number;
-  /** The id of Talos discovery. */
+  /** The node's ID in Talos discovery. */
   readonly nodeId: string;
-  /** 16 hexadecimal digits; null on workers. */
+  /** The ID has 16 hexadecimal digits. It is null on workers. */
   readonly etcdMemberId: string | null;
-  /** `.machine.sysctls`; none where they are not given. */
+  /** The value of `.machine.sysctls`. */
   readonly sysctls?: Readonly<Record<string, string>>;
-  /** `.machine.nodeLabels`; none where they are not given. */
+  /** The value of `.machine.nodeLabels`. */
   readonly nodeLabels?: Readonly<Record<string, string>>;
-  /** `.machine.features`; none where they are not given. */
+  /** The value of `.machine.features`. */
   readonly features?: Readonly<Record<string, boolean>>;
-  /** Only what an applied configuration says of them. */
+  /** This holds only the component settings that come from an applied configuration. */
   readonly components?: Components;
-  /** Only where it matters before Talos is installed. */
+  /** This is set only if the hardware matters before Talos is installed. */
   readonly hardware?: SimulatedHardware;
-  /** The machine configuration that it was given; made up where it was given none. */
+  /** The machine configuration that the node was given. If this is missing, one is generated. */
   readonly configuration?: string;
-  /** What its file in the configuration folder says that the machine does not have, or has in another way. */
+  /** The values in which the node's file in the configuration folder differs from the machine. */
   readonly inFolder?: Partial<Pick<SimulatedNode, 'kubernetesVersion' | 'sysctls' | 'nodeLabels' | 'features'>>;
 }
 
-/** A machine of the network that is no node of the cluster, or not yet. */
+/** A bare machine is on the network, but is not (or not yet) a node of the cluster. */
 export interface BareMachine {
-  /** What a fault may call it, whatever its host name is. */
+  /** A fault can refer to the machine by this name, whatever its host name is. */
   readonly name: string;
   readonly node: SimulatedNode;
   /**
-   * `waiting`: booted from the ISO, without a configuration; `halted`: the same, but Talos is already on its disk, and
-   * the ISO installs nothing then; `member`: of another cluster; `other`: no Talos.
+   * `waiting` has booted from the ISO and has no configuration. `halted` also has Talos on its disk, so the ISO
+   * installs nothing. `member` belongs to another cluster, and `other` does not run Talos.
    */
   readonly kind: 'waiting' | 'halted' | 'member' | 'other';
 }
 
-/** The practice cluster before any fault. With the recorded actions and the clock it decides every answer. */
+/** The practice cluster's initial state. Every response is derived from it, the recorded actions and the clock. */
 export interface Scenario {
   readonly clusterName: string;
-  /** 32 hexadecimal digits. */
+  /** The ID has 32 hexadecimal digits. */
   readonly clusterId: string;
   readonly talosctlVersion: TalosctlVersion;
   readonly platform: string;
-  /** `.cluster.controlPlane.endpoint` of every machine configuration. */
+  /** The value of `.cluster.controlPlane.endpoint` in every machine configuration. */
   readonly clusterEndpoint: string;
   readonly nodes: readonly SimulatedNode[];
-  /** The machines that the cluster is made of as they get a configuration; without it, all nodes are there. */
+  /** These machines join the cluster as they are configured. If this is missing, all nodes exist from the start. */
   readonly bare?: readonly BareMachine[];
-  /** With `bare`: the certificate authority of the cluster that is meant, as the talosconfig has it. */
+  /** The target cluster's certificate authority, as in the talosconfig. It is only used with `bare`. */
   readonly authority?: string;
-  /** With `bare`: the context of the talosconfig that is used. */
+  /** The talosconfig context in use. It is only used with `bare`. */
   readonly context?: string;
-  /** With `bare`: when the cluster was bootstrapped, in ms since the epoch; null: it was not. */
+  /** The bootstrap time in ms since the epoch, or null before the bootstrap. It is only used with `bare`. */
   readonly bootstrappedAt?: number | null;
-  /** One machine configuration for all control planes and one for all workers: then none has a host name. */
+  /** If set, all control planes share one configuration and all workers another, so neither sets a hostname. */
   readonly sharesConfigurations?: true;
-  /** It runs Longhorn, Rook-Ceph and CloudNativePG. */
+  /** If set, the cluster runs Longhorn, Rook-Ceph and CloudNativePG. */
   readonly storage?: true;
-  /** As in the talosconfig. An endpoint that is no node's address always answers (a load balancer). */
+  /** The talosconfig's endpoints. One that is not a node's address acts as a load balancer and always responds. */
   readonly endpoints: readonly string[];
   readonly role: 'os:admin' | 'os:operator' | 'os:reader';
-  /** In ms since the epoch. */
+  /** The time is in ms since the epoch. */
   readonly certificateExpiresAt: number;
-  /** How long a connection to a black-holed machine is tried, in ms; talosctl's own is 20 000. */
+  /** The timeout for connecting to a black-holed machine, in ms. The real talosctl uses 20 000. */
   readonly dialTimeout: number;
-  /** When the practice began, in ms since the epoch: from then on the initial faults hold. */
+  /** The time at which the practice cluster and its initial faults started, in ms since the epoch. */
   readonly startedAt: number;
   readonly faults: readonly Fault[];
   /**
-   * Whether the cluster lives: load and memory move, services write log lines, and one restarts now and then.
-   * Without it nothing changes but by faults and age.
+   * If true, load and memory vary, services write log lines, and a service restarts occasionally. If false, only faults
+   * and the cluster's age change anything.
    */
   readonly life: boolean;
-  /** How long upgrades, drains and reboots take, and their limits: 1 is as long as the practice shows them. */
+  /** This factor scales the durations and timeouts of upgrades, drains and reboots. The practice default is 1. */
   readonly pace: number;
 }
 
-/** The talosctl versions there are recordings of. The version decides formats: protojson spacing, columns, resources. */
+/** The talosctl versions that have recordings. The version determines protojson spacing, columns and resources. */
 export type TalosctlVersion = '1.6.4' | '1.9.5' | '1.13.3' | '1.14.0-rc.1';
 
-/** The minor of a version of Talos 1 or its talosctl: 13 for "v1.13.1". */
+/** Returns the minor number of a Talos or talosctl version, such as 13 for "v1.13.1". */
 export const minorOf = (version: string): number => Number(version.split('.')[1]);
 
-/** Whether talosctl is of this minor of version 1, or newer. */
 export const isTalosctlFrom = (minor: number, { talosctlVersion }: Pick<Scenario, 'talosctlVersion'>): boolean =>
   minorOf(talosctlVersion) >= minor;
 
 const year = 365 * 24 * hour;
 
-/** The three control planes of the recorded homelab, on Talos v1.13.1 with Kubernetes v1.34.1. `now` is in ms since the epoch. */
+/** Models the recorded homelab, which has three control planes. `now` is in ms since the epoch. */
 export function homelab(now: number): Scenario {
   return {
     clusterName: 'homelab',
@@ -274,8 +270,8 @@ function homelabNodes(now: number): readonly SimulatedNode[] {
       load: 0.11,
       bootedAt: now - (59 * hour + 12 * minute + 55 * second),
       nodeId: 'AafGjMdePVJjUC5DBYZXRTacczpLejhJ3oBD7gqNSPNe',
-      // Its file was forgotten after the upgrade of Kubernetes. It has a label and a feature that were never applied; the
-      // feature needs a reboot.
+      // This node's file was not updated after the Kubernetes upgrade. It also has a label and a feature that were
+      // never applied, and the feature needs a reboot.
       inFolder: {
         kubernetesVersion: 'v1.33.5',
         nodeLabels: { gpu: 'i915' },
@@ -299,7 +295,7 @@ function homelabNodes(now: number): readonly SimulatedNode[] {
       load: 0.16,
       bootedAt: now - (66 * hour + 25 * minute + 55 * second),
       nodeId: '9JtFs5eGYfaAqJ2iDPhaVvFowNtS5cBoAFbRCYTaPR44',
-      // Changed by hand.
+      // This simulates a sysctl that was changed by hand on the node.
       sysctls: { 'vm.max_map_count': '1048576' },
       inFolder: { sysctls: common.sysctls },
       etcdMemberId: '71eba1bb55f23596',
@@ -307,12 +303,12 @@ function homelabNodes(now: number): readonly SimulatedNode[] {
   ];
 }
 
-/** The installer of the factory that runs: whoever upgrades the machines changes their configurations, too. */
+/** The tag is the running version, because an upgrade is assumed to update the configurations too. */
 function factoryImage(schematic: string): string {
   return `factory.talos.dev/metal-installer/${schematic}:v1.13.1`;
 }
 
-/** The node that `-n`, `-e` or a fault names by its address or hostname. */
+/** Finds a node by the address or hostname that `-n`, `-e` or a fault gives. */
 export function findNode(scenario: Scenario, name: string): SimulatedNode | undefined {
   const isMeant = (node: SimulatedNode) => node.address === name || node.hostname === name;
   const bare = scenario.bare?.find((machine) => machine.name === name || isMeant(machine.node));

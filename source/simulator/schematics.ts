@@ -1,7 +1,6 @@
 import { sha256 } from './checksums.ts';
 import type { Scenario, SimulatedExtension } from './scenario.ts';
 
-/** What the Image Factory of the practice cluster offers. */
 export const officialExtensions: readonly SimulatedExtension[] = [
   { name: 'amd-ucode', version: '20251125', description: 'AMD microcode' },
   { name: 'i915', version: '20251125', description: 'Intel GPU drivers and firmware' },
@@ -26,7 +25,7 @@ export const officialExtensions: readonly SimulatedExtension[] = [
 
 export const schematicIdOf = (contents: string): string => sha256(contents).toString('hex');
 
-/** The schematic that has nothing but these extensions. */
+/** Returns a schematic that lists only these extensions. */
 export function schematicWith(extensions: readonly SimulatedExtension[]): string {
   const names = extensions.map(({ name }) => `            - siderolabs/${name}\n`).join('');
   return names === ''
@@ -34,7 +33,7 @@ export function schematicWith(extensions: readonly SimulatedExtension[]): string
     : `customization:\n    systemExtensions:\n        officialExtensions:\n${names}`;
 }
 
-/** The extensions that a schematic names. @param running - those that the node has keep their version */
+/** Extensions that are already in `running` keep their version. */
 export const extensionsNamedIn = (
   contents: string,
   running: readonly SimulatedExtension[],
@@ -43,7 +42,7 @@ export const extensionsNamedIn = (
     ([, name]) => [...running, ...officialExtensions].find((one) => one.name === name) ?? [],
   );
 
-/** The ids in the recordings are not the hashes of their extensions, but a schematic can only be edited if its id is. */
+/** A schematic can only be edited if its ID is the hash of its contents, which the recorded IDs are not. */
 export function withHashedSchematics(scenario: Scenario): Scenario {
   const nodes = scenario.nodes.map((node) => {
     if (node.schematic === null) return node;

@@ -1,4 +1,4 @@
-/** A number from 0 to 2³²−1 that depends on the parts alone (FNV-1a with a last mixing): chance that repeats itself. */
+/** Returns a repeatable pseudo-random number from 0 to 2³²−1 (FNV-1a of the parts, with a final mix). */
 export function seeded(...parts: readonly (string | number)[]): number {
   let hash = 0x811c9dc5;
   for (const part of parts) {
@@ -12,7 +12,7 @@ export function seeded(...parts: readonly (string | number)[]): number {
   return (hash ^ (hash >>> 15)) >>> 0;
 }
 
-/** One of the choices, by the same chance. @throws RangeError when there is nothing to choose from. */
+/** @throws RangeError if `choices` is empty. */
 export function pick<T>(choices: readonly T[], seed: number): T {
   const [first] = choices;
   if (first === undefined) throw new RangeError('nothing to choose from');

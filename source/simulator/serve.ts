@@ -5,7 +5,7 @@ import { execute } from './execute.ts';
 import { encoded, folderFiles, inFolder } from './folder.ts';
 import type { Scenario } from './scenario.ts';
 
-/** Does the work of many calls in this process, until whoever has started it is gone (talosctl/serving-program.ts). */
+/** Handles many talosctl calls in this process until its parent exits (see talosctl/serving-program.ts). */
 export function serve(directory: string, scenario: Scenario, explain: (error: unknown) => string): Promise<never> {
   const calls = new Map<number, AbortController>();
   const isThere = (): boolean => existsSync(folderFiles(directory).scenario);

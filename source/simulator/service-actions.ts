@@ -2,14 +2,14 @@ import type { Action, FaultAction, ServiceAction, ServiceVerb } from './actions.
 import { crashEvent, healthyMessage, startedAgain } from './services.ts';
 import type { ServiceCourse, ServiceEvent } from './world-state.ts';
 
-/** In ms: when a service that was started is healthy, or has failed. */
+/** A started service takes this long to become healthy or to fail. */
 export const serviceTakes = { healthy: 3000, failed: 1000 } as const;
 
 function isOfService(action: Action): action is ServiceAction {
   return 'service' in action;
 }
 
-/** What was done to the services of the node after `from` up to `now`, the oldest first. */
+/** Returns the node's service transitions after `from` and up to `now`, oldest first. */
 export function serviceCourses(
   actions: readonly Action[],
   address: string,
@@ -60,19 +60,19 @@ function startEvents({ at, node, service, ending, settles, message }: ServiceAct
     const end = at + settles;
     return [...events, message ? { state: 'Failed', message, at: end } : crashEvent(service, end)];
   }
-  // Services of extensions have no health check.
+  // Extension services have no health check.
   if (service !== 'kubelet') return events;
   return [...events, { state: 'Running', message: healthyMessage, at: at + settles }];
 }
 
-/** What an action on the kubelet means for the fault by which it has failed. */
+/** An action on the kubelet clears the `service-failed` fault, and sets it again if the kubelet fails. */
 export function kubeletFaults({ at, node, service, ending, settles }: ServiceAction): readonly FaultAction[] {
   if (service !== 'kubelet') return [];
   const started: FaultAction = { at, clear: 'service-failed', node };
   return ending === 'failed' ? [started, { at: at + settles, fault: 'service-failed', node }] : [started];
 }
 
-/** When the clock alone changes a service, in ms since the epoch. */
+/** Returns the times at which services change state without a further action, in ms since the epoch. */
 export function serviceMoments(actions: readonly Action[]): readonly number[] {
   return actions.filter(isOfService).map(({ at, settles }) => at + settles);
 }
@@ -82,8 +82,8 @@ export function isServiceVerb(word: string): word is ServiceVerb {
 }
 
 /**
- * What Talos lets the API do to a service (the interfaces API…Allowed of internal/app/machined/pkg/system/services, Talos 1.6 to
- * 1.13): the kubelet is started and restarted but not stopped, services of extensions may all three, no other any.
+ * Talos 1.6 to 1.13 lets the API start, stop and restart extension services, and start and restart the kubelet, but
+ * nothing else (the API…Allowed interfaces in internal/app/machined/pkg/system/services).
  */
 export function allows(service: string, verb: ServiceVerb): boolean {
   if (service.startsWith('ext-')) return true;

@@ -7,19 +7,19 @@ export interface SimulatedService {
   readonly id: string;
   readonly state: string;
   readonly health: 'OK' | 'Fail' | '?';
-  /** Why its health is `Fail`. */
+  /** The reason for a `Fail` health status. */
   readonly healthError: string | null;
-  /** The newest first. */
+  /** The newest event comes first. */
   readonly events: readonly ServiceEvent[];
 }
 
-/** When a service was up, in seconds after boot, as recorded, and what it waited for. */
+/** `up` is the recorded time from boot until the service is up, in seconds. `needs` is what it waits for. */
 interface Entry {
   readonly id: string;
   readonly up: number;
   readonly pid: number;
   readonly needs: string | null;
-  /** It has no health check. */
+  /** If set, the service has no health check. */
   readonly unchecked?: true;
 }
 
@@ -44,7 +44,7 @@ const deadline = 'context deadline exceeded';
 const unhealthyMessage = `Health check failed: ${deadline}`;
 const kubeletRefuses = 'Get "http://127.0.0.1:10248/healthz": dial tcp 127.0.0.1:10248: connect: connection refused';
 
-/** Each time that etcd has lost its quorum, and has it again, the oldest event first. */
+/** Returns an event for each time that etcd lost or regained quorum, oldest first. */
 export const quorumEvents = ({ etcdUnhealthy }: Pick<NodeState, 'etcdUnhealthy'>): readonly ServiceEvent[] =>
   etcdUnhealthy.flatMap(({ from, to }) => [
     { state: 'Running', message: unhealthyMessage, at: from },
@@ -67,12 +67,12 @@ function extensionEntry(id: string, index: number): Entry {
   };
 }
 
-/** The names of the node's services, in talosctl's order. */
+/** The IDs are in talosctl's order. */
 export function serviceIds(node: SimulatedNode): readonly string[] {
   return entriesOf(node).map(({ id }) => id);
 }
 
-/** The services of a node in talosctl's order, with the newest event first. */
+/** Returns a node's services in talosctl's order, each with its newest event first. */
 export function servicesOf(state: NodeState, now: number): readonly SimulatedService[] {
   return entriesOf(state.node).map((entry) => service(entry, state, now));
 }
@@ -93,10 +93,10 @@ function service({ id }: Entry, state: NodeState, now: number): SimulatedService
   };
 }
 
-/** When the fault `reboot-hangs` has begun, in ms after the boot. */
+/** The hang of the `reboot-hangs` fault starts this long after the boot. */
 export const hangsAfter = 30 * 60_000;
 
-/** A machine that shuts down or is reset stops these first; one that hangs in it stays without them. */
+/** A shutdown or reset stops these services first, and they stay stopped if the machine hangs. */
 function stoppedEvents(state: NodeState, id: string): readonly ServiceEvent[] {
   const { goingDown, machineStatusChange, bootedAt } = state;
   const hangs = state.has('reboot-hangs');
@@ -105,7 +105,7 @@ function stoppedEvents(state: NodeState, id: string): readonly ServiceEvent[] {
   return [{ state: 'Finished', message: 'Service finished successfully', at }];
 }
 
-/** What a service has come to since the boot, and never leaves, by the words of Talos (system/service_runner.go). */
+/** Returns the state that a fault keeps a service in after boot. The messages are from system/service_runner.go. */
 function lastStart(state: NodeState, id: string): Pick<ServiceEvent, 'state' | 'message'> | null {
   if (id === 'ext-nvidia-persistenced' && state.has('extension-waits')) {
     return { state: 'Waiting', message: 'Waiting for file "/sys/bus/pci/drivers/nvidia" to exist' };
@@ -116,10 +116,10 @@ function lastStart(state: NodeState, id: string): Pick<ServiceEvent, 'state' | '
   return { state: 'Failed', message };
 }
 
-/** How long Talos tries to pull an image at most, in ms. Meanwhile the service is Preparing, without a word of the reason. */
+/** While Talos retries the pull, the service stays in Preparing and gives no reason. */
 const pullTakes = 20 * 60_000;
 
-/** How the service was started at the last boot, as far as it came, the newest first. */
+/** Returns the start-up events that the service has reached since the last boot, newest first. */
 export function bootEvents(state: NodeState, id: string): readonly ServiceEvent[] {
   const entry = entriesOf(state.node).find((candidate) => candidate.id === id);
   if (!entry) return [];
@@ -143,28 +143,27 @@ export function bootEvents(state: NodeState, id: string): readonly ServiceEvent[
   return all.map((event, index) => (index < reached ? { ...event, at: Math.max(event.at, bootFinishedAt) } : event));
 }
 
-/** The place of the last event that comes before the boot is through: etcd prepares, the kubelet waits. */
+/** Returns the index of the last event before the boot completes, when etcd prepares and the kubelet waits. */
 function reachedWhileBooting(id: string, events: readonly ServiceEvent[]): number {
   if (id === 'etcd') return events.findIndex(({ state }) => state === 'Preparing') + 1;
   return id === 'kubelet' ? events.findIndex(({ state }) => state === 'Waiting') : 0;
 }
 
-/** Without the right time, these two never start for the first time. */
+/** etcd and the kubelet never start for the first time while the clock is wrong. */
 function waitsForTime({ clockOff, withoutCluster, booting, etcdWaits }: NodeState, id: string): boolean {
   const isNew = etcdWaits || withoutCluster === 'etcd';
   return clockOff && isNew && !booting && ['etcd', 'kubelet'].includes(id);
 }
 
-/** The same at the first boot, before etcd can be bootstrapped: the container runtime starts, and the others wait for it. */
+/** On the first boot, before etcd is bootstrapped, only the container runtime starts and the others wait for it. */
 function reachedAtFirst(id: string, events: readonly ServiceEvent[]): number {
   if (id === 'cri') return events.findIndex(({ state }) => state === 'Preparing');
   return ['etcd', 'kubelet'].includes(id) ? events.findIndex(({ state }) => state === 'Waiting') : 0;
 }
 
-/** What happened to the service since the boot. */
 function laterEvents(state: NodeState, id: string, now: number): readonly ServiceEvent[] {
   const courses = state.serviceCourses.filter(({ service }) => service === id);
-  // The newest first: they are sorted by time alone.
+  // The result is reversed to put the newest first, because the caller sorts by time only.
   const ofQuorum = id === 'etcd' ? quorumEvents(state) : [];
   const commanded = courses.flatMap(({ events }) => events);
   return [...withoutCommands(state, id, courses, now), ...ofQuorum, ...commanded].toReversed();
@@ -184,26 +183,25 @@ function withoutCommands(
   if (kubeletFailed) {
     return [...known, ...crashLoop(state, kubeletChangedAt ?? state.bootFinishedAt ?? state.bootedAt, now, 16)];
   }
-  // Started again by a command, it tells that itself.
+  // A kubelet that a command restarted already has its own events.
   const isCommanded = courses.some(({ at }) => at === kubeletChangedAt);
   if (kubeletChangedAt === null || isCommanded) return known;
   return [...known, ...recoveryEvents(kubeletChangedAt).slice(-1)];
 }
 
-/** A service has exited, and Talos will start it again (system/runner/restart). */
+/** Talos logs this event when a service exits and will be restarted (system/runner/restart). */
 export const crashEvent = (id: string, at: number, exitCode = 1): ServiceEvent => ({
   state: 'Waiting',
   message: `Error running Containerd(${id}), going to restart forever: task "${id}" failed: exit code ${exitCode}`,
   at,
 });
 
-/** From one start of a crashing kubelet to the next, in ms, as in the recording real-kubelet-restart-loop. */
+/** The interval comes from the recording real-kubelet-restart-loop. */
 const crashesEvery = 7000;
 
 /**
- * The kubelet exits whenever Talos starts it, the oldest event first. Without life, only its first exit is told.
- *
- * @param most - how many of the last starts are kept
+ * Returns the events of a kubelet that exits at every start, oldest first. Only the last `maxStarts` starts are
+ * included. If the scenario's `life` is off, only the first exit is reported.
  */
 export function crashLoop({ node, life }: NodeState, from: number, to: number, most: number): readonly ServiceEvent[] {
   const starts = life ? Math.max(0, Math.floor((to - from) / crashesEvery)) : 0;
@@ -214,7 +212,7 @@ export function crashLoop({ node, life }: NodeState, from: number, to: number, m
   ];
 }
 
-/** The kubelet comes back after a fault, the oldest event first. */
+/** Returns the events of a kubelet that recovers from a fault, oldest first. */
 export function recoveryEvents(at: number): readonly ServiceEvent[] {
   return [
     { state: 'Preparing', message: 'Running pre state', at },
@@ -224,7 +222,7 @@ export function recoveryEvents(at: number): readonly ServiceEvent[] {
   ];
 }
 
-/** A service ends by itself and is started again, the oldest event first. The words are Talos' own (restart runner). */
+/** Returns the events of a crash and restart, oldest first. The messages are from Talos's restart runner. */
 export function restartEvents({ node }: NodeState, id: string, at: number): readonly ServiceEvent[] {
   return [
     crashEvent(id, at, 255),
@@ -233,7 +231,7 @@ export function restartEvents({ node }: NodeState, id: string, at: number): read
   ];
 }
 
-/** Each start has a process id of its own. */
+/** Each start gets a different process ID. */
 export function startedAgain(address: string, id: string, at: number): ServiceEvent {
   const pid = 5000 + (seeded(address, id, at) % 60_000);
   return { state: 'Running', message: `Started task ${id} (PID ${pid}) for container ${id}`, at };

@@ -4,9 +4,9 @@ import { table } from './go-format.ts';
 import { seeded } from './seeded.ts';
 import type { NodeState, World } from './world-state.ts';
 
-/** One socket: whose it is, both its ends, and its state, which UDP has none of. */
+/** `state` is empty for a UDP socket. */
 interface Socket {
-  /** null: the kernel's own. */
+  /** This is null for a socket that the kernel owns. */
   readonly program: string | null;
   readonly protocol: 'tcp' | 'tcp6' | 'udp';
   readonly local: string;
@@ -14,7 +14,6 @@ interface Socket {
   readonly state: string;
 }
 
-/** What is listened on: the program, the address and port, and whether that is on control planes only. */
 const listeners: readonly (readonly [program: string | null, local: string, isOfControlPlane?: true])[] = [
   ['init', '127.0.0.1:7445'],
   ['apid', ':::50000'],
@@ -32,7 +31,7 @@ const listeners: readonly (readonly [program: string | null, local: string, isOf
 
 const isControlPlane = ({ node }: NodeState): boolean => node.role === 'controlplane';
 
-/** A port that a client got by chance, the same for as long as its connection lives. */
+/** The port looks random, but stays the same for the lifetime of the connection. */
 const chancePort = (...parts: readonly (string | number)[]): number => 32_768 + (seeded(...parts) % 28_000);
 
 function listening(state: NodeState): readonly Socket[] {
@@ -54,7 +53,7 @@ interface Between {
   readonly count: number;
 }
 
-/** Connections that this machine has opened; without an answer they are still being tried. */
+/** If the other side does not respond, there is a single socket in SYN_SENT. */
 function outgoing({ program, from, to, port, count }: Between, isAnswered = true): readonly Socket[] {
   return Array.from({ length: isAnswered ? count : 1 }, (_, at) => ({
     program,
@@ -65,7 +64,6 @@ function outgoing({ program, from, to, port, count }: Between, isAnswered = true
   }));
 }
 
-/** The other end of them. */
 function incoming({ program, from, to, port, count }: Between): readonly Socket[] {
   return Array.from({ length: count }, (_, at) => ({
     program,
@@ -76,13 +74,13 @@ function incoming({ program, from, to, port, count }: Between): readonly Socket[
   }));
 }
 
-/** A program that talks to another one of the same machine. */
+/** Returns both ends of the connections between two programs on the same machine. */
 function within(client: string, server: string, port: number, count: number): readonly Socket[] {
   const own = { from: '127.0.0.1', to: '127.0.0.1', port, count };
   return [...outgoing({ ...own, program: client }), ...incoming({ ...own, program: server })];
 }
 
-/** Each node keeps so many connections to every API server. */
+/** Each node keeps this many connections open to every API server. */
 const perNode = 6;
 
 function ofControlPlane(state: NodeState, { nodes }: World): readonly Socket[] {
@@ -105,7 +103,7 @@ function ofControlPlane(state: NodeState, { nodes }: World): readonly Socket[] {
   ];
 }
 
-/** Whoever looks at the machine comes and goes. */
+/** Talos API clients connect briefly, so their sockets change every ten seconds. */
 function ofVisitors(state: NodeState, { now }: World): readonly Socket[] {
   const moment = Math.floor(now / 10_000);
   const own = state.node.address;
@@ -136,7 +134,7 @@ function connected(state: NodeState, world: World): readonly Socket[] {
   ];
 }
 
-/** As recorded of a machine that told little, whatever was asked for. */
+/** The recorded machine reported only these sockets, whichever flags were given. */
 function recorded({ node: { address } }: NodeState): readonly Socket[] {
   const common = { program: null, protocol: 'tcp' } as const;
   return [
@@ -150,7 +148,7 @@ function socketsOf(state: NodeState, world: World, isAll: boolean): readonly Soc
   return [...(isAll ? listening(state) : []), ...connected(state, world)];
 }
 
-/** `netstat [--all] [--programs]`: a program in a row stands behind its process id (cmd/talosctl/cmd/talos/netstat.go). */
+/** Simulates `netstat [--all] [--programs]`. A program is printed as PID/name (cmd/talosctl/cmd/talos/netstat.go). */
 export async function netstat(call: Call): Promise<number> {
   const { all, programs } = call.line;
   const answers = await askAll(call, '', (state) => socketsOf(state, call.world, all));

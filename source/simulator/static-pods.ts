@@ -5,22 +5,21 @@ import type { NodeState, World } from './world-state.ts';
 
 type PodName = (typeof controlPlanePods)[number];
 
-/** The names of their parts in the configuration. */
 const parts: Readonly<Record<PodName, string>> = {
   'kube-apiserver': 'apiServer',
   'kube-controller-manager': 'controllerManager',
   'kube-scheduler': 'scheduler',
 };
 
-/** What an API server gets from having a document of its own. */
+/** The API server gets this flag if it has its own configuration document. */
 const authentication = '--authentication-config=/system/config/kubernetes/kube-apiserver/authentication-config.yaml';
 const roots = { name: 'ca-roots', path: '/etc/ssl/certs' };
 
-/** The container that the configuration of a node asks for. */
+/** Returns the container that the node's configuration specifies. */
 function containerOf({ declared }: NodeState, name: PodName, { components = {} }: SimulatedNode) {
   const { image, extraArgs = {}, hasDocument } = components[parts[name]] ?? {};
   const flags = Object.entries(extraArgs).map(([flag, value]) => `--${flag}=${value}`);
-  // The version that the cluster began with: that of the kubelet is another matter.
+  // The default image has the cluster's initial version, which is independent of the kubelet's.
   const standard = `registry.k8s.io/${name}:${declared.kubernetesVersion}`;
   const hasBothForms = name === 'kube-apiserver' && minorOf(declared.talosVersion) >= 14;
   const own = hasBothForms ? [hasDocument ? authentication : '--anonymous-auth=false'] : [];
@@ -32,7 +31,7 @@ function containerOf({ declared }: NodeState, name: PodName, { components = {} }
   };
 }
 
-/** What Talos has the kubelet run: this changes at once. */
+/** These are the pods that Talos tells the kubelet to run. They follow a configuration change immediately. */
 export function staticPods(state: NodeState): readonly Resource[] {
   if (state.node.role === 'worker') return [];
   return controlPlanePods.map((name) => {
@@ -54,10 +53,10 @@ export function staticPods(state: NodeState): readonly Resource[] {
   });
 }
 
-/** After a change, in ms at the pace of the practice: the old status stays, then the pod is not ready for a while. */
+/** After a change, the old status remains until `told`, then the pod is unready until `done`. `pace` scales both. */
 const restartTakes = { told: 12_000, done: 25_000 } as const;
 
-/** The last change that restarts the pod: its own, for an API server also a new scheduler, and a new kubelet for all. */
+/** A pod restarts when its container or the kubelet changes. An API server also restarts for a new scheduler. */
 function restartOf(state: NodeState, name: PodName) {
   const own = changeInUse(state, (node) => containerOf(state, name, node));
   const scheduler = changeInUse(state, (node) => containerOf(state, 'kube-scheduler', node).image);
@@ -71,10 +70,10 @@ function restartOf(state: NodeState, name: PodName) {
   };
 }
 
-/** How long an API server runs that cannot reach etcd, in ms at the pace of the practice. */
+/** An API server that cannot reach etcd exits after this time, which is scaled by `pace`. */
 const crashesAfter = 22_000;
 
-/** How often a changed API server has exited by the fault `api-server-never-serves`; null if it is a good one. */
+/** Counts the exits of a changed API server under `api-server-never-serves`. Returns null if it is unaffected. */
 export function apiServerExits(state: NodeState, { now, scenario }: World): number | null {
   if (!state.has('api-server-never-serves')) return null;
   const [own, first] = [state.node, state.declared].map((node) => containerOf(state, 'kube-apiserver', node));
@@ -83,7 +82,7 @@ export function apiServerExits(state: NodeState, { now, scenario }: World): numb
   return Math.max(0, Math.floor(age / crashesAfter));
 }
 
-/** As in the recording real-api-server-ready-but-not-serving: the pod is ready all the while. */
+/** As in the recording real-api-server-ready-but-not-serving, the pod stays ready throughout. */
 function crashesOf(state: NodeState, world: World): object {
   const exits = apiServerExits(state, world);
   if (!exits) return {};
@@ -100,7 +99,7 @@ function crashesOf(state: NodeState, world: World): object {
   };
 }
 
-/** Whenever somebody looks, it has just started again, and so counts as ready. */
+/** The container has always just restarted when it is read, so it counts as ready. */
 function crashLoopOf(state: NodeState, { now }: World): object {
   if (!state.has('api-server-crashes')) return {};
   const at = (ago: number): string => new Date(now - ago).toISOString().replace(/\.\d+/, '');
@@ -120,7 +119,7 @@ function crashLoopOf(state: NodeState, { now }: World): object {
   };
 }
 
-/** As the kubelet tells it; of the machines in the recordings it told less. */
+/** Returns the status that the kubelet reports. The recorded machines reported fewer fields. */
 export function staticPodStatus(state: NodeState, name: PodName, world: World): Resource {
   const { now, scenario } = world;
   const restart = restartOf(state, name);
@@ -155,7 +154,7 @@ export function staticPodStatus(state: NodeState, name: PodName, world: World): 
   return sinceBoot(state, `kube-system/${name}-${state.hostname}`, spec);
 }
 
-/** Whether its API server answers, whatever the kubelet tells of it. */
+/** Returns whether the node's API server responds, regardless of the status that the kubelet reports. */
 export function servesKubernetes(state: NodeState, world: World): boolean {
   const { now, scenario } = world;
   if (apiServerExits(state, world) !== null || state.has('api-server-crashes')) return false;

@@ -6,38 +6,35 @@ import { serviceMoments } from './service-actions.ts';
 import { worldAt } from './world.ts';
 import type { World } from './world-state.ts';
 
-/** How often a stream looks for what is new, in ms. */
 export const lookEvery = 200;
 
-/** One node of a stream. It belongs to one boot of the machine: when that ends, or the node goes, it is lost for good. */
+/** A subscription lasts for one boot of the node. It is lost for good if the node reboots or goes offline. */
 export interface Subscription {
   readonly target: string;
-  /** Null for a node that was never reached. */
+  /** This is null if the node was never reached. */
   readonly bootedAt: number | null;
-  /** When its failure shows, in ms since the epoch, and what is said of it then. Null as long as it is well. */
+  /** This is null while the node is healthy. `at` is when the error is reported, in ms since the epoch. */
   readonly loss: { readonly at: number; readonly error: string } | null;
 }
 
-/** What a stream is told at each look. */
+/** The callbacks that a stream invokes on each poll. */
 export interface StreamReader {
-  /** New things of nodes that are well, of after `from` up to and with `to`; `world` is that of the last change. */
+  /** Reads a healthy node's output after `from`, up to and including `to`. `world` dates from the last change. */
   readonly read: (subscription: Subscription, world: World, from: number, to: number) => Promise<void> | void;
-  /** A node has failed; called once. */
+  /** This is called once for each node that fails. */
   readonly lost: (error: string, target: string) => void;
-  /** Whether the connection breaks now for no other reason; what is read then comes in part only. */
+  /** Returns whether the connection should break spontaneously now. The last read is then incomplete. */
   readonly isCut?: (world: World, now: number) => boolean;
 }
 
-/** How a stream ended: by a signal, with its last node, or because the connection to the endpoint broke. */
+/** A stream ends on a signal, when its last node is lost, or when the connection to the endpoint breaks. */
 export type StreamEnding = 'signal' | 'last node' | 'endpoint';
 
-/** What talosctl prints when it is asked to end. */
 export const signalNotice = 'Signal received, aborting, press Ctrl+C once again to abort immediately...\n';
 
-/** What is left when a connection breaks. */
 export const brokenStream = 'rpc error: code = Unavailable desc = error reading from server: EOF';
 
-/** Builds something for each node once, and again when the world has changed. */
+/** Caches the result of `build` for each node until the world changes. */
 export function remember<T>(
   build: (world: World, subscription: Subscription) => T,
 ): (subscription: Subscription, world: World) => T {
@@ -52,7 +49,7 @@ export function remember<T>(
   };
 }
 
-/** The nodes of the call: those that answer, and those that are lost from the start. */
+/** Unreachable nodes get a subscription too, which is marked as lost from the start. */
 export function subscribe(call: Call): readonly Subscription[] {
   return targets(call).map((target) => {
     const state = reach(call.world, target);
@@ -67,7 +64,7 @@ function lose(call: Call, world: World, subscription: Subscription, error: strin
   return { ...subscription, loss: { at: world.now + delay, error } };
 }
 
-/** Goes on until a signal comes or there is nothing left to follow. */
+/** Polls until a signal arrives or there is nothing left to follow. */
 export async function follow(call: Call, opened: readonly Subscription[], reader: StreamReader): Promise<StreamEnding> {
   const endpoint = endpointInUse(call);
   const toldOf = new Set<string>();
@@ -97,15 +94,15 @@ async function readAll(
 ): Promise<void> {
   for (const subscription of subscriptions.filter(({ loss }) => !loss)) {
     const reading = reader.read(subscription, world, from, to);
-    // Nearly always there is nothing to wait for, and 500 nodes are read five times a second.
+    // Most reads are synchronous, and awaiting each would be slow for 500 nodes read five times a second.
     if (reading) await reading;
   }
 }
 
-/** What a stream saw at its last look. The world is built again only when something can have changed in it. */
+/** The state at a stream's last poll. The world is rebuilt only if something in it may have changed. */
 interface View extends Moment {
   readonly world: World;
-  /** When the clock alone will change what the cluster answers, in ms since the epoch. */
+  /** The next time that the cluster's responses change without a new action, in ms since the epoch. */
   readonly changesAt: number;
 }
 

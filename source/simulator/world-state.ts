@@ -7,13 +7,16 @@ import type { Installed } from './installed.ts';
 import type { ServiceRestart } from './life.ts';
 import type { Scenario, SimulatedNode } from './scenario.ts';
 
-/** What an installer image brings to a machine. */
+/** The Talos version, schematic and extensions that an installer image puts on a machine. */
 export type Release = Pick<SimulatedNode, 'talosVersion' | 'schematic' | 'extensions'> & {
   /** The text of a schematic that was posted to the factory. */
   readonly contents?: string;
 };
 
-/** What a machine boots now, what else is on its disk, and the boot loader's default if that is not what runs; null for nothing. */
+/**
+ * `before` is the other release on the disk, and `next` is the boot loader's default if that differs from `running`.
+ * Either is null if there is none.
+ */
 export interface Releases {
   readonly running: Release;
   readonly before: Release | null;
@@ -23,89 +26,88 @@ export interface Releases {
 export interface ServiceEvent {
   readonly state: string;
   readonly message: string;
-  /** In ms since the epoch. */
+  /** The time is in ms since the epoch. */
   readonly at: number;
 }
 
-/** A start, stop or restart of a service, and what comes of it. */
+/** A start, stop or restart of a service, with its outcome. */
 export interface ServiceCourse {
   readonly service: string;
-  /** In ms since the epoch. */
+  /** The time is in ms since the epoch. */
   readonly at: number;
-  /** When it comes to its end; `at` for a stop. */
+  /** The time at which the transition ends. For a stop, it equals `at`. */
   readonly settledAt: number;
-  /** How it is now. */
   readonly phase: 'starting' | ServiceAction['ending'];
-  /** Those so far, the oldest first. */
+  /** The events so far, oldest first. */
   readonly events: readonly ServiceEvent[];
-  /** Those still to come. A kubelet that fails does so by a fault of its own. */
+  /** The future events. A kubelet failure is not among them, because a separate fault causes it. */
   readonly coming: readonly ServiceEvent[];
 }
 
-/** How one machine is at a moment. All times are in ms since the epoch. */
+/** The state of one machine at a point in time. All times are in ms since the epoch. */
 export interface NodeState {
-  /** With the version, schematic and extensions that run now. */
+  /** The node with the version, schematic and extensions that it currently runs. */
   readonly node: SimulatedNode;
-  /** The same without what was applied to it. */
+  /** The same as `node`, but without the configurations that were applied to it. */
   readonly declared: SimulatedNode;
-  /** What it was configured with up to now, the oldest first. */
+  /** The node's configurations so far, oldest first. */
   readonly standings: readonly ConfigurationStanding[];
   readonly releases: Releases;
-  /** The scenario's, or a hostile one while the `garbage` fault holds. */
+  /** The scenario's hostname, or a malicious one while the `garbage` fault is active. */
   readonly hostname: string;
   readonly reachability: Reachability;
   readonly booting: boolean;
-  /** Going down for a reboot. */
+  /** Whether the machine is going down for a reboot. */
   readonly rebooting: boolean;
-  /** On its way down, for good or to be wiped: its pods and services are stopped already. */
+  /** This is set during a shutdown or reset, when the pods and services have already stopped. */
   readonly goingDown: 'shutting down' | 'resetting' | null;
   readonly bootedAt: number;
-  /** When a boot that was watched came to its end; null when it has not, or was long ago. */
+  /** This is null if the boot has not finished, or if it happened before the simulation started. */
   readonly bootFinishedAt: number | null;
-  /** The machine runs, but not all of its static pods do. */
+  /** Whether the machine is running while some of its static pods are still starting. */
   readonly podsStart: boolean;
-  /** What was done to its services since the boot, the oldest first. */
+  /** The starts, stops and restarts of services since the boot, oldest first. */
   readonly serviceCourses: readonly ServiceCourse[];
-  /** The last service that ended by itself and was started again since the boot. */
+  /** The latest automatic restart of a crashed service since the boot. */
   readonly restart: ObservedRestart | null;
-  /** Whether its load and memory move. */
+  /** Whether the load and memory use vary over time. */
   readonly life: boolean;
   readonly kubeletFailed: boolean;
-  /** When the kubelet failed or came back; null when it has run since the boot. */
+  /** The time at which the kubelet last failed or recovered, or null if it has run since the boot. */
   readonly kubeletChangedAt: number | null;
-  /** Its clock is hours late. */
+  /** Whether the machine's clock is hours behind. */
   readonly clockOff: boolean;
   readonly cordoned: boolean;
   readonly kubernetesReady: boolean;
   readonly learner: boolean;
   readonly alarm: boolean;
-  /** Its etcd database holds nothing but what is in use. */
+  /** Whether the etcd database has no unused space. */
   readonly defragmented: boolean;
-  /** Its etcd member is no longer in the cluster. */
+  /** Whether the machine's etcd member is no longer in the cluster. */
   readonly etcdLost: boolean;
-  /** When its etcd member had no quorum for long enough to fail its health check, the oldest first. */
+  /** The intervals in which etcd lacked quorum for long enough to fail its health check, oldest first. */
   readonly etcdUnhealthy: readonly Stretch[];
-  /** Its etcd still runs with the data from before the cluster was restored, and finds no leader. */
+  /** Whether etcd still runs with data from before the cluster was restored, and so finds no leader. */
   readonly etcdStranded: boolean;
-  /** Its etcd has no data, and waits until it may join the cluster. */
+  /** Whether etcd has no data and is waiting to join the cluster. */
   readonly etcdWaits: boolean;
-  /** Nobody has bootstrapped its cluster yet, or Kubernetes is only about to start. */
+  /** This is 'etcd' before the cluster is bootstrapped, and 'kubernetes' while Kubernetes is starting. */
   readonly withoutCluster: 'etcd' | 'kubernetes' | null;
-  /** Members that its earlier etcd data belonged to: still listed, and run by nobody. */
+  /** The IDs of the machine's earlier etcd members, which are still listed but no longer run. */
   readonly staleMembers: readonly string[];
-  /** Its Node object was deleted, and its kubelet has not made it again. */
+  /** Whether the Node object was deleted and the kubelet has not recreated it. */
   readonly nodeDeleted: boolean;
-  /** Its pods are away, until it is uncordoned. */
+  /** Whether the node's pods were evicted. They return when it is uncordoned. */
   readonly drained: boolean;
-  /** How many entries its etcd member is behind the others. */
+  /** The number of raft entries by which this etcd member lags behind the others. */
   readonly raftLag: number;
   readonly installed: Installed;
-  /** Whether a fault holds for it. */
+  /** Returns whether the fault is active on this machine. */
   readonly has: (fault: FaultName) => boolean;
-  /** metadata.version and metadata.updated of `machinestatus` and `nodestatus`. */
+  /** These two give metadata.version and metadata.updated of `machinestatus` and `nodestatus`. */
   readonly machineStatusChange: Change;
   readonly nodeStatusChange: Change;
-  /** When it went away or came back, which Kubernetes notices. */
+  /** The times at which the machine went offline or came back, which Kubernetes notices. */
   readonly goneOrBack: readonly number[];
 }
 
@@ -114,26 +116,26 @@ export interface ObservedRestart extends ServiceRestart {
 }
 
 export interface Change {
-  /** 1 at boot, one more with every change. */
+  /** The version is 1 at boot and increases with every change. */
   readonly version: number;
   readonly at: number;
 }
 
-/** Everything an answer depends on: a pure function of scenario, actions and clock. */
+/** The state that every response is built from. It is a pure function of the scenario, actions and clock. */
 export interface World {
   readonly scenario: Scenario;
-  /** All that were recorded. */
+  /** All recorded actions, including those after `now`. */
   readonly actions: readonly Action[];
   readonly now: number;
-  /** From the scenario's start to `now`. */
+  /** The periods from the scenario's start to `now`. */
   readonly history: readonly Period[];
   readonly faults: readonly ActiveFault[];
-  /** Up to `now`, without those of nodes that had other troubles. */
+  /** The service restarts up to `now`, except those that fell in a disruptive fault of their node. */
   readonly restarts: readonly ServiceRestart[];
   readonly nodes: readonly NodeState[];
-  /** By address and by hostname. */
+  /** Each node is indexed by both its address and its hostname. */
   readonly byName: ReadonlyMap<string, NodeState>;
   readonly etcd: EtcdState;
-  /** The images that were pulled by hand, up to `now`. */
+  /** The images that were pulled manually, up to `now`. */
   readonly pulled: readonly PullAction[];
 }

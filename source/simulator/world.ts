@@ -12,7 +12,7 @@ import type { Scenario, SimulatedNode } from './scenario.ts';
 import { serviceCourses } from './service-actions.ts';
 import type { Change, NodeState, ObservedRestart, ServiceCourse, World } from './world-state.ts';
 
-/** Many calls come at one moment. */
+/** The world is cached because many calls request it for the same time. */
 let last: { readonly declared: Scenario; readonly world: World } | null = null;
 
 export function worldAt(declared: Scenario, actions: readonly Action[], now: number): World {
@@ -48,16 +48,14 @@ const troubles: readonly FaultName[] = [
   ...(['shutting-down', 'resetting', 'powered-off', 'maintenance'] as const),
 ];
 
-/** Whether the machine had other troubles at that time than a service that ended. */
 function isDisturbed(history: readonly Period[], { at, address }: ServiceRestart): boolean {
   const faults = history.findLast((period) => period.at <= at)?.faults ?? [];
   return troubles.some((name) => holds(faults, name, address));
 }
 
-/** In entries of the raft log. */
 const farBehind = 48_213;
 
-/** @param waits - with one whose service waits for a driver that another extension would bring. */
+/** If `waits` is set, adds an extension whose service waits for a driver from a missing extension. */
 function extensionsOf({ extensions }: SimulatedNode, waits: boolean): SimulatedNode['extensions'] {
   if (!waits) return extensions;
   const toolkit = {
@@ -69,10 +67,10 @@ function extensionsOf({ extensions }: SimulatedNode, waits: boolean): SimulatedN
   return [...extensions, toolkit];
 }
 
-/** After a boot the static pods need so long until all are ready, in ms at the pace of the practice; real ones, a minute. */
+/** The time from boot until all static pods are ready, before scaling by `pace`. Real ones take a minute. */
 const podsTake = 8000;
 
-/** When the static pods of a control plane are ready, in ms since the epoch; null if they are as old as the practice. */
+/** Returns the time in ms since the epoch, or null if the pods have been ready since the simulation started. */
 export function podsReadyAt(
   { node: { role }, life }: Pick<NodeState, 'node' | 'life'>,
   { pace }: Scenario,
@@ -83,10 +81,9 @@ export function podsReadyAt(
 
 const isRebooting: readonly FaultName[] = ['rebooting', 'reboot-hangs'];
 
-/** With these the kubelet says that its node is not ready. */
+/** With any of these faults, the kubelet reports its node as not ready. */
 const isUnready: readonly FaultName[] = ['not-ready', 'booting', 'cni-missing', 'image-missing', 'reboot-hangs'];
 
-/** With these it cannot be reached. */
 const awayWith: readonly FaultName[] = ['node-down', 'node-refused', 'node-blackholed', 'powered-off'];
 
 interface Past extends Pick<World, 'scenario' | 'history' | 'faults' | 'now' | 'restarts' | 'etcd'> {
@@ -168,10 +165,10 @@ function nodeState(original: SimulatedNode, past: Past): NodeState {
   };
 }
 
-/** The other machines know for so long where one without power was, and wait for it. In ms at the pace of the practice. */
+/** Other machines keep sending to a powered-off machine for this long, before scaling by `pace`. */
 const missedFor = 20_000;
 
-/** A machine without power swallows packets at first, as recorded; later there is no route to it. */
+/** As recorded, packets to a powered-off machine are dropped at first, and later there is no route to it. */
 function reachabilityNow({ scenario, history, faults, now }: Past, address: string): Reachability {
   const told = reachability(faults, address);
   if (told !== 'no-route' || !scenario.life || !holds(faults, 'powered-off', address)) return told;
@@ -190,7 +187,7 @@ function unhealthySince(
   return unhealthyTimes(etcd, now).filter(({ from }) => from > bootedAt);
 }
 
-/** From the bootstrap to the first node that is ready, in ms at the pace of the practice. */
+/** This is the time from the bootstrap until the first node is ready, before scaling by `pace`. */
 const kubernetesTakes = 9000;
 
 function missingPart({ bootstrappedAt, pace }: Scenario, now: number): NodeState['withoutCluster'] {
@@ -205,7 +202,6 @@ function goingDown(now: (name: FaultName) => boolean): NodeState['goingDown'] {
   return now('shutting-down') ? 'shutting down' : null;
 }
 
-/** @param byFault - what a fault does to it. */
 function memberState(
   membership: Membership | null,
   byFault: { readonly isLost: boolean; readonly waits: boolean },
@@ -218,7 +214,7 @@ function memberState(
   };
 }
 
-/** Whether that was recorded of the machine after `since`. */
+/** Returns whether an action of this kind was recorded for the machine after `since`. */
 function hasHappened(
   { actions, now }: Past,
   address: string,
@@ -228,7 +224,7 @@ function hasHappened(
   return actions.some((action) => what in action && action.node === address && action.at > since && action.at <= now);
 }
 
-/** Whether its pods were evicted since it was cordoned. */
+/** Returns whether the node's pods have been evicted since it was cordoned. */
 function isDrained({ actions, history, now }: Past, address: string): boolean {
   const cordonedAt = stretches(history, 'cordoned', address).at(-1)?.from ?? Number.POSITIVE_INFINITY;
   return actions.some(
@@ -244,14 +240,14 @@ function lastRestart({ restarts: all, now }: Past, address: string, bootedAt: nu
   return { ...last, phase: age >= restartCourse.started ? 'started' : 'waiting' };
 }
 
-/** Each restart made the machine unready, and ready again. */
+/** Each restart changes the machine's status twice: to unready, and back to ready. */
 function restartChanges({ restarts: all, now }: Past, address: string, bootedAt: number): readonly number[] {
   return all
     .filter((restart) => restart.address === address && restart.at > bootedAt)
     .flatMap(({ at }) => [at, at + restartCourse.healthy].filter((moment) => moment <= now));
 }
 
-/** etcd is stopped for leaving the cluster alone, and until it is in it again. */
+/** etcd is only stopped in order to leave the cluster, so its transitions are dropped once it has rejoined. */
 function coursesSince(
   bootedAt: number,
   { actions, history, faults, now }: Past,
@@ -263,17 +259,17 @@ function coursesSince(
   return isMember ? all.filter(({ service }) => service !== 'etcd') : all;
 }
 
-/** Each start made the machine unready, and ready again; a stop for good. */
+/** A start makes the machine unready and then ready again. A stop leaves it unready. */
 function courseChanges(courses: readonly ServiceCourse[], now: number): readonly number[] {
   return courses.flatMap(({ at, settledAt }) => [at, settledAt].filter((moment) => moment <= now));
 }
 
-/** A name that tries to colour, retitle, move and overwrite the terminal, and to change the text's direction. */
+/** Adds escape codes that try to colour, retitle and overwrite the terminal and to reverse the text direction. */
 function hostile(hostname: string): string {
   return `\u001b[31m${hostname}\u001b[0m\u001b]0;owned\u0007\r\u001b[2J\u202e\n${hostname}\u0000`;
 }
 
-/** When one of the named faults came or went for the node since its boot. */
+/** Returns the times since the node's boot at which any of the named faults started or ended. */
 function changesSince(
   history: readonly Period[],
   names: readonly FaultName[],

@@ -1,8 +1,8 @@
 import { stringify } from 'yaml';
 
 /**
- * YAML as talosctl prints a resource. A machine configuration is one text and comes with a mark, as recorded: in lines of its
- * own, or quoted on one line if a line of it ends with a space, as the comments of `talosctl gen config` do.
+ * Formats a resource as talosctl does. As recorded, a machine configuration is one annotated string. It is a block, or
+ * one quoted line if any line ends with a space, as the comments of `talosctl gen config` do.
  */
 export function resourceYaml(document: {
   readonly node: string;

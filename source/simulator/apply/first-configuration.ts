@@ -10,10 +10,10 @@ import { waitingMachine } from '../insecure.ts';
 import { isTalosctlFrom, minorOf, type SimulatedNode } from '../scenario.ts';
 import { dryRunSummary } from './text-diff.ts';
 
-/** In ms at the pace of the practice, from the configuration on. */
+/** These are measured from when the configuration is applied, and are scaled by the scenario's `pace`. */
 const takes = { away: 9000, booting: 14_000, running: 20_000, failed: 6000 } as const;
 
-/** `apply-config --insecure` with its file read: the first configuration of a machine. */
+/** Simulates `apply-config --insecure`. `text` is the content of the configuration file. */
 export function applyTo(call: Call, text: string): number {
   const { line, world } = call;
   const [target = ''] = line.nodes;
@@ -33,7 +33,7 @@ export function applyTo(call: Call, text: string): number {
   if ('problem' in documents) return failed(invalid(documents.problem));
   const problems = problemsOf(documents, 'metal');
   if (problems.length > 0) return failed(invalid(multiError(problems)));
-  // All of it is new.
+  // The diff is against an empty configuration, because the machine has none yet.
   if (line.apply.dryRun) call.stderr(`${dryRunSummary(withoutReboot, [], documents)}\n`);
   else {
     record(call, node, documents, text);
@@ -56,7 +56,7 @@ function record(call: Call, node: SimulatedNode, documents: readonly Fields[], t
   const fails = (name: FaultName) => holds(world.faults, name, node.address);
   const isGone = fails('install-disk-gone');
   const disk = isGone || fails('install-fails') ? null : meant;
-  // Without a disk it waits for a while, and boots from the ISO again.
+  // Without a disk, the machine waits for a while and then boots from the ISO again.
   const later = disk === null ? takes.failed : 0;
   call.record({
     at: now,

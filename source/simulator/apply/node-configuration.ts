@@ -31,10 +31,10 @@ import { isTalosctlFrom, minorOf } from '../scenario.ts';
 import type { NodeState, World } from '../world-state.ts';
 import { dryRunSummary, textDiff } from './text-diff.ts';
 
-/** In ms at the pace of the practice: how long after the node took a configuration. */
+/** This is measured from when the node accepted a configuration, and is scaled by the scenario's `pace`. */
 const follows = 1000;
 
-/** Somebody else tries a setting of their own on top of what is in use, once. */
+/** Simulates another user who tries a setting of their own, once, on top of the active configuration. */
 function trialElsewhere({ at, node }: ApplyAction, inUse: readonly Fields[], pace: number): readonly Action[] {
   const documents = patched(inUse, [{ machine: { sysctls: { 'vm.swappiness': '10' } } }]);
   const applied = configurationOf(documents, writeDocuments(documents));
@@ -45,7 +45,7 @@ function trialElsewhere({ at, node }: ApplyAction, inUse: readonly Fields[], pac
   ];
 }
 
-/** The fields of `machine` that Talos 1.13 takes over at once; all other ones need a reboot. */
+/** Talos 1.13 applies these fields of `machine` immediately. All other fields need a reboot. */
 const immediate =
   'ca acceptedCAs time certSANs install network sysfs sysctls logging controlPlane kubelet kernel registries pods seccompProfiles nodeAnnotations nodeLabels nodeTaints'.split(
     ' ',
@@ -53,12 +53,12 @@ const immediate =
 
 const immediateFeatures = 'kubernetesTalosAPIAccess kubePrism hostDNS imageCache nodeAddressSortAlgorithm'.split(' ');
 
-/** What of the new configuration needs a reboot, as differences of the texts; null where nothing does. */
+/** Returns a text diff of the changes that need a reboot, or null if there are none. */
 function needsReboot(active: readonly Fields[], next: readonly Fields[]): string | null {
   const [before = {}, after = {}] = [active, next].map((all) => all.find((one) => kindOf(one) === ''));
   const machine = mixed(before.machine, after.machine, immediate);
   const old = valueAt(before, 'machine', 'features');
-  // Where there were none before, all of them need one.
+  // If there were no features before, every new feature needs a reboot.
   const features = isFields(old) && isFields(machine.features) && mixed(old, machine.features, immediateFeatures);
   const rest = {
     ...before,
@@ -71,7 +71,7 @@ function needsReboot(active: readonly Fields[], next: readonly Fields[]): string
   return textDiff(writeDocuments([before]), writeDocuments([rest]));
 }
 
-/** The new fields, but those that are taken over at once as they were. */
+/** Returns the new fields, but with the old values for those that apply immediately. */
 function mixed(before: unknown, after: unknown, atOnce: readonly string[]): Fields {
   const [old, next] = [before, after].map((fields) => (isFields(fields) ? fields : {})) as [Fields, Fields];
   const names = [...new Set([...Object.keys(old), ...Object.keys(next)])];
@@ -83,12 +83,11 @@ function mixed(before: unknown, after: unknown, atOnce: readonly string[]): Fiel
   );
 }
 
-/** Without fields that are not set. */
 const plain = (fields: Fields): unknown => JSON.parse(JSON.stringify(fields));
 
 type Answer = { readonly told: string } | { readonly error: string };
 
-/** `apply-config` with its file read, for nodes that have a configuration already. */
+/** Simulates `apply-config` on nodes that are already configured. `text` is the content of the file. */
 export async function applyToNodes(call: Call, text: string): Promise<number> {
   if (isTalosctlFrom(14, call.world.scenario)) return applyToEach(call, text);
   const answers = await askAll(call, 'error applying new configuration', (state) => apply(call, state, text));
@@ -113,7 +112,6 @@ const invalid = (words: string) => rpcError('InvalidArgument', words);
 const noMainDocument =
   "the applied machine configuration doesn't contain v1alpha1 config, did you mean to patch the machine config instead?";
 
-/** What one node makes of the file. */
 function apply(call: Call, state: NodeState, text: string): Answer {
   const { world, line } = call;
   const { address } = state.node;
@@ -124,17 +122,17 @@ function apply(call: Call, state: NodeState, text: string): Answer {
   if (holds(world.faults, 'apply-forbidden', address)) {
     return rpcError('Unimplemented', 'API is not implemented in agent mode');
   }
-  // As in Talos: before the file is looked at, and for a dry run, too.
+  // As in Talos, this happens before the file is parsed, and also in a dry run.
   if (line.apply.mode !== 'try') call.record({ at: call.look().now, node: address, keepsTrial: true });
   const documents = parseDocuments(text, minorOf(state.node.talosVersion));
   if ('problem' in documents) return invalid(documents.problem);
   if (!documents.some((one) => kindOf(one) === '')) return invalid(noMainDocument);
-  // Its disk has been chosen long ago.
+  // The node is already installed, so its install disk is not checked.
   const problems = [...problemsOf(documents, 'installed'), ...tooOld(world, state)];
   return problems.length > 0 ? invalid(multiError(problems)) : take(call, state, { documents, text });
 }
 
-/** In a practice, Kubernetes is never really older than Talos allows. */
+/** Only a fault triggers this, because a practice cluster's Kubernetes is never really too old for Talos. */
 function tooOld({ faults }: World, { node }: NodeState): readonly string[] {
   if (!holds(faults, 'kubernetes-too-old', node.address)) return [];
   const [talos, minor] = [node.talosVersion.replace('v', ''), minorOf(node.talosVersion) + 17];
@@ -150,7 +148,7 @@ interface Given {
 function take(call: Call, state: NodeState, given: Given): Answer {
   const { mode, dryRun } = call.line.apply;
   const active = documentsOf(machineConfiguration(call.world, state, 'active'));
-  // From 1.14 on nobody checks whether a change takes effect at once.
+  // From 1.14 on, Talos does not check whether a change can take effect immediately.
   const isNew = minorOf(state.node.talosVersion) >= 14;
   const obstacle = isNew ? null : needsReboot(active, given.documents);
   if (isNew && mode === 'reboot') {
@@ -202,7 +200,7 @@ function record(call: Call, state: NodeState, { documents, text }: Given, reboot
   };
   call.record(action);
   if (has('kubelet-hangs') && action.applied.kubernetesVersion !== state.node.kubernetesVersion) {
-    // The previous image does not help either.
+    // Going back to the previous image does not fix the kubelet either.
     for (const fault of ['service-failed', 'not-ready'] as const) call.record({ at: action.at, fault, node });
     call.record({ at: action.at, clear: 'kubelet-hangs', node });
   }
@@ -215,10 +213,9 @@ function record(call: Call, state: NodeState, { documents, text }: Given, reboot
 const activeOn = ({ world }: Call, state: NodeState): readonly Fields[] =>
   documentsOf(machineConfiguration(world, state, 'active'));
 
-/** The kinds of its documents. */
 export const kindsOf = (call: Call, state: NodeState): readonly string[] => activeOn(call, state).map(kindOf);
 
-/** Talosctl sends a node what is active there, with a change if there is one: that ends a trial for good. */
+/** talosctl sends the node its active configuration plus any patch, which makes a running trial permanent. */
 export function patchNode(call: Call, state: NodeState, patch: Fields | null): void {
   const { address: node } = state.node;
   call.record({ at: call.look().now, node, keepsTrial: true });

@@ -14,7 +14,6 @@ export function textDiff(before: string, after: string): string {
   return hunks.length === 0 ? '' : `--- a\n+++ b\n${hunks.join('')}`;
 }
 
-/** What a dry run prints. */
 export function dryRunSummary(details: string, before: readonly Fields[], after: readonly Fields[]): string {
   const changes = textDiff(writeDocuments(before), writeDocuments(after)) || 'No changes.';
   return `Dry run summary:\n${details} (skipped in dry-run).\nConfig diff:\n\n${changes}`;

@@ -15,8 +15,8 @@ interface Member {
 const isBootstrap = (action: Action): action is BootstrapAction => 'bootstrapped' in action;
 
 /**
- * The scenario with the cluster that its machines make up at this moment: those whose configuration has the certificate
- * authority that the scenario names, or else that of the newest cluster. One without bare machines stays as it is.
+ * Adds the cluster that the bare machines form at `now`. Its members share the scenario's certificate authority, or
+ * else that of the newest cluster. A scenario without bare machines is returned unchanged.
  */
 export function clusterAt(scenario: Scenario, actions: readonly Action[], now: number): Scenario {
   const { bare } = scenario;
@@ -42,7 +42,7 @@ export function clusterAt(scenario: Scenario, actions: readonly Action[], now: n
   };
 }
 
-/** Of the cluster that was bootstrapped last, or else of the machine that was configured last. */
+/** Returns the CA of the cluster that was bootstrapped last, or else of the machine configured last. */
 function newest(members: readonly Member[], bootstraps: readonly BootstrapAction[]): string | null {
   const begun = bootstraps.findLast(({ node }) => members.some(({ action }) => action.node === node));
   const last = members.toSorted((a, b) => a.action.at - b.action.at).at(-1);
@@ -80,5 +80,5 @@ function nodeOf({ machine, action, bootedAt }: Member): SimulatedNode {
   };
 }
 
-/** What all partitions but EPHEMERAL take, in bytes. */
+/** This is the total size of all partitions except EPHEMERAL. */
 const notForPods = 2_400_000_000;

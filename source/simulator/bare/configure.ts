@@ -1,97 +1,96 @@
-/** What a machine configuration says, as far as the practice heeds it. */
+/** Holds the parts of a machine configuration that the simulator uses. */
 export interface Configuration {
-  /** `.machine.ca.crt`: only a talosconfig with the same one leads to the machine. */
+  /** This is `.machine.ca.crt`. Only a talosconfig with the same CA can reach the machine. */
   readonly authority: string;
   readonly role: 'controlplane' | 'worker';
-  /** null: Talos makes one up. */
+  /** If this is null, Talos generates a host name. */
   readonly hostname: string | null;
   readonly clusterName: string;
   readonly clusterId: string;
-  /** `.cluster.controlPlane.endpoint`. */
+  /** This is `.cluster.controlPlane.endpoint`. */
   readonly endpoint: string;
-  /** With the leading v. */
+  /** This includes the leading "v". */
   readonly kubernetesVersion: string;
   readonly installImage: string | null;
   readonly virtualAddress: string | null;
   readonly sysctls: Readonly<Record<string, string>>;
   readonly nodeLabels: Readonly<Record<string, string>>;
   readonly components: Components;
-  /** Those that the machine is to have instead of one by DHCP, without the length of their prefix. */
+  /** The machine uses these addresses instead of DHCP. They have no prefix length. */
   readonly staticAddresses: readonly string[];
-  /** The whole of it. */
+  /** This is the complete configuration text. */
   readonly text: string;
 }
 
-/** What is said of the parts of the control plane, by their names there, as in "apiServer". */
+/** The keys are the component names in the machine configuration, such as "apiServer". */
 export type Components = Readonly<
   Record<
     string,
     {
       readonly image: string | null;
       readonly extraArgs: Readonly<Record<string, string>>;
-      /** It has a document of its own, as from Talos 1.14 on. */
+      /** This is set if the component has its own document, as from Talos 1.14 on. */
       readonly hasDocument?: boolean;
     }
   >
 >;
 
-/** A machine that waited for a configuration got one. The times are in ms after `at`. */
+/** Records that a waiting machine received its configuration. The times are in ms after `at`. */
 export interface ConfigureAction {
   readonly at: number;
   readonly node: string;
   readonly configured: Configuration;
-  /** As in "nvme0n1"; null: the installation fails, and the machine waits for a configuration again. */
+  /** This is a name such as "nvme0n1". If it is null, installation fails and the machine waits again. */
   readonly disk: string | null;
-  /** The disk that has gone meanwhile. */
+  /** This is the install disk that has disappeared in the meantime. */
   readonly lostDisk?: string;
-  /** When it reboots; null: it never gets that far. */
+  /** This is when the machine reboots, or null if it never gets that far. */
   readonly away: number | null;
   readonly booting: number;
   readonly running: number;
 }
 
-/** etcd of this control plane was told to begin a cluster. */
+/** Records that etcd on this control plane was told to start a new cluster. */
 export interface BootstrapAction {
   readonly at: number;
   readonly node: string;
   readonly bootstrapped: true;
-  /** With the data of a snapshot, whose revision this is. */
+  /** If etcd was restored from a snapshot, this is the snapshot's revision. */
   readonly restored?: number;
-  /** The snapshot could not be restored; half of its data is on the disk. */
+  /** This is set if the restore failed and left partial data on the disk. */
   readonly isBroken?: true;
 }
 
-/** How a machine goes down. */
 export type Descent = 'reboot' | 'shutdown' | 'reset';
 
-/** A machine goes down to stay off until it is switched on, or hangs on its way. */
+/** Records that a machine goes down and stays off until switched on, or hangs while going down. */
 export interface DescentAction {
   readonly at: number;
   readonly node: string;
   readonly descent: Descent;
-  /** When it is off, in ms after `at`; null: it hangs on its way and stays up. */
+  /** This is when the machine is off, in ms after `at`. It is null if the machine hangs and stays up. */
   readonly off: number | null;
 }
 
-/** Talos has cordoned the machine's node itself, and uncordons it after the next boot. */
+/** Records that Talos cordoned the node itself, and will uncordon it after the next boot. */
 interface OwnCordonAction {
   readonly at: number;
   readonly node: string;
   readonly ownCordon: true;
 }
 
-/** A reset wiped these partitions of the machine, by their labels. */
+/** Records the labels of the partitions that a reset wiped. */
 interface WipeAction {
   readonly at: number;
   readonly node: string;
   readonly wiped: readonly string[];
 }
 
-/** A member was taken out of the etcd cluster; `node` is the machine that was asked. */
+/** Records the removal of an etcd member. `node` is the machine that received the request. */
 interface MemberRemovedAction {
   readonly at: number;
   readonly node: string;
-  /** 16 hexadecimal digits. */
+  /** This is the member ID, as 16 hexadecimal digits. */
   readonly removedMember: string;
 }
 
@@ -102,5 +101,5 @@ interface NodeDeletedAction {
   readonly nodeDeleted: true;
 }
 
-/** What happens at one moment, and is no fault that comes or goes. */
+/** These actions happen at a single moment, unlike faults, which come and go. */
 export type LifeCycleMoment = OwnCordonAction | WipeAction | MemberRemovedAction | NodeDeletedAction | BootstrapAction;

@@ -13,16 +13,15 @@ import {
 } from '../scenario.ts';
 import { minute } from '../units.ts';
 
-/** What the cluster is called before a configuration names it. */
+/** The cluster has this name until a configuration gives it one. */
 export const unnamedCluster = 'practice-machines';
 
 const gigabyte = 1_000_000_000;
 
 /**
- * The machines of the homelab before there is a cluster: each has booted from the ISO of Talos v1.13.3. Three more
- * answer in the same network: one with Talos on its disk already, one of another cluster, and one that is no Talos.
- *
- * @param now - in ms since the epoch.
+ * Creates the homelab's machines before there is a cluster, each booted from the Talos v1.13.3 ISO. The network also
+ * has a machine with Talos on its disk, a member of another cluster, and a non-Talos device.
+ * @param now - in ms since the epoch
  */
 export function bareScenario(now: number): Scenario {
   const [ryzen, intel, m1mac] = homelab(now).nodes as [SimulatedNode, SimulatedNode, SimulatedNode];
@@ -72,7 +71,7 @@ export function bareScenario(now: number): Scenario {
 const usb = '/pci0000:00/0000:00:14.0/usb2/2-3/2-3:1.0/host6/target6:0:0/6:0:0:0';
 const sata = '/pci0000:00/0000:00:17.0/ata3/host2/target2:0:0/2:0:0:0';
 
-/** The stick with the ISO. It counts as a disk. */
+/** The USB stick with the ISO appears as a disk. */
 const stick: AttachedDisk = {
   id: 'sdb',
   bytes: 31_042_043_904,
@@ -96,7 +95,7 @@ const ryzenBoard: Board = {
   uuid: '8cbd25c8-7643-47ab-99e3-8f281cdb9d9c',
 };
 
-/** A line a device, with the kernel's module at its end; without one, the kernel has none. */
+/** Each line is one device. The last column is its kernel module, and is omitted if the kernel has none. */
 const devicesIn = (table: string): readonly PciDevice[] =>
   table
     .trim()
@@ -106,7 +105,7 @@ const devicesIn = (table: string): readonly PciDevice[] =>
       return { id, class: kind, subclass, vendor, product, ...(driver && { driver }) };
     });
 
-/** Without the extension amdgpu, the card has no driver. */
+/** The graphics card has no driver without the amdgpu extension. */
 const ryzenDevices: readonly PciDevice[] = devicesIn(`
 0000:00:00.0 | 0x06 Bridge | 0x00 Host bridge | 0x1022 Advanced Micro Devices, Inc. [AMD] | 0x1480 Starship/Matisse Root Complex
 0000:02:00.0 | 0x01 Mass storage controller | 0x08 Non-Volatile memory controller | 0x144d Samsung Electronics Co Ltd | 0xa80a NVMe SSD Controller PM9A1/PM9A3/980PRO | nvme
@@ -218,7 +217,6 @@ const m1macHardware: SimulatedHardware = {
   ],
 };
 
-/** As the installer leaves a disk. */
 const talosPartitions: readonly AttachedPartition[] = [
   { name: 'EFI', content: 'vfat', bytes: 2_202_009_600, label: 'EFI' },
   { name: 'META', content: 'talosmeta', bytes: 1_048_576 },
@@ -226,7 +224,7 @@ const talosPartitions: readonly AttachedPartition[] = [
   { name: 'EPHEMERAL', content: 'xfs', bytes: 237 * gigabyte, label: 'EPHEMERAL' },
 ];
 
-/** A small machine of years ago whose disk was never wiped. */
+/** This is a small, old machine whose disk was never wiped. */
 const oldHardware: SimulatedHardware = {
   board: {
     manufacturer: 'Dell Inc.',
@@ -262,7 +260,7 @@ const oldHardware: SimulatedHardware = {
   ],
 };
 
-/** What an installer image of this schematic brings; of one that the practice does not know, what the machine needs. */
+/** For a schematic that the simulator does not know, this returns the extensions that the hardware needs. */
 export function extensionsOf(schematic: string | null, { node }: BareMachine): readonly SimulatedExtension[] {
   if (schematic === null || schematic === emptySchematic) return [];
   const known = homelab(0).nodes.find((one) => one.schematic === schematic);

@@ -2,7 +2,7 @@ import { type Fields, isFields, kindOf, mainOf, textAt, valueAt } from '../gener
 import type { AttachedDisk, SimulatedHardware } from '../scenario.ts';
 import type { Components, Configuration } from './configure.ts';
 
-/** What the practice heeds of a valid machine configuration. */
+/** Extracts the fields that the simulator uses from a valid machine configuration. */
 export function configurationOf(documents: readonly Fields[], text: string): Configuration {
   const main = mainOf(documents);
   const ofKind = (kind: string) => documents.find((document) => kindOf(document) === kind);
@@ -25,7 +25,7 @@ export function configurationOf(documents: readonly Fields[], text: string): Con
   };
 }
 
-/** Without the one of control planes, which Talos adds to the old form, and which the new one has to name. */
+/** Omits the control plane label, which Talos adds by itself in the old format but the new format must list. */
 function labelsIn(main: Fields): Configuration['nodeLabels'] {
   const { 'node-role.kubernetes.io/control-plane': _, ...others } = textsOf(valueAt(main, 'machine', 'nodeLabels'));
   return others;
@@ -50,7 +50,7 @@ const listAt = (value: unknown, ...path: readonly string[]): readonly unknown[] 
   return Array.isArray(list) ? list : [];
 };
 
-/** None where an interface also asks DHCP: then the machine keeps the address that it has. */
+/** Returns none if any interface also uses DHCP, because the machine then keeps its current address. */
 function staticAddressesIn(documents: readonly Fields[]): readonly string[] {
   const interfaces = documents.flatMap((one) => listAt(one, 'machine', 'network', 'interfaces'));
   const asksDhcp =
@@ -72,7 +72,7 @@ function textsOf(value: unknown): Readonly<Record<string, string>> {
   return isFields(value) ? Object.fromEntries(Object.entries(value).map(([name, one]) => [name, String(one)])) : {};
 }
 
-/** The disk that Talos would install to, as in "nvme0n1"; null where none matches. Of several, the first. */
+/** Returns the first disk that Talos could install to, such as "nvme0n1", or null if none matches. */
 export function installDiskOf(documents: readonly Fields[], { disks }: SimulatedHardware): string | null {
   const install = valueAt(mainOf(documents), 'machine', 'install');
   const path = textAt(install, 'disk');
@@ -83,7 +83,7 @@ export function installDiskOf(documents: readonly Fields[], { disks }: Simulated
   return disks.find(isMeant)?.id ?? null;
 }
 
-/** Its own path, or one of the names that udev gives it by model, serial and WWID. */
+/** Matches the device path, or a name that udev derives from the model, serial number or WWID. */
 function hasPath({ id, serial, wwid }: AttachedDisk, path: string): boolean {
   if (!path.startsWith('/dev/disk/by-id/')) return path === `/dev/${id}`;
   return [serial, wwid.replace(/^naa\./, '0x')].some((name) => name !== '' && path.endsWith(name));

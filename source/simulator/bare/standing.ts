@@ -4,7 +4,7 @@ import type { BareMachine, Scenario } from '../scenario.ts';
 import type { World } from '../world-state.ts';
 import type { ConfigureAction } from './configure.ts';
 
-/** How far a machine is on its way into a cluster. */
+/** Says how far a machine has got in joining a cluster. */
 export type BareStanding =
   | { readonly stage: 'other' | 'member' | 'waiting'; readonly lostDisk: string | null }
   | { readonly stage: 'installing' | 'away' }
@@ -22,7 +22,7 @@ export function standingOf({ node, kind }: BareMachine, actions: readonly Action
   return disk === null ? { stage: 'waiting', lostDisk } : { stage: 'configured', action: last, bootedAt: at + booting };
 }
 
-/** How a machine looks to a talosconfig that does not lead to it; `no-route` where there is none. */
+/** Returns how a machine appears to a talosconfig that is not its own, or `no-route` if there is no machine. */
 export function outsideOf({ scenario, actions, faults, now }: World, name: string): Outside {
   const machine = machineAt(scenario, name);
   if (!machine) return 'no-route';
@@ -35,6 +35,6 @@ export function outsideOf({ scenario, actions, faults, now }: World, name: strin
 
 type Outside = Exclude<Reachability, 'answers'>;
 
-/** The machine outside of the cluster that has this address. */
+/** Returns undefined if the address belongs to a node of the cluster. */
 export const machineAt = ({ bare, nodes }: Scenario, address: string): BareMachine | undefined =>
   nodes.some((node) => node.address === address) ? undefined : bare?.find(({ node }) => node.address === address);

@@ -1,20 +1,19 @@
-/** One context of a talosconfig. */
 export interface Context {
   readonly name: string;
   readonly endpoints: readonly string[];
   readonly nodes: readonly string[];
-  /** As it stands there, in base64. */
+  /** This is in base64, as in the file. */
   readonly ca: string;
 }
 
 export interface Talosconfig {
-  /** The current one; empty where there is none. */
+  /** This is the name of the current context, or empty if there is none. */
   readonly context: string;
-  /** Each with all of its fields, as it was written. */
+  /** Each context retains all its fields as they were written. */
   readonly contexts: Readonly<Record<string, Readonly<Record<string, unknown>>>>;
 }
 
-/** Reads the text of a talosconfig; one that is no such file is empty. */
+/** Text that is not a talosconfig gives an empty one. */
 export async function parseTalosconfig(text: string): Promise<Talosconfig> {
   const { parse } = await import('./parse-yaml.ts');
   const value = objectOf(parse(text));
@@ -30,7 +29,7 @@ export async function talosconfigText({ context, contexts }: Talosconfig): Promi
   return stringify({ context, contexts }, { indent: 4, lineWidth: 0 });
 }
 
-/** The context of this name, or the current one. */
+/** Returns the named context, or the current one if no name is given. */
 export function contextOf({ context, contexts }: Talosconfig, wanted: string | null): Context | null {
   const name = wanted ?? context;
   const fields = Object.hasOwn(contexts, name) ? contexts[name] : undefined;

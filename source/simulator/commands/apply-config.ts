@@ -1,10 +1,7 @@
 import { type Call, fail } from '../call.ts';
 import { isTalosctlFrom } from '../scenario.ts';
 
-/**
- * `apply-config -f FILE` for nodes of the cluster; with `--insecure` the first configuration of a machine in maintenance
- * mode.
- */
+/** Simulates `apply-config -f FILE`. With `--insecure`, it configures a machine in maintenance mode. */
 export async function applyConfig(call: Call): Promise<number> {
   const { line, files } = call;
   const { file } = line.apply;
@@ -17,7 +14,7 @@ export async function applyConfig(call: Call): Promise<number> {
     return fail(call, `failed to read configuration from ${JSON.stringify(file)}: ${reason}`);
   }
   if (text === '') return fail(call, 'no configuration data read');
-  // Both read YAML, which takes long to load.
+  // Both modules are imported lazily, because they need the YAML library, which is slow to load.
   if (line.power.insecure) {
     const { applyTo } = await import('../apply/first-configuration.ts');
     return applyTo(call, text);
@@ -26,7 +23,7 @@ export async function applyConfig(call: Call): Promise<number> {
   return applyToNodes(call, text);
 }
 
-/** talosctl 1.14 no longer knows the mode `reboot`. */
+/** talosctl 1.14 no longer accepts the mode `reboot`. */
 function modeProblem({ line, world }: Call): string | null {
   const { mode } = line.apply;
   const isNew = isTalosctlFrom(14, world.scenario);

@@ -8,11 +8,10 @@ import type { NodeState, World } from '../world-state.ts';
 
 interface Snapshot {
   readonly data: EtcdData;
-  /** Whether the node accepts it. */
+  /** This is true if the node will accept the snapshot. */
   readonly isSound: boolean;
 }
 
-/** What talosctl itself sees of the file. */
 function opened({ files, line }: Call, path: string): Snapshot | { readonly error: string } {
   const read = files.readBytes ?? ((one) => Buffer.from(files.read(one) ?? '', 'latin1'));
   const file = files.has(path) ? read(path) : null;
@@ -22,8 +21,8 @@ function opened({ files, line }: Call, path: string): Snapshot | { readonly erro
 }
 
 /**
- * `bootstrap`: etcd of this control plane begins a cluster, which the others join. It prints nothing but what a snapshot has, with
- * `--recover-from`.
+ * Simulates `bootstrap`, which starts a new etcd cluster on this control plane for the others to join. It prints
+ * nothing except the snapshot's details, with `--recover-from`.
  */
 export async function bootstrap(call: Call): Promise<number> {
   const path = call.line.recoverFrom;
@@ -52,16 +51,16 @@ function order(call: Call, state: NodeState | { readonly error: string }, snapsh
   return 0;
 }
 
-/** In ms: how long etcd tries before it gives up a snapshot. */
+/** etcd tries for this long before it gives up on a snapshot. */
 const failsAfter = 2000;
 
-/** The node has taken the order. What comes of it, talosctl does not wait for. */
+/** The node has accepted the request. talosctl does not wait for the outcome. */
 function restore(call: Call, state: NodeState, { data, isSound: isGood }: Snapshot): void {
   const { faults, nodes, scenario } = call.world;
   const { address: node } = state.node;
   const { now: at } = call.look();
   if (holds(faults, 'restore-forgotten', node)) {
-    // The order was in its memory only.
+    // The node held the request only in memory, so the reboot loses it.
     call.record({ at, clear: 'restore-forgotten', node: null });
     call.record(rebootAction(call, state, null));
     return;
@@ -80,7 +79,7 @@ function restore(call: Call, state: NodeState, { data, isSound: isGood }: Snapsh
   if (holds(faults, 'etcd-lost', node)) call.record({ at, clear: 'etcd-lost', node });
   call.record({ at, clear: 'cordoned', node: null });
   for (const address of data.cordoned) call.record({ at, fault: 'cordoned', node: address });
-  // A kubelet that was started since has made its Node object again.
+  // A kubelet started after the snapshot has recreated its Node object.
   const gone = nodes.filter((one) => data.deleted.includes(one.node.address) && one.bootedAt < data.at);
   for (const one of gone) call.record({ at: at + 1, node: one.node.address, nodeDeleted: true });
 }
@@ -89,17 +88,16 @@ const refused = (code: string, words: string): string => `rpc error: code = ${co
 const isBootstrapped = refused('AlreadyExists', 'etcd data directory is not empty');
 const notReady = refused('FailedPrecondition', 'etcd service is not ready for recovery yet');
 
-/** In ms after a boot: its disk is mounted by then. */
+/** The disk is mounted this long after a boot. */
 const mountedAfter = 5000;
 
-/** Why the node does not take the file; null if it does. */
 function whyNotSent({ now, scenario }: World, state: NodeState | { readonly error: string }): string | null {
   if ('error' in state) return state.error;
   const isStarting = state.booting && now < state.bootedAt + mountedAfter * scenario.pace;
   return isStarting ? notReady : null;
 }
 
-/** In the order in which Talos looks. It knows nothing of the other control planes. */
+/** The checks are in the same order as in Talos, which knows nothing about the other control planes. */
 function refusalOf(world: World, { node, booting, etcdWaits, clockOff }: NodeState): string | null {
   if (roleOf(world) !== 'os:admin') return refused('PermissionDenied', 'not authorized');
   if (booting) return refused('FailedPrecondition', 'bootstrap is not available yet');
@@ -110,7 +108,7 @@ function refusalOf(world: World, { node, booting, etcdWaits, clockOff }: NodeSta
   return etcdWaits ? null : isBootstrapped;
 }
 
-/** By the fault, somebody else was faster, and this node has joined that cluster already. */
+/** With the fault, someone else bootstrapped first, and this node has already joined that cluster. */
 function othersWords(call: Call): string | null {
   const { faults, nodes, scenario } = call.world;
   const chosen = nodes.find(({ node, etcdWaits }) => etcdWaits && holds(faults, 'bootstrapped-before', node.address));

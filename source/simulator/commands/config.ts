@@ -3,7 +3,7 @@ import { type Call, certificateExpiry, fail, notAuthorized, reachOne, roleOf, rp
 import { relativeTime, table } from '../go-format.ts';
 import { talosAuthority } from '../machine-configuration.ts';
 
-/** `config` where the talosconfig is a file that comes and changes: with machines that had no cluster before. */
+/** With bare machines, the talosconfig is a real file that these subcommands create and change. */
 async function configFiles(call: Call): Promise<number | null> {
   const { line, files } = call;
   const [, subcommand = '', ...values] = line.words;
@@ -16,7 +16,7 @@ async function configFiles(call: Call): Promise<number | null> {
   return 0;
 }
 
-/** The talosconfig afterwards, null where it stays, or what is wrong. */
+/** Returns the updated talosconfig, null if it is unchanged, or an error message. */
 type Subcommand = (
   own: Talosconfig,
   values: readonly string[],
@@ -45,7 +45,7 @@ function withContext(own: Talosconfig, name: string): Talosconfig | string {
     : `context ${JSON.stringify(name)} is not defined`;
 }
 
-/** A context whose name is taken gets a number. */
+/** A context whose name is already taken gets a numeric suffix. */
 async function merge(
   own: Talosconfig,
   [file = '']: readonly string[],
@@ -78,7 +78,7 @@ function contexts(own: Talosconfig, _: readonly string[], { stdout }: Call): nul
   return null;
 }
 
-/** `config info` (also `-o json`) and `config contexts`: read from the talosconfig, without any connection. */
+/** Simulates `config`. `config info` and `config contexts` read the talosconfig without connecting. */
 export async function config(call: Call): Promise<number> {
   if (call.world.scenario.bare) {
     const exitCode = await configFiles(call);
@@ -91,7 +91,7 @@ export async function config(call: Call): Promise<number> {
   return fail(call, `unknown command ${JSON.stringify(subcommand)} for "talosctl config"`);
 }
 
-/** `config new PATH`: a control plane makes another talosconfig. In the order of talosctl (cmd/talosctl/cmd/talos/config.go). */
+/** A control plane issues a new talosconfig. The checks follow talosctl's order (cmd/talosctl/cmd/talos/config.go). */
 async function newTalosconfig(call: Call): Promise<number> {
   const { world, line, files } = call;
   const [, , path = 'talosconfig'] = line.words;
@@ -105,7 +105,7 @@ async function newTalosconfig(call: Call): Promise<number> {
     return fail(call, rpcError('FailedPrecondition', description).error);
   }
   const { clusterName, endpoints } = world.scenario;
-  // No key: nothing is ever dialled.
+  // No real key is needed, because no connection is ever made.
   const made = Buffer.from(`made for practice at ${world.now}\n`).toString('base64');
   const context = { endpoints, ca: talosAuthority(world.scenario), crt: made, key: made };
   files.write(path, await talosconfigText({ context: clusterName, contexts: { [clusterName]: context } }));

@@ -11,7 +11,7 @@ const onWorkers = ['apid', 'kubelet'];
 const firstPid = 1800;
 const pidsApart = 53;
 
-/** `containers [-k]`: one RPC to all nodes; in Kubernetes each pod's sandbox stands above its containers. */
+/** Simulates `containers [-k]`. With `-k`, each pod's sandbox is listed above its containers. */
 export async function containers(call: Call): Promise<number> {
   const rowsOf = call.line.kubernetes ? ofKubernetes : ofTalos;
   const answers = await askAll(call, 'error getting container list', (state) => rowsOf(call.world, state));
@@ -31,7 +31,7 @@ function ofKubernetes(world: World, state: NodeState): readonly (readonly string
   );
 }
 
-/** Real machines list neither etcd nor the kubelet, and no images; those of the recordings did. */
+/** Real machines list no etcd, no kubelet and no images, although the machines in the recordings did. */
 const namesOf = ({ node: { role }, life }: NodeState): readonly string[] =>
   (role === 'controlplane' ? onControlPlanes : onWorkers).filter(
     (name) => !life || !['etcd', 'kubelet'].includes(name),
@@ -50,7 +50,7 @@ function ofTalos(_: World, state: NodeState): readonly (readonly string[])[] {
 const bytesEach = 2 ** 25;
 const secondsEach = 900;
 
-/** Where the cluster lives, each works on by a few thousandths of a processor, and its memory breathes. */
+/** With `life` on, each container keeps using a few thousandths of a CPU, and its memory fluctuates. */
 function rowOf(id: string, at: number, { now }: World, { bootedAt, life }: NodeState): readonly string[] {
   const minutes = life ? Math.max(0, now - bootedAt) / 60_000 : 0;
   const seconds = secondsEach * (at + 1) + minutes * 0.5 * ((at % 7) + 1);
@@ -60,7 +60,7 @@ function rowOf(id: string, at: number, { now }: World, { bootedAt, life }: NodeS
 
 function usesOfKubernetes(world: World, state: NodeState): readonly (readonly string[])[] {
   const ids = containersOf(world, state).flatMap(({ pod, id }) => [pod, `└─ ${id}`]);
-  // As recorded, pods in their order of coming: the first of all has used least.
+  // As in the recordings, usage grows with the order in which the pods started.
   const orders = new Map(
     containersOf(world, state)
       .toSorted((a, b) => a.pid - b.pid)
@@ -78,7 +78,7 @@ function usesOfTalos(world: World, state: NodeState): readonly (readonly string[
   return namesOf(state).map((name, at) => ['system', ...rowOf(name, at, world, state)]);
 }
 
-/** `stats [-k]`. */
+/** Simulates `stats [-k]`. */
 export async function stats(call: Call): Promise<number> {
   const rowsOf = call.line.kubernetes ? usesOfKubernetes : usesOfTalos;
   const answers = await askAll(call, 'error getting stats', (state) => rowsOf(call.world, state));

@@ -11,7 +11,7 @@ const header = [
   ...['SUBSYSTEM', 'READ_ONLY', 'SYSTEM_DISK'],
 ];
 
-/** `disks`: one RPC to all nodes; from talosctl 1.9 on it only says what to ask for instead. */
+/** Simulates `disks`. From talosctl 1.9 on, it only names the commands that replace it. */
 export async function disks(call: Call): Promise<number> {
   if (isTalosctlFrom(9, call.world.scenario)) {
     const [first, second, third] = ['disks', 'systemdisk', 'discoveredvolumes'].map(
@@ -40,7 +40,6 @@ interface Mount {
   readonly path: string;
 }
 
-/** `mounts`: one RPC to all nodes. */
 export async function mounts(call: Call): Promise<number> {
   const answers = await askAll(call, 'error getting interfaces', (state) => [
     ...mountsOf(state),
@@ -68,12 +67,12 @@ function mountsOf({ installed }: NodeState): readonly Mount[] {
       availableBytes: ephemeral.availableBytes,
       path: '/var',
     },
-    // XFS keeps some of the 100 MiB for itself.
+    // XFS reserves part of the 100 MiB for itself.
     { device: deviceLabelled('STATE'), bytes: 96_000_000, availableBytes: 83_481_600, path: '/system/state' },
   ];
 }
 
-/** What a running machine mounts beside: memory, and /var again wherever a container has its files. */
+/** A running machine also mounts tmpfs, and /var again for each container's files. */
 function madeByLife(world: World, state: NodeState): readonly Mount[] {
   const ephemeral = mountsOf(state).find(({ path }) => path === '/var');
   if (!ephemeral) return [];

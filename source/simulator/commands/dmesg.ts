@@ -6,20 +6,20 @@ import { seeded } from '../seeded.ts';
 import { brokenStream, follow, remember, signalNotice, subscribe } from '../stream.ts';
 import type { World } from '../world-state.ts';
 
-/** The fault `log-cut`: where a log that is followed breaks off. */
+/** Implements the `log-cut` fault, which breaks off a log that is being followed. */
 export interface LogCut {
-  /** Whether it has broken off by now (ms since the epoch). */
+  /** Returns whether the log has broken off by `now`, which is in ms since the epoch. */
   readonly isDue: (world: World, now: number) => boolean;
-  /** What of the last text still comes: it may end in the middle of a line. */
+  /** Returns the part of the last text that still arrives. It may end in the middle of a line. */
   readonly part: (text: string) => string;
 }
 
-/** For one stream, which begins now. */
+/** Each stream needs its own instance, created when the stream starts. */
 export function createLogCut(call: Call): LogCut {
   const names = targets(call);
   const chance = seeded(call.world.now, names.join(), call.line.words.join());
   const delay = 1000 + (chance % 9000);
-  /** When the stream saw the fault first. */
+  /** This is when the stream first noticed the fault. */
   let since: number | null = null;
   return {
     isDue(world, now) {
@@ -31,10 +31,10 @@ export function createLogCut(call: Call): LogCut {
   };
 }
 
-/** So many messages fit into the kernel's memory. */
+/** The kernel's log buffer holds this many messages. */
 const keptMessages = 400;
 
-/** `dmesg [-f] [--tail]`: all messages, or with the switch `--tail` only new ones. A node's error comes at the end. */
+/** Simulates `dmesg [-f] [--tail]`. `--tail` prints only new messages, and node errors are printed last. */
 export async function dmesg(call: Call): Promise<number> {
   const problem = clientProblem(call) ?? (await dialEndpoint(call));
   if (problem) return fail(call, nodeError(call, targets(call)[0] ?? '', problem, problem));

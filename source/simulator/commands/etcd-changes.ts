@@ -7,16 +7,16 @@ import { isTalosctlFrom } from '../scenario.ts';
 import { brokenStream } from '../stream.ts';
 import type { NodeState, World } from '../world-state.ts';
 
-/* `talosctl etcd` as far as it changes something, or writes a snapshot. */
+/* Simulates the `talosctl etcd` subcommands that change something or write a snapshot. */
 
-/** Prints all alarms once for every node asked; without any, nothing is printed. */
+/** Prints all alarms once for each queried node, and nothing if there are no alarms. */
 export function showAlarms({ world, stdout }: Call, asked: readonly string[]): void {
   const raised = world.nodes.filter(({ alarm, node, etcdLost }) => alarm && node.etcdMemberId !== null && !etcdLost);
   const rows = asked.flatMap((target) => raised.map(({ node }) => [target, node.etcdMemberId ?? '', 'NOSPACE']));
   if (rows.length > 0) stdout(table([['NODE', 'MEMBER', 'ALARM'], ...rows]));
 }
 
-/** `etcd snapshot PATH`: of one node. One that breaks off leaves no file. */
+/** Simulates `etcd snapshot PATH` on one node. An interrupted snapshot leaves no file. */
 export async function snapshot(call: Call, path: string): Promise<number> {
   const state = await reachOne(call, 'etcd snapshot');
   if ('problem' in state) return fail(call, state.problem);
@@ -36,7 +36,7 @@ export async function snapshot(call: Call, path: string): Promise<number> {
   return 0;
 }
 
-/** `etcd forfeit-leadership`: of those that do not lead nothing is changed. It prints nothing. */
+/** This prints nothing, and has no effect on a member that is not the leader. */
 export async function forfeitLeadership(call: Call): Promise<number> {
   const answers = await askAll(
     call,
@@ -50,7 +50,7 @@ export async function forfeitLeadership(call: Call): Promise<number> {
   return 0;
 }
 
-/** `etcd defrag`: of one node. It prints nothing. */
+/** This takes exactly one node and prints nothing. */
 export async function defragment(call: Call): Promise<number> {
   if (targets(call).length > 1) {
     return fail(call, 'command "etcd defrag" is not supported with multiple nodes');
@@ -71,12 +71,12 @@ export async function defragment(call: Call): Promise<number> {
   return 0;
 }
 
-/** In ms: when etcd raises an alarm again whose reason is still there. */
+/** etcd raises an alarm again after this long if its cause remains. */
 const raisedAgain = 10_000;
 
 /**
- * `etcd alarm disarm`: whichever member is asked, those of all are disarmed, and told. One whose database was not
- * defragmented before comes back.
+ * Disarms and prints the alarms of all members, whichever one gets the request. An alarm returns unless the member's
+ * database was defragmented first.
  */
 export async function disarmAlarms(call: Call): Promise<number> {
   const { world } = call;
@@ -88,7 +88,7 @@ export async function disarmAlarms(call: Call): Promise<number> {
   if (!answers) return 1;
   showAlarms(
     call,
-    // The second one that is asked finds nothing left.
+    // Only the first node prints alarms, because none are left for the next.
     answers.slice(0, 1).map(({ target }) => target),
   );
   const { now: at } = call.look();
@@ -101,7 +101,7 @@ export async function disarmAlarms(call: Call): Promise<number> {
   return 0;
 }
 
-/** `etcd remove-member ID`: any control plane that can be reached does it. It prints nothing. */
+/** Any reachable control plane can remove a member. This prints nothing. */
 export async function removeMember(call: Call, text: string): Promise<number> {
   if (!/^[0-9a-f]{1,16}$/i.test(text)) {
     const reason = `strconv.ParseUint: parsing ${JSON.stringify(text)}: invalid syntax`;
@@ -117,7 +117,7 @@ export async function removeMember(call: Call, text: string): Promise<number> {
   return answers ? 0 : 1;
 }
 
-/** `etcd leave`: of one node, whose etcd stays stopped. It prints nothing. */
+/** This takes exactly one node, whose etcd then stays stopped. It prints nothing. */
 export async function leave(call: Call): Promise<number> {
   if (targets(call).length > 1) {
     return fail(call, 'command "etcd leave" is not supported with multiple nodes');
@@ -138,14 +138,14 @@ export async function leave(call: Call): Promise<number> {
 }
 
 interface Change {
-  /** As Talos names it. */
+  /** This is the API's name in Talos error messages. */
   readonly api: string;
   readonly failure: string;
-  /** Null for a node that is no member. */
+  /** This is null for a node that is not a member. */
   readonly id: string | null;
 }
 
-/** The member that goes, or why it does not. */
+/** Returns the ID of the member to remove, or the refusal. */
 function change({ world }: Call, { node }: NodeState, { api, failure, id }: Change): string | Refusal {
   const refused = changeRefusal(world, { byOperator: false });
   if (refused) return refused;
@@ -163,7 +163,7 @@ function change({ world }: Call, { node }: NodeState, { api, failure, id }: Chan
 
 const notFound = 'etcdserver: member not found';
 
-/** What etcd says to it, with its strict check of a reconfiguration (server/etcdserver, mayRemoveMember). */
+/** Returns the error of etcd's strict reconfiguration check, if any (server/etcdserver, mayRemoveMember). */
 export function whyNotRemoved(world: World, id: string): string | null {
   if (world.etcd.leader === null) return 'etcdserver: no leader';
   const listed = listedMembers(world);

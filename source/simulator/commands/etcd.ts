@@ -23,7 +23,6 @@ const subcommands: Readonly<Record<string, (call: Call) => Promise<number>>> = {
   leave,
 };
 
-/** `etcd`: what is asked of a member, what is done to it, and to the list of members. */
 export async function etcd(call: Call): Promise<number> {
   const [, first = '', argument] = call.line.words;
   if (first === 'snapshot' && argument !== undefined) return snapshot(call, argument);
@@ -65,14 +64,14 @@ async function status(call: Call): Promise<number> {
   return 0;
 }
 
-/** A per cent that differs a little from member to member. */
+/** The percentage differs slightly from member to member. */
 function inUse(world: World, state: NodeState): string {
   return (36.162 - 0.005 * world.nodes.indexOf(state)).toFixed(2);
 }
 
-/** Ids are hexadecimal in tables but decimal inside ERRORS; an alarm ends with a blank. */
+/** IDs are hexadecimal in tables but decimal in the ERRORS column. An alarm ends with a space. */
 function errorsOf({ nodes }: World, state: NodeState, leader: string | null): readonly string[] {
-  // Real members repeat the alarms of all; the simulated machines of the recordings told only their own.
+  // Real members repeat every member's alarms. The machines in the recordings reported only their own.
   const raised = (state.life ? nodes : [state])
     .filter(({ alarm, node }) => alarm && node.etcdMemberId !== null)
     .map(({ node }) => `memberID:${BigInt(`0x${node.etcdMemberId}`)} alarm:NOSPACE `);
@@ -81,11 +80,11 @@ function errorsOf({ nodes }: World, state: NodeState, leader: string | null): re
 
 const hostOf = (address: string): string => (address.includes(':') ? `[${address}]` : address);
 
-/** Every node asked repeats the whole list. */
+/** Each queried node repeats the whole list. */
 async function members(call: Call): Promise<number> {
   const { scenario, etcd: state } = call.world;
   const isRefused = scenario.life && state.leader === null;
-  // As recorded of a real control plane.
+  // This delay was recorded on a real control plane.
   if (isRefused) await call.wait(3000);
   const answers = await askAll(call, 'error getting members', (node) => {
     const member = memberOf(node);

@@ -4,8 +4,8 @@ import { brokenStream, follow, remember, signalNotice, subscribe } from '../stre
 import type { World } from '../world-state.ts';
 
 /**
- * `events [--tail N] [--duration D]`: goes on until a signal. As recorded, the error of a node that fails is printed
- * when talosctl ends, and the header comes with the first event.
+ * Simulates `events [--tail N] [--duration D]`, which runs until a signal. As in the recordings, node errors are
+ * printed on exit, and the header is printed with the first event.
  */
 export async function events(call: Call): Promise<number> {
   const problem = clientProblem(call) ?? (await dialEndpoint(call));
@@ -35,13 +35,12 @@ export async function events(call: Call): Promise<number> {
   return endWith(call, errors);
 }
 
-/** What the machine sent in this boot. */
 function sentBy(world: World, target: string, bootedAt: number | null): readonly RuntimeEvent[] {
   const state = world.byName.get(target);
   return state ? eventsOf(world, state).filter((event) => event.bootedAt === bootedAt) : [];
 }
 
-/** The part of the past that was asked for. */
+/** Selects the events that `--duration` or `--tail` requests. */
 function past({ line, world }: Call, kept: readonly RuntimeEvent[]): readonly RuntimeEvent[] {
   const { tail, duration } = line;
   if (duration !== null) return kept.filter(({ at }) => at >= world.now - duration);
@@ -49,7 +48,7 @@ function past({ line, world }: Call, kept: readonly RuntimeEvent[]): readonly Ru
   return tail < 0 ? kept : kept.slice(-tail);
 }
 
-/** Two lines an event. The columns are as wide as Go's tabwriter makes them, which talosctl flushes at each event. */
+/** Each event takes two lines. Column widths follow Go's tabwriter, which talosctl flushes after each event. */
 function createPrinter(call: Call): (target: string, events: readonly RuntimeEvent[]) => void {
   let hasHeader = false;
   return (target, all) => {

@@ -19,7 +19,7 @@ import { statOf } from './processes.ts';
 
 type Rows = readonly (readonly string[])[];
 
-/** What each node streams, the nodes one after another; what went wrong is told at the end. */
+/** Prints the rows of each node in turn, and any errors at the end. */
 async function streamRows(
   call: Call,
   header: readonly string[],
@@ -47,7 +47,7 @@ async function streamRows(
 const months = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec'];
 const sixMonths = 6 * 30 * 24 * 3_600_000;
 
-/** `Nov 23 04:58:18`, or `Nov  3 2025 04:58` of what is older than six months; in the local zone. */
+/** Returns local time as `Nov 23 04:58:18`, or as `Nov  3 2025 04:58` if it is over six months old. */
 function lastModified(at: number, now: number): string {
   const date = new Date(at);
   const two = (value: number): string => String(value).padStart(2, '0');
@@ -63,7 +63,7 @@ function listed(file: SimulatedFile, name: string, world: World, hasLabels: bool
   return [mode, '0', '0', String(bytes), moment, ...(hasLabels ? [label] : []), display];
 }
 
-/** `list -l PATH`: the folder itself, and what is in it. SELinux labels came with the newer ones. */
+/** Simulates `list -l PATH`, which includes the folder itself. Newer versions also print SELinux labels. */
 export function list(call: Call): Promise<number> {
   const { world, line } = call;
   const [, path = '/'] = line.words;
@@ -78,14 +78,14 @@ export function list(call: Call): Promise<number> {
 }
 
 /**
- * Talos passes over a folder that is empty, or whose name the next one begins with, where another folder follows
+ * If another folder follows, Talos skips a folder that is empty or whose name is a prefix of the next one's
  * (`flushFolders` of DiskUsage, internal/app/machined/internal/server/v1alpha1/v1alpha1_server.go).
  */
 function isTold({ name, entries = [] }: SimulatedFile, next: SimulatedFile | undefined): boolean {
   return next === undefined || (entries.length > 0 && !next.name.startsWith(name));
 }
 
-/** The folders of so many levels, each behind those in it. */
+/** Lists folders down to `levels` deep, each after its subfolders. */
 function usedBy(folder: SimulatedFile, levels: number, before = ''): Rows {
   const folders = (folder.entries ?? []).filter(({ entries }) => entries !== undefined);
   const told = levels === 0 ? [] : folders.filter((one, at) => isTold(one, folders[at + 1]));
@@ -95,11 +95,11 @@ function usedBy(folder: SimulatedFile, levels: number, before = ''): Rows {
   });
 }
 
-/** `usage -d LEVELS PATH`: the folders in it with all below them, and itself at the end. */
+/** Simulates `usage -d LEVELS PATH`, which prints each subfolder's total size and then that of the path. */
 export function usage(call: Call): Promise<number> {
   const { words, depth } = call.line;
   const [, path = '/'] = words;
-  // Slashes are counted: what is in / is of its own level.
+  // Depth is counted in slashes, so the entries of / are on the same level as / itself.
   const levels = (depth ?? 1) + (path === '/' ? 1 : 0);
   return streamRows(call, ['SIZE', 'NAME'], (state) => {
     const found = findFile(rootFiles(call.world, state), path);
@@ -108,7 +108,6 @@ export function usage(call: Call): Promise<number> {
   });
 }
 
-/** What `read` prints of a file; or why it cannot. */
 function readFile(world: World, state: NodeState, path: string): string | { readonly error: string } {
   const found = findFile(rootFiles(world, state), path);
   if (!found) return { error: `stat ${path}: no such file or directory` };
@@ -126,13 +125,13 @@ const files: Readonly<Record<string, (world: World, state: NodeState) => string>
 
 const defaultEntryFile = '/sys/firmware/efi/efivars/LoaderEntryDefault-4a67b082-0a4c-41cf-b6c7-440b29bb8c4f';
 
-/** An EFI variable: four bytes of attributes, then the text in UTF-16. */
+/** An EFI variable has four bytes of attributes, followed by the text in UTF-16. */
 function defaultEntry({ releases: { next, running } }: NodeState): string {
   const name = `Talos-${(next ?? running).talosVersion}.efi\0`;
   return `\u0007\0\0\0${Buffer.from(name, 'utf16le').toString('latin1')}`;
 }
 
-/** `read PATH`: of one node, and for os:admin alone. */
+/** Simulates `read PATH`, which takes one node and needs the role os:admin. */
 export async function read(call: Call): Promise<number> {
   const [, path, ...rest] = call.line.words;
   if (path === undefined || rest.length > 0) return fail(call, 'accepts 1 arg(s)');

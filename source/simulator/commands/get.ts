@@ -24,14 +24,14 @@ import type { NodeState, World } from '../world-state.ts';
 type WatchedEvent = 'created' | 'updated' | 'destroyed';
 
 interface WatchOptions {
-  /** The resources that are watched, as the node has them. */
+  /** Returns the watched resources as they are on the node. */
   readonly of: (state: NodeState, world: World) => readonly Resource[];
   readonly print: (target: string, event: WatchedEvent, state: NodeState, resource: Resource) => void;
 }
 
 type Resources = ReadonlyMap<string, Resource>;
 
-/** What is gone, then what is new or has changed. */
+/** Lists the destroyed resources first, then the created and updated ones. */
 function differences(before: Resources, now: Resources) {
   const gone = [...before].filter(([id]) => !now.has(id));
   const other = [...now].filter(([id, resource]) => !isDeepStrictEqual(before.get(id), resource));
@@ -42,8 +42,8 @@ function differences(before: Resources, now: Resources) {
 }
 
 /**
- * `get TYPE --watch`: all there is as created, then what changes, until a signal. As recorded: a node that cannot be
- * reached ends it before anything is printed.
+ * Simulates `get TYPE --watch`: it prints existing resources as created, then changes, until a signal. As in the
+ * recordings, an unreachable node ends it before anything is printed.
  */
 async function watch(call: Call, { of, print }: WatchOptions): Promise<number> {
   await waitForDials(call, targets(call));
@@ -69,7 +69,7 @@ async function watch(call: Call, { of, print }: WatchOptions): Promise<number> {
     lost: (words) => {
       error ??= words;
     },
-    // It ends for all with the first node that goes.
+    // Losing one node ends the watch for all nodes.
     isCut: () => error !== null,
   });
   if (ending !== 'signal') return fail(call, error ?? brokenStream);
@@ -77,13 +77,12 @@ async function watch(call: Call, { of, print }: WatchOptions): Promise<number> {
   return 0;
 }
 
-/** An object as `--watch -o json` prints it. */
 const watchedJson = (event: WatchedEvent, node: string, document: Readonly<Record<string, unknown>>): string =>
   resourceJson({ event, ...document, node });
 
 /**
- * `get TYPE [ID]`, also with `-o json` and `-o yaml`. As recorded: all nodes are asked for their version first, the type is resolved
- * on the first node alone (when that one fails nothing is printed), then node after node is read.
+ * Simulates `get TYPE [ID]`. As in the recordings, it reads every node's version, resolves the type on the first node
+ * only (printing nothing if that fails), and then reads each node in turn.
  */
 export async function get(call: Call): Promise<number> {
   const [, name] = call.line.words;
@@ -116,7 +115,7 @@ function typeNamed(name: string, resolver: NodeState): FoundType | { readonly er
   return type ?? { error: `rpc error: code = NotFound desc = resource "${name}" is not registered` };
 }
 
-/** Of a machine in maintenance mode. Up to talosctl 1.13 it has no name there. */
+/** Reads from a machine in maintenance mode. Up to talosctl 1.13, the node name is empty in the output. */
 function getInsecure(call: Call, name: string): Promise<number> | number {
   const waiting = waitingMachine(call);
   const isNew = isTalosctlFrom(14, call.world.scenario);
@@ -129,7 +128,7 @@ function getInsecure(call: Call, name: string): Promise<number> | number {
   return print(call, type, [target], waiting.world, () => waiting.state);
 }
 
-/** talosctl 1.14 goes no further where one node does not tell its version. */
+/** talosctl 1.14 stops if any node fails to report its version. */
 async function versionErrors(call: Call, problem: string | null): Promise<readonly string[]> {
   const reached = await reachEach(call, problem);
   return reached.flatMap(({ target, state }) =>
@@ -137,7 +136,7 @@ async function versionErrors(call: Call, problem: string | null): Promise<readon
   );
 }
 
-/** Always as JSON: no other form of it is asked for. */
+/** This always prints JSON, because talos-tui requests no other format. */
 function watchType(call: Call, type: FoundType): Promise<number> | number {
   if (isSensitive(type) && roleOf(call.world) !== 'os:admin') return fail(call, notAuthorized.error);
   const id = call.line.words[2];
@@ -148,7 +147,7 @@ function watchType(call: Call, type: FoundType): Promise<number> | number {
   });
 }
 
-/** Tables are printed at the end, for all nodes; JSON and YAML as they come. */
+/** A table is printed at the end, for all nodes. JSON and YAML are printed as they arrive. */
 async function print(
   call: Call,
   type: FoundType,
@@ -180,7 +179,7 @@ async function print(
   return fail(call, isTalosctlFrom(14, world.scenario) ? errors.join('\n') : multiError(errors));
 }
 
-/** From 1.14 on with the node, and what was tried there. */
+/** From 1.14 on, the message names the node and the operation. */
 function listError({ line, world }: Call, target: string, error: string): string {
   if (!isTalosctlFrom(14, world.scenario)) return error;
   const doing = line.words[2] === undefined ? 'listing resources' : 'getting resource';
@@ -189,14 +188,14 @@ function listError({ line, world }: Call, target: string, error: string): string
 
 type Write = (node: string, document: ReturnType<typeof asDocument>) => void;
 
-/** Prints one resource after another; null for a table. */
+/** Returns null for table output, which is not printed one resource at a time. */
 async function writer({ line, stdout }: Call): Promise<Write | null> {
   if (line.output === 'json') return (node, document) => stdout(resourceJson({ ...document, node }));
-  // The only path that is asked for.
+  // This is the only JSONPath that talos-tui uses.
   if (line.output === 'jsonpath={.node}{.metadata.updated}')
     return (node, { metadata }) => stdout(`${node}\n"${metadata.updated}"\n`);
   if (line.output !== 'yaml') return null;
-  // Each call is a program of its own, and hardly one needs it.
+  // This is imported lazily, because each call is a separate process and few need YAML.
   const { resourceYaml } = await import('../yaml-format.ts');
   let separator = '';
   return (node, document) => {
@@ -207,7 +206,7 @@ async function writer({ line, stdout }: Call): Promise<Write | null> {
 
 type Found = { readonly state: NodeState; readonly resources: readonly Resource[] } | { readonly error: string };
 
-/** The node's resources of this type, or the one that is asked for. */
+/** Returns the node's resources of this type, or only the one with `id`. */
 function find(state: NodeState, world: World, type: FoundType, id: string | undefined): Found {
   if (isSensitive(type) && roleOf(world) !== 'os:admin') {
     return notAuthorized;
@@ -223,7 +222,7 @@ function asRow(target: string, type: FoundType, { id, change, spec }: Resource):
   return [target, type.namespace, type.display, String(id), String(change.version), ...cells];
 }
 
-/** In the order in which YAML has it. */
+/** The fields are in the order of the YAML output. */
 function asDocument({ bootedAt }: NodeState, type: FoundType, { id, change, spec, createdAt }: Resource) {
   return {
     metadata: {

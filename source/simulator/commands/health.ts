@@ -4,7 +4,7 @@ import { servicesOf } from '../services.ts';
 import { worldAt } from '../world.ts';
 import type { NodeState, World } from '../world-state.ts';
 
-/** Which nodes `health` looks at, by address. */
+/** Lists the addresses of the nodes that `health` checks. */
 interface HealthScope {
   readonly world: World;
   readonly controlPlanes: readonly string[];
@@ -12,15 +12,15 @@ interface HealthScope {
 }
 
 interface HealthCheck {
-  /** As in "etcd to be healthy". */
+  /** This is a phrase such as "etcd to be healthy". */
   readonly name: string;
-  /** What it waits for, in several lines where there is one a node; null when it has passed. */
+  /** Returns the problem, which may have one line per node, or null once the check has passed. */
   readonly problem: (scope: HealthScope) => string | null;
 }
 
 const passes = (name: string): HealthCheck => ({ name, problem: () => null });
 
-/** All that `talosctl health` waits for, in its order. */
+/** These are all the checks of `talosctl health`, in its order. */
 const healthChecks: readonly HealthCheck[] = [
   {
     name: 'etcd to be healthy',
@@ -59,7 +59,7 @@ function all({ controlPlanes, workers }: Omit<HealthScope, 'world'>): readonly s
   return [...controlPlanes, ...workers];
 }
 
-/** The problems of single nodes, as recorded: up to 1.13 "2 error", and a blank line at the end. */
+/** As in the recordings, talosctl up to 1.13 prints "2 error" and ends with a blank line. */
 function ofNodes(
   world: World,
   addresses: readonly string[],
@@ -90,7 +90,7 @@ function bootProblem({ booting, rebooting, goingDown, withoutCluster }: NodeStat
   return rebooting ? 'machine is not running yet: current stage rebooting' : null;
 }
 
-/** "some nodes are not ready: [intel]": what Kubernetes says, with its names of the nodes. */
+/** Returns text such as "some nodes are not ready: [intel]", using the Kubernetes node names. */
 function some(what: string, scope: HealthScope, has: (state: NodeState) => boolean): string | null {
   const known = all(scope);
   const names = scope.world.nodes
@@ -99,13 +99,12 @@ function some(what: string, scope: HealthScope, has: (state: NodeState) => boole
   return names.length === 0 ? null : `some nodes are ${what}: [${names.join(' ')}]`;
 }
 
-/** talosctl's own, in ms. */
+/** This is talosctl's own default. */
 const defaultTimeout = 20 * 60_000;
 
-/** How often a check that has not passed is made again, in ms. */
 const again = 1000;
 
-/** `health`: server-side checks, one after another; each is waited for. Everything goes to standard error. */
+/** Simulates `health`, which waits for each server-side check in turn. All output goes to standard error. */
 export async function health(call: Call): Promise<number> {
   const state = await reachOne(call, 'health');
   if ('problem' in state) return fail(call, state.problem);
@@ -125,7 +124,7 @@ export async function health(call: Call): Promise<number> {
   const deadline = call.look().now + (waitTimeout ?? defaultTimeout);
   for (const check of healthChecks) {
     const outcome = await waitFor(call, check, nodes, deadline);
-    // Ended by a signal, talosctl ends as if all were well.
+    // When a signal stops it, talosctl exits as if every check had passed.
     if (outcome === 'ended') return 0;
     if (outcome === 'timeout') {
       return failWith(call, 'rpc error: code = DeadlineExceeded desc = context deadline exceeded');

@@ -14,8 +14,8 @@ import {
 import { isTalosctlFrom } from '../scenario.ts';
 
 /**
- * `kubeconfig --merge=false [--force] PATH`. From 1.13 on `-` is standard output; older ones write a file of that
- * name, as recorded. Like talosctl, it looks whether the file is there before it asks for anything.
+ * Simulates `kubeconfig --merge=false [--force] PATH`. From 1.13 on, `-` is standard output; older versions write a
+ * file of that name, as recorded. Like talosctl, this checks for an existing file before any request.
  */
 export async function kubeconfig(call: Call): Promise<number> {
   const { line, world, files } = call;

@@ -7,10 +7,10 @@ import { pullProblem } from '../images.ts';
 import { olderServers } from '../older-servers.ts';
 import type { NodeState, World } from '../world-state.ts';
 
-/** In ms: the check of the image before the answer, and the drain and the installation in the node afterwards. */
+/** The image is checked before the response. The node drains and installs afterwards. */
 const takes = { check: 2000, drain: 1500, install: 11_000 } as const;
 
-/** The old API: the node pulls, asks etcd, drains, installs, boots and uncordons, and needs nobody for it. */
+/** With the old API, the node pulls, checks etcd, drains, installs, reboots and uncordons all by itself. */
 export async function legacyUpgrade(
   call: Call,
   target: string,
@@ -31,7 +31,7 @@ export async function legacyUpgrade(
   const action = begin(call, state, image);
   if (call.line.wait === false) {
     const started = `${new Date(action.at).toISOString().replace('T', ' ').slice(0, 23)}000000 +0000 UTC m=+0.476589453`;
-    // The table of talosctl has a column more than its header.
+    // talosctl's table has one column more than its header.
     call.stdout(
       table([
         ['NODE', 'ACK', 'STARTED'],
@@ -43,7 +43,7 @@ export async function legacyUpgrade(
   return (await awaitReboot(call, target, action, { upgrades: true })) === 'back' ? 0 : 1;
 }
 
-/** Writes down all that the node now does by itself. It uncordons only what it has cordoned. */
+/** Records everything that the node now does by itself. It lifts only a cordon that it set. */
 function begin(call: Call, state: NodeState, image: string) {
   const { world } = lookedAgain(call);
   const { address: node } = state.node;
@@ -54,7 +54,7 @@ function begin(call: Call, state: NodeState, image: string) {
   const isOwnCordon = !world.byName.get(node)?.cordoned;
   if (isOwnCordon) call.record({ at, fault: 'cordoned', node });
   call.record({ at: at + paced(takes.drain), node, evicted: true });
-  // A node that could not install boots what it had; there is no recording of its words.
+  // If the installation fails, the node boots its old version. There is no recording of that output.
   if (!fails) call.record({ at: at + paced(takes.install), node, install: image });
   recordUpgrade(call, action);
   const comesBack = action.reboot !== 'never';
@@ -71,7 +71,7 @@ function imageProblem(world: World, state: NodeState, image: string): string | n
   return `error validating installer image "${image}": ${words}`;
 }
 
-/** What the server asks of etcd before it lets a control plane go (internal/pkg/etcd, ValidateForUpgrade). */
+/** Talos checks etcd like this before it upgrades a control plane (internal/pkg/etcd, ValidateForUpgrade). */
 function etcdProblem(world: World, { node }: NodeState): string | null {
   if (node.etcdMemberId === null) return null;
   const members = listedMembers(world);

@@ -6,10 +6,10 @@ import { brokenStream, follow, remember, type Subscription, signalNotice, subscr
 import type { World } from '../world-state.ts';
 import { createLogCut, type LogCut } from './dmesg.ts';
 
-/** A line as long as this stalls talosctl up to 1.13 for good (`bufio.Scanner` gives up), seen with 1.13.3. In bytes. */
+/** A line this long hangs talosctl up to 1.13, because `bufio.Scanner` gives up (observed with 1.13.3). */
 const longestLine = 65_536;
 
-/** `logs SERVICE [-f] [--tail N]`, `logs -k CONTAINER`: the nodes one after another; a node that fails is told of at once. */
+/** Simulates `logs [-k] NAME [-f] [--tail N]`, one node after another. A node's failure is reported at once. */
 export async function logs(call: Call): Promise<number> {
   const [, service, ...rest] = call.line.words;
   if (service === undefined || rest.length > 0) {
@@ -47,7 +47,7 @@ async function followLogs(call: Call, opened: readonly Subscription[], print: Pr
   const log = remember((world, { target }) => logOn(call, world, target));
   const ending = await follow(call, opened, {
     read: (one, world, from, to) => {
-      // What a machine writes after a reboot belongs to no stream that was opened before.
+      // A stream opened before a reboot does not receive what the machine writes afterwards.
       if (world.byName.get(one.target)?.bootedAt !== one.bootedAt) return;
       return print(one.target, log(one, world)?.between(from, to) ?? [], cut.isDue(world, to) ? cut : null);
     },
@@ -68,7 +68,7 @@ function logOn({ line }: Call, world: World, target: string): ServiceLog | null 
   return line.kubernetes ? containerLogOf(world, state, name) : logOf(world, state, name);
 }
 
-/** A log that the machine does not have fails as a node does. */
+/** A log that the machine does not have is reported like a failed node. */
 function registered(call: Call, subscription: Subscription, name: string): Subscription {
   if (subscription.loss || logOn(call, call.world, subscription.target)) return subscription;
   const error = call.line.kubernetes

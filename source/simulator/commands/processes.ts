@@ -4,12 +4,12 @@ import type { NodeState, World } from '../world-state.ts';
 
 interface Entry {
   readonly command: string;
-  /** The entry that started it, by its place; null for the first. */
+  /** This is the index of the parent process, or null for the first process. */
   readonly parent: number | null;
   readonly isOfControlPlane?: true;
 }
 
-/** In the order in which they got their process ids. */
+/** These are in the order of their process IDs. */
 const entries: readonly Entry[] = [
   { command: '/sbin/init', parent: null },
   { command: '/usr/bin/containerd', parent: 0 },
@@ -38,7 +38,7 @@ interface Running {
   readonly command: string;
 }
 
-/** A hundredth of a processor each, times one to five, swinging a little where the cluster lives. */
+/** Each process uses 1 to 5% of a CPU, which fluctuates slightly with `life` on. */
 function secondsOf(at: number, { bootedAt, life }: NodeState, now: number): number {
   const share = 0.01 * ((at % 5) + 1);
   const uptime = life ? Math.max(0, now - bootedAt) / 1000 : 187_200;
@@ -63,7 +63,7 @@ function running({ now }: World, state: NodeState): readonly Running[] {
   });
 }
 
-/** As the library behind `talosctl processes` sets its columns: two blanks apart, the last one as it is. */
+/** As in `talosctl processes`, columns are two spaces apart and the last one is not padded. */
 function columns(rows: readonly (readonly string[])[]): string {
   const widths = (rows[0] ?? []).map((_, column) => Math.max(...rows.map((row) => [...(row[column] ?? '')].length)));
   const line = (row: readonly string[]): string =>
@@ -71,7 +71,7 @@ function columns(rows: readonly (readonly string[])[]): string {
   return rows.map((row) => `${line(row)}\n`).join('');
 }
 
-/** `processes`: those that take most memory first. LABEL came with talosctl 1.8. */
+/** Simulates `processes`, sorted by descending memory use. The LABEL column was added in talosctl 1.8. */
 export async function processes(call: Call): Promise<number> {
   const answers = await askAll(call, 'error getting processes', (state) => running(call.world, state));
   if (!answers) return 1;
@@ -96,15 +96,14 @@ export async function processes(call: Call): Promise<number> {
   return 0;
 }
 
-/** What the kernel calls a process: the last part of its path. */
+/** The kernel names a process after the last part of its path. */
 const nameOf = ({ command }: Running): string => command.split(' ')[0]?.split('/').at(-1) ?? '';
 
-/** The process id of a program by its name; null where it does not run. */
 export function pidOf(world: World, state: NodeState, name: string): number | null {
   return running(world, state).find((one) => nameOf(one) === name)?.pid ?? null;
 }
 
-/** /proc/PID/stat of a process, as far as talos-tui reads it; null where there is none. */
+/** Returns the part of /proc/PID/stat that talos-tui reads, or null if there is no such process. */
 export function statOf(world: World, state: NodeState, path: string): string | null {
   const pid = /^\/proc\/(\d+)\/stat$/.exec(path)?.[1];
   const found = running(world, state).find((one) => String(one.pid) === pid);

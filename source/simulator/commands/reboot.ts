@@ -8,7 +8,7 @@ import { olderServers } from '../older-servers.ts';
 import { isTalosctlFrom } from '../scenario.ts';
 import type { NodeState } from '../world-state.ts';
 
-/** `reboot`: of one node. talosctl 1.13 drains before with `--drain`; it waits unless `--wait=false`. */
+/** Simulates `reboot` of one node. talosctl 1.13 drains first with `--drain`. It waits unless `--wait=false`. */
 export async function reboot(heard: Call): Promise<number> {
   const call = withCut(heard);
   const problem = modeProblem(call);
@@ -29,7 +29,7 @@ export async function reboot(heard: Call): Promise<number> {
   return (await uncordonFromHere(call, target, end === 'back')) && end === 'back' ? 0 : 1;
 }
 
-/** From 1.14 on talosctl listens to the node before it asks. */
+/** From 1.14 on, talosctl subscribes to the node's events before it sends the request. */
 function refuse(call: Call, target: string): number {
   const waits = isTalosctlFrom(14, call.world.scenario) ? `"${target}": waiting for actor ID\n` : '';
   return fail(call, `${waits}"${target}": ${notAuthorized.error}`);
@@ -48,7 +48,7 @@ async function rebootNow(call: Call, target: string, state: NodeState): Promise<
   const { at, node, away: takes } = action;
   call.record({ at, node, descent: 'reboot', off: null });
   if (!isWaiting) return 'not waited for';
-  // It never comes to the end of its way down.
+  // With this fault, the node never finishes shutting down.
   const lines = downLines(call.world.scenario, { upgrades: false, powerCycle });
   await awaitDown(call, target, { at, takes, lines, ending: 'hangs', backEvery: null });
   return 'ended';
@@ -56,14 +56,14 @@ async function rebootNow(call: Call, target: string, state: NodeState): Promise<
 
 const isModern = ({ world }: Call) => isTalosctlFrom(13, world.scenario);
 
-/** `force` came with talosctl 1.12. */
+/** The mode `force` was added in talosctl 1.12. */
 function modeProblem(call: Call): string | null {
   const { mode } = call.line.power;
   const modes = ['default', 'powercycle', ...(isModern(call) ? ['force'] : [])];
   return modes.includes(mode) ? null : `invalid reboot mode: ${JSON.stringify(mode)}`;
 }
 
-/** `rollback`: of one node, with a reboot. It neither waits nor prints anything. */
+/** Simulates `rollback` of one node, which reboots it. talosctl neither waits nor prints anything. */
 export async function rollback(call: Call): Promise<number> {
   const state = await reachOne(call, 'rollback');
   if ('problem' in state) return fail(call, state.problem);
@@ -79,7 +79,7 @@ export async function rollback(call: Call): Promise<number> {
   return 0;
 }
 
-/** `shutdown`: of one node, which drains itself unless `--force`. It waits unless `--wait=false`. */
+/** Simulates `shutdown` of one node, which drains itself unless `--force`. It waits unless `--wait=false`. */
 export async function shutdown(heard: Call): Promise<number> {
   const call = withCut(heard);
   const { line } = call;

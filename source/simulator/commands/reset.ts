@@ -4,7 +4,7 @@ import { failureLines, resetTasks, taskLines } from '../down-lines.ts';
 import { olderServers } from '../older-servers.ts';
 import { flagProblem, planReset, recordReset, refusalOf } from '../reset-plan.ts';
 
-/** `reset`: of one node. It waits unless `--wait=false`. */
+/** Simulates `reset` of one node. It waits unless `--wait=false`. */
 export async function reset(heard: Call): Promise<number> {
   const call = withCut(heard);
   const { line } = call;
@@ -17,7 +17,7 @@ export async function reset(heard: Call): Promise<number> {
     fail(call, line.wait === false ? `error executing reset: ${reason}` : `"${target}": ${reason}`);
   call.stderr(olderServers(call, [target]));
   if ('error' in state) {
-    // talosctl tries to follow a node that it does not know, and gives up.
+    // talosctl tries to follow a node in maintenance mode, whose certificate it does not know, and gives up.
     const isStrange = call.world.byName.get(target)?.reachability === 'maintenance' && line.wait !== false;
     return failed(`${state.error}${isStrange ? `\n"${target}": unavailable, retrying...` : ''}`);
   }

@@ -12,10 +12,10 @@ const done: Readonly<Record<ServiceVerb, string>> = {
   restart: 'restarted',
 };
 
-/** `service ID start`, `stop` and `restart`: of any number of nodes, all at once. It does not wait for a service's health. */
+/** Simulates `service ID start|stop|restart` on all given nodes at once, without waiting for health. */
 async function serviceAction(call: Call, id: string, verb: string): Promise<number> {
   if (!isServiceVerb(verb)) return fail(call, `unsupported service action: ${JSON.stringify(verb)}`);
-  // Talos says so whatever was asked for.
+  // Talos uses this prefix whichever action was requested.
   const answers = await askAll(call, 'error starting service', (state) => planFor(call.world, state, id, verb));
   if (!answers) return 1;
   for (const { state, value } of answers) {
@@ -26,7 +26,7 @@ async function serviceAction(call: Call, id: string, verb: string): Promise<numb
   return 0;
 }
 
-/** What is to be done to the service: one that is as wanted is left alone, whichever it is. */
+/** A service that is already in the requested state is left alone, even if it does not support the action. */
 function planFor(
   world: World,
   state: NodeState,
@@ -64,13 +64,13 @@ function act(call: Call, { node, kubeletFailed }: NodeState, service: string, ve
     settles: verb === 'stop' ? 0 : Math.round(takes * scenario.pace),
   };
   call.record(action);
-  // The kubelet that had failed tells Kubernetes of the node again.
+  // The restarted kubelet reports the node to Kubernetes again.
   if (service === 'kubelet' && kubeletFailed && !fails) {
     call.record({ at: action.at + action.settles, clear: 'not-ready', node: address });
   }
 }
 
-/** `service` (also `services`): all services, one with its events, or an action on one. */
+/** Simulates `service` (or `services`): it lists all services, shows one with its events, or acts on one. */
 export async function service(call: Call): Promise<number> {
   const [, id, verb, ...rest] = call.line.words;
   if (rest.length > 0) return fail(call, `accepts at most 2 arg(s), received ${rest.length + 2}`);

@@ -5,13 +5,13 @@ import { table } from '../go-format.ts';
 import { serviceIds } from '../services.ts';
 import type { NodeState } from '../world-state.ts';
 
-/** In ms: how long a node takes. */
+/** Collecting from one node takes this long. */
 const collectTime = 3000;
 
 /**
- * `support -O FILE`: of any number of nodes (cmd/talosctl/cmd/talos/support.go). Its bars go to standard output, the rest
- * to standard error; a node that fails is told in a table, and the archive is written all the same. Before a file that
- * is there already it asks, which ends at once where standard input is closed.
+ * Simulates `support -O FILE` (cmd/talosctl/cmd/talos/support.go). Progress bars go to standard output and the rest to
+ * standard error. Failed nodes are listed in a table, and the archive is still written. If the file exists, talosctl
+ * prompts, and fails at once because standard input is closed.
  */
 export async function support(call: Call): Promise<number> {
   const { line, files } = call;
@@ -35,12 +35,12 @@ export async function support(call: Call): Promise<number> {
 }
 
 interface Bundle {
-  /** Rows of a table, the first column of which is empty. */
+  /** These are table rows whose first column is empty. */
   readonly errors: readonly (readonly string[])[];
   readonly zipped: readonly ZippedFile[];
 }
 
-/** One node after another; null where talosctl is to end before. @param problem - what keeps all of them away */
+/** Returns null if talosctl is interrupted. @param problem - an error that applies to all nodes, or null */
 async function collect(call: Call, problem: string | null): Promise<Bundle | null> {
   const errors: (readonly string[])[] = [];
   const zipped: ZippedFile[] = [];
@@ -76,7 +76,7 @@ const ofNode = [
   'resources/machinestatuses.runtime.talos.dev.yaml',
 ];
 
-/** What a real bundle holds of a node, by name (siderolabs/go-talos-support, support/collectors/collectors.go). */
+/** The names are those in a real bundle (siderolabs/go-talos-support, support/collectors/collectors.go). */
 function filesOf({ node }: NodeState, target: string, hasLogs: boolean): readonly ZippedFile[] {
   const ofServices = serviceIds(node).flatMap((id) => [
     ...(hasLogs ? [`service-logs/${id}.log`] : []),

@@ -4,13 +4,13 @@ import { memoryUse } from '../kernel.ts';
 import { lateByFault } from '../resource-specs.ts';
 import { seeded } from '../seeded.ts';
 
-/** As Go prints a time: nanoseconds, of which the last is never 0, for zeros at the end are left out. */
+/** Go omits trailing zeros from a time, so the last digit of `nanoseconds` must not be 0. */
 function goTime(milliseconds: number, nanoseconds: number): string {
   const [day, clock] = new Date(milliseconds).toISOString().split('T');
   return `${day} ${clock?.slice(0, -1)}${String(nanoseconds).padStart(6, '0')} +0000 UTC`;
 }
 
-/** `time`: the clocks of the cluster are good to some milliseconds where it lives, and to nothing in the recordings. */
+/** Simulates `time`. With `life` on, clocks are off by a few ms. In the recordings they are exact. */
 export async function time(call: Call): Promise<number> {
   const { now } = call.world;
   const answers = await askAll(call, 'error fetching time', (state) => {
@@ -28,7 +28,7 @@ export async function time(call: Call): Promise<number> {
 
 const header = ['NODE', 'TOTAL', 'USED', 'FREE', 'SHARED', 'BUFFERS', 'CACHE', 'AVAILABLE'];
 
-/** `memory`: a table in MiB. */
+/** Simulates `memory`, which prints a table in MiB. */
 export async function memory(call: Call): Promise<number> {
   const answers = await askAll(call, 'error getting memory stats', (state) => memoryUse(state, call.world.now));
   if (!answers) return 1;

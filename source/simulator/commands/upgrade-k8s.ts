@@ -3,7 +3,7 @@ import type { FaultName } from '../fault-catalogue.ts';
 import type { Fields } from '../generate/documents.ts';
 import { staticPods } from '../static-pods.ts';
 
-/** How talosctl ends if it cannot update the manifests, as users have reported it. */
+/** These are talosctl's errors when it cannot update the manifests, as reported by users. */
 const failures: Partial<Record<FaultName, string>> = {
   'manifests-immutable': `1 error(s) occurred:
 	DaemonSet.apps "kube-proxy" is invalid: spec.selector: Invalid value: {"matchLabels":{"k8s-app":"kube-proxy","tier":"node"}}: field is immutable`,
@@ -15,12 +15,12 @@ Please review the fields above--they currently have other managers.`,
 resourceManager returned "unchanged" for unexpected object ClusterRoleBinding/argocd-server`,
 };
 
-/** A field that cannot change is noticed before anything is applied, also by a dry run. */
+/** A change to an immutable field is detected before anything is applied, so a dry run fails too. */
 const inDryRun: readonly FaultName[] = ['manifests-immutable', 'manifests-dns-address'];
 
 /**
- * `upgrade-k8s` to the version that runs, as it is used to update the manifests: it writes the image of kube-proxy, and applies them. Also
- * as in Talos, a dry run sends each control plane its active configuration again.
+ * Supports only the running version, as used to update the manifests: it sets the kube-proxy image and applies them. As
+ * in Talos, even a dry run sends each control plane its active configuration again.
  */
 export async function upgradeKubernetes(call: Call): Promise<number> {
   const { line, world } = call;
@@ -74,7 +74,6 @@ async function updateManifests(call: Call): Promise<number> {
   return 0;
 }
 
-/** A line for an object, followed by its diff. */
 function change(action: string, version: string, subject: string, lines: readonly string[]): string {
   const [before, after] = ['-', '+'].map((mark) => lines.filter((line) => line.startsWith(mark)).length);
   const hunk = `@@ -1,${before} +${after === 0 ? 0 : 1},${after} @@`;
@@ -88,7 +87,7 @@ const configured = (subject: string): string =>
 const gone = (action: string): string =>
   change(action, 'v1', 'ConfigMap/kube-system/kubeconfig-in-cluster', ['-apiVersion: v1', '-kind: ConfigMap']);
 
-/** Without kube-proxy: its manifest follows from the configuration, which a dry run leaves as it was. */
+/** kube-proxy is absent, because its manifest comes from the configuration, which a dry run leaves unchanged. */
 const previewed = (prunes: boolean): string =>
   [
     'updating manifests (dry run)\n',

@@ -11,12 +11,12 @@ import { signalNotice } from '../stream.ts';
 import type { NodeState } from '../world-state.ts';
 import { legacyUpgrade } from './legacy-upgrade.ts';
 
-/** In ms: the pull, and every line of the installer. */
+/** `line` is the delay before each line of the installer's output. */
 const takes = { pull: 4000, line: 800 } as const;
 
 /**
- * `upgrade`: of one node. talosctl 1.13 pulls, installs, drains, reboots and uncordons from here; an older one, an
- * older node, and `--legacy` leave all that to the node.
+ * Upgrades one node. talosctl 1.13 itself drives the pull, install, drain, reboot and uncordon. With an older talosctl,
+ * an older node or `--legacy`, the node does all of that.
  */
 export async function upgrade(heard: Call): Promise<number> {
   const call = withCut(heard);
@@ -59,7 +59,7 @@ async function fromHere(call: Call, target: string, state: NodeState, image: str
   call.stderr(olderServers(call, [target]));
   const action = rebootAction(call, state, 'before');
   recordUpgrade(call, action);
-  // Without a drain it need not wait.
+  // talosctl can skip the wait only if it did not drain the node.
   if (!drains && call.line.wait === false) return 0;
   const end = await awaitReboot(call, target, action, { upgrades: false });
   if (end === 'ended') return 1;
@@ -67,7 +67,7 @@ async function fromHere(call: Call, target: string, state: NodeState, image: str
   return end === 'back' ? 0 : 1;
 }
 
-/** The RPC's error; null where the image is there. */
+/** Returns the RPC's error, or null if the image can be pulled. */
 function whyNotPulled(call: Call, state: NodeState, image: string): string | null {
   const { world } = lookedAgain(call);
   if (roleOf(world) !== 'os:admin') return notAuthorized.error;
@@ -77,7 +77,7 @@ function whyNotPulled(call: Call, state: NodeState, image: string): string | nul
   return problem && `rpc error: code = Unknown desc = failed to pull image "${image}": ${problem}`;
 }
 
-/** Runs the installer on the node. A client that is ended in it leaves nothing installed. */
+/** If talosctl is stopped during the installation, nothing is installed. */
 async function install(
   call: Call,
   target: string,

@@ -3,7 +3,7 @@ import { waitingMachine } from '../insecure.ts';
 import { isTalosctlFrom, type Scenario } from '../scenario.ts';
 import type { NodeState } from '../world-state.ts';
 
-/** `version`, `version --short`, `version --client`, `version --json`. */
+/** Supports `--short`, `--client` and `--json`. */
 export async function version(call: Call): Promise<number> {
   const { line, world } = call;
   if (!line.json) {
@@ -19,7 +19,7 @@ export async function version(call: Call): Promise<number> {
   return answers ? 0 : 1;
 }
 
-/** Of a machine in maintenance mode. Talos tells its version there from 1.13 on. */
+/** Talos reports its version in maintenance mode from 1.13 on. */
 function ofWaiting(call: Call): number {
   const { line, world } = call;
   const waiting = waitingMachine(call);
@@ -47,7 +47,7 @@ function clientVersion(scenario: Scenario, short: boolean): string {
   return `\tTag:         ${tag}\n\tSHA:         undefined\n\tBuilt:       \n\tGo version:  go1.26.8\n\tOS/Arch:     linux/amd64\n`;
 }
 
-/** The build's hash is made up, from the version alone, as in the recordings. */
+/** The build hashes are made up and depend only on the version, as in the recordings. */
 const builds: Readonly<Record<string, string>> = {
   'v1.6.1': '1be48547',
   'v1.9.3': '83f95ac2',
@@ -65,7 +65,7 @@ function asText(target: string, { tag, sha, goVersion, os, arch }: ServerVersion
   return `\tNODE:        ${target}\n\tTag:         ${tag}\n\tSHA:         ${sha}\n\tBuilt:       \n\tGo version:  ${goVersion}\n\tOS/Arch:     ${os}/${arch}\n\tEnabled:     RBAC\n`;
 }
 
-/** One protojson line. Its spacing is random by build: the 1.13.3 of the recordings has a blank after commas. */
+/** protojson varies its spacing by build. The recorded talosctl 1.13.3 prints a space after each comma. */
 function asJson(target: string, version: ServerVersion, scenario: Scenario): string {
   const comma = isTalosctlFrom(13, scenario) ? ', ' : ',';
   const object = (entries: readonly string[]) => `{${entries.join(comma)}}`;

@@ -25,7 +25,7 @@ import {
 } from './machine.ts';
 import { type Options, readOptions } from './options.ts';
 
-/** What the commands need that work on files alone. */
+/** These commands work only on files and contact no node. */
 export interface Desk {
   readonly files: Files;
   readonly stdout: (text: string) => void;
@@ -33,7 +33,7 @@ export interface Desk {
   readonly talosctlVersion: TalosctlVersion;
 }
 
-/** `gen secrets`, `gen config`, `machineconfig patch` and `validate`: the exit code. */
+/** Runs `gen secrets`, `gen config`, `machineconfig patch` or `validate`, and returns the exit code. */
 export function generate(argv: readonly string[], desk: Desk): number {
   const [name = '', ...rest] = argv;
   const isLong = name !== 'validate';
@@ -46,7 +46,7 @@ export function generate(argv: readonly string[], desk: Desk): number {
   return problem === null ? 0 : 1;
 }
 
-/** What went wrong; null for nothing. */
+/** Returns an error message, or null on success. */
 type Command = (argv: readonly string[], desk: Desk) => string | null;
 
 const commands: Readonly<Record<string, Command>> = {
@@ -59,7 +59,7 @@ const commands: Readonly<Record<string, Command>> = {
 
 const force = { '--force': '-f' } as const;
 
-/** The file is written, or printed for `-`. */
+/** Returns an error if the file exists and `--force` was not given. */
 function written({ files }: Desk, file: string, text: string, mode: number, options: Options): string | null {
   if (files.has(file) && !options.has('--force')) {
     return `file ${JSON.stringify(file)} already exists, use --force to overwrite`;
@@ -195,7 +195,7 @@ function firstProblem<T>(all: readonly T[], work: (one: T) => string | null): st
   return null;
 }
 
-/** As talosctl does it: anyone may read the file, though there are keys in it. */
+/** As with the real talosctl, the file is world-readable even though it contains keys. */
 function writeOutput(file: string, text: string, options: Options, desk: Desk): string | null {
   if (file === '-') {
     desk.stdout(text);
@@ -214,7 +214,7 @@ function configText(wanted: Wanted, role: Role, options: Options, desk: Desk): s
   return { problem: `error parsing config JSON patch: ${documents.problem}` };
 }
 
-/** @param patches - `@FILE`, the name of a file, or the text itself */
+/** @param patches - each is `@FILE`, a file name, or the patch text itself */
 function withPatches(
   documents: readonly Fields[],
   patches: readonly string[],

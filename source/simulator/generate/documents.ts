@@ -10,7 +10,6 @@ export function isFields(value: unknown): value is Fields {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
-/** What a path of names leads to; undefined where there is nothing. */
 export function valueAt(value: unknown, ...path: readonly string[]): unknown {
   return path.reduce<unknown>((inner, name) => (isFields(inner) ? inner[name] : undefined), value);
 }
@@ -20,13 +19,12 @@ export function textAt(value: unknown, ...path: readonly string[]): string | nul
   return typeof found === 'string' && found !== '' ? found : null;
 }
 
-/** The main document has no kind. */
+/** Returns an empty string for the main (v1alpha1) document, which has no kind. */
 export const kindOf = (document: Fields): string => textAt(document, 'kind') ?? '';
 
 /**
- * Reads the documents of a machine configuration or a patch, and refuses what Talos does not know.
- *
- * @param minor - that of the Talos 1 that reads it; missing for talosctl, of which a practice has one for machines of all versions.
+ * Parses a machine configuration or patch, and rejects fields and kinds that Talos does not know.
+ * @param minor - the minor version of the Talos that reads it; omitted for talosctl, which serves all versions here
  */
 export function parseDocuments(text: string, minor?: number): readonly Fields[] | Problem {
   const documents = parseAllDocuments(text);
@@ -62,10 +60,10 @@ function goWords({ code, linePos, message }: YAMLParseError, text: string, minor
     : `go-yaml load error in scanner (${doing}) at L${line - 1}.C${column}-L${line}.C1: ${reason}`;
 }
 
-/** Words like "off" are quoted: older parsers read them as false. */
+/** Words like "off" are quoted, because older parsers read them as false. */
 const style = { indent: 4, lineWidth: 0, aliasDuplicateObjects: false, schema: 'yaml-1.1' } as const;
 
-/** As Talos writes it. */
+/** Uses the same format as Talos. */
 export function writeDocuments(documents: readonly Fields[]): string {
   return documents.map((document) => stringify(document, style)).join('---\n');
 }
@@ -87,19 +85,18 @@ const known: Readonly<Record<string, readonly string[]>> = {
   'cluster.controlPlane': ['endpoint', 'localAPIServerPort'],
 };
 
-/** The kinds of documents of Talos 1.13. */
+/** These are the document kinds of Talos 1.13. */
 const kinds =
   'BlackholeRouteConfig BondConfig BridgeConfig DHCPv4Config DHCPv6Config DummyLinkConfig EnvironmentConfig EthernetConfig EventSinkConfig ExistingVolumeConfig ExtensionServiceConfig ExternalVolumeConfig HCloudVIPConfig HostnameConfig ImageVerificationConfig KmsgLogConfig KubeSpanConfig KubeSpanEndpointsConfig Layer2VIPConfig LinkAliasConfig LinkConfig NetworkDefaultActionConfig NetworkRuleConfig OOMConfig PCIDriverRebindConfig RawVolumeConfig RegistryAuthConfig RegistryMirrorConfig RegistryTLSConfig ResolverConfig RoutingRuleConfig SideroLinkConfig StaticHostConfig SwapVolumeConfig TCPProbeConfig TimeSyncConfig TrustedRootsConfig UserVolumeConfig VLANConfig VRFConfig VolumeConfig WatchdogTimerConfig WireguardConfig ZswapConfig'.split(
     ' ',
   );
 
-/** The kinds that Talos 1.14 has beside them. */
 const newKinds =
   'BGPInstanceConfig CRIBaseRuntimeSpecConfig CRICustomizationConfig ContainerConfig DiscoveryIdentityConfig DiscoveryServiceConfig EtcFileConfig FilesystemScrubConfig FilesystemTrimConfig HTTPProbeConfig ImageCacheConfig KernelModuleConfig KubeAPIServerCAConfig KubeAPIServerConfig KubeAdmissionControlConfig KubeAggregatorCAConfig KubeAuditPolicyConfig KubeAuthenticationConfig KubeAuthorizerConfig KubeClusterConfig KubeControllerManagerConfig KubeCoreDNSConfig KubeCredentialProviderConfig KubeEtcdEncryptionConfig KubeExternalManifestConfig KubeFlannelCNIConfig KubeInlineManifestConfig KubeNetworkConfig KubeNodeConfig KubePrismConfig KubeProxyConfig KubeSchedulerConfig KubeServiceAccountConfig KubeStaticPodConfig KubeTalosAPIAccessConfig KubeletConfig LVMLogicalVolumeConfig LVMVolumeGroupConfig RAIDArrayConfig SecurityProfileConfig SysctlConfig SysfsConfig UdevRulesConfig UnattendedInstallConfig VethConfig'.split(
     ' ',
   );
 
-/** What a practice heeds of them, by its place in the main document. */
+/** Maps each main-document path that the simulator uses to the kind and field that replace it in Talos 1.14. */
 const places: Readonly<Record<string, string>> = {
   'machine.sysctls': 'SysctlConfig params',
   'machine.nodeLabels': 'KubeNodeConfig labels',
@@ -120,7 +117,7 @@ const places: Readonly<Record<string, string>> = {
 const nested = (steps: readonly string[], value: unknown): Fields =>
   steps.reduceRight<unknown>((inner, step) => ({ [step]: inner }), value) as Fields;
 
-/** The main document, with what those of Talos 1.14 say in its place. */
+/** Returns the main document, with values from Talos 1.14 documents merged in at their old paths. */
 export function mainOf(documents: readonly Fields[]): Fields {
   const own = documents.find((document) => kindOf(document) === '') ?? {};
   return Object.entries(places).reduce((main, [place, source]) => {
@@ -131,7 +128,7 @@ export function mainOf(documents: readonly Fields[]): Fields {
   }, own);
 }
 
-/** What Talos would say of the first part that it has no field for; null where it knows all. */
+/** Returns Talos's error for the first unknown kind or section, or null if everything is known. */
 function unknownIn(document: Fields, minor = 14): string | null {
   const kind = kindOf(document);
   const isKnown = kinds.includes(kind) || (minor >= 14 && newKinds.includes(kind));
@@ -148,10 +145,10 @@ function unknownIn(document: Fields, minor = 14): string | null {
   return first === undefined ? null : `unknown keys found during decoding:\n${writeDocuments([first])}`;
 }
 
-/** Lists that a patch replaces; all others grow. */
+/** A patch replaces these lists. It appends to all others. */
 const replaced = ['cluster.network.podSubnets', 'cluster.network.serviceSubnets'];
 
-/** Lists whose entries are merged, by the field that names one. */
+/** The entries of these lists are merged by the field that identifies them. */
 const named: Readonly<Record<string, string>> = {
   'machine.network.interfaces': 'interface',
   'cluster.apiServer.admissionControl': 'name',
@@ -161,7 +158,7 @@ const idOf = (document: Fields): string => `${kindOf(document)}/${textAt(documen
 
 const isDeletion = (value: unknown): boolean => isFields(value) && value.$patch === 'delete';
 
-/** The documents with a strategic merge patch, as Talos merges them: by kind and name. */
+/** Matches documents by kind and name, as Talos does. */
 export function patched(documents: readonly Fields[], patch: readonly Fields[]): readonly Fields[] {
   const result = [...documents];
   for (const one of patch) {
@@ -207,7 +204,7 @@ function mergedLists(
   return result;
 }
 
-/** What Talos finds wrong with a whole configuration; empty where it takes it. */
+/** Returns the errors that Talos finds in a complete configuration, or none if it is valid. */
 export function problemsOf(documents: readonly Fields[], mode: string): readonly string[] {
   if (!documents.some((document) => kindOf(document) === '')) return [];
   const main = mainOf(documents);
@@ -225,7 +222,7 @@ export function problemsOf(documents: readonly Fields[], mode: string): readonly
   ];
 }
 
-/** Sections of the old form that exclude a document, with what Talos calls them. */
+/** Each kind conflicts with a section of the old format, given by its name in Talos's error and its path. */
 const excluded: Readonly<Record<string, readonly [words: string, place: string]>> = {
   KubeletConfig: ['kubelet config', 'machine.kubelet'],
   KubeAPIServerConfig: ['kube-apiserver config', 'cluster.apiServer'],

@@ -1,28 +1,27 @@
 import { randomBytes } from 'node:crypto';
 import { type Fields, textAt, valueAt } from './documents.ts';
 
-/** What `gen config` was asked for. */
 export interface Wanted {
   readonly clusterName: string;
   readonly endpoint: string;
   readonly secrets: Fields;
   readonly installDisk: string;
   readonly installImage: string;
-  /** Without the leading v. */
+  /** This has no leading "v". */
   readonly kubernetesVersion: string;
   readonly dnsDomain: string;
   readonly additionalNames: readonly string[];
   readonly discovery: boolean;
-  /** The minor of Talos 1 whose defaults are written. */
+  /** This is the Talos minor version whose defaults are written. */
   readonly contract: number;
 }
 
 export type Role = 'controlplane' | 'worker';
 
-/** Since then, the host name has a document of its own (pkg/machinery/config/contract.go). */
+/** From this minor version on, the host name has its own document (pkg/machinery/config/contract.go). */
 const firstWithHostname = 12;
 
-/** The documents that talosctl 1.13 writes for new machines of this role, with its fields in its order. */
+/** Produces the same documents as talosctl 1.13, with the fields in the same order. */
 export function machineDocuments(wanted: Wanted, role: Role): readonly Fields[] {
   const main = {
     version: 'v1alpha1',
@@ -35,7 +34,7 @@ export function machineDocuments(wanted: Wanted, role: Role): readonly Fields[] 
   return [main, { apiVersion: 'v1alpha1', kind: 'HostnameConfig', auto: 'stable' }];
 }
 
-/** A worker has no keys. */
+/** A worker gets the certificate but not the key. */
 function authorityOf({ secrets }: Wanted, name: string, role: Role): Fields {
   const at = (part: string) => valueAt(secrets, 'certs', name, part);
   return { crt: at('crt'), key: role === 'controlplane' ? at('key') : '' };
@@ -123,14 +122,14 @@ const podSecurity = {
   },
 };
 
-/** The talosconfig for the machines with these secrets. Its certificate opens nothing but the practice. */
+/** The certificate in this talosconfig works only with the practice cluster. */
 export function talosconfigOf({ clusterName, secrets }: Wanted): Fields {
   const own = Buffer.from(`FAKE-SECRET-client-of-${clusterName}`).toString('base64');
   const context = { endpoints: [], ca: valueAt(secrets, 'certs', 'os', 'crt'), crt: own, key: own };
   return { context: clusterName, contexts: { [clusterName]: context } };
 }
 
-/** As `talosctl gen secrets` writes it, with what stands in every secret of the practice instead of one. */
+/** Has the structure that `talosctl gen secrets` writes, with a FAKE-SECRET placeholder for every secret. */
 export function newSecrets(): Fields {
   const own = randomBytes(8).toString('hex');
   const text = (name: string): string => `FAKE-SECRET-${name}-${own}`;
@@ -153,7 +152,7 @@ export function newSecrets(): Fields {
   };
 }
 
-/** The secrets of the cluster that this control plane belongs to. */
+/** Reads the cluster's secrets from the main document of a control plane. */
 export function secretsIn(main: Fields): Fields {
   const at = (...path: readonly string[]) => valueAt(main, ...path);
   return {
@@ -185,7 +184,7 @@ const needed = [
   ['certs', 'k8sserviceaccount', 'key'],
 ] as const;
 
-/** The first part of a secrets bundle that is missing, as in "certs.os.key"; null where it is whole. */
+/** Returns the first missing path, such as "certs.os.key", or null if the bundle is complete. */
 export function missingSecret(bundle: Fields): string | null {
   return needed.find((path) => textAt(bundle, ...path) === null)?.join('.') ?? null;
 }

@@ -1,17 +1,16 @@
-/** The options of a command that asks no node. */
+/** Holds the parsed arguments of a command that contacts no node. */
 export interface Options {
   readonly words: readonly string[];
-  /** All values of an option, in the order given. */
+  /** Returns all values of an option, in the order given. */
   readonly all: (name: string) => readonly string[];
   readonly last: (name: string) => string | null;
   readonly has: (name: string) => boolean;
 }
 
 /**
- * Reads the arguments as cobra does.
- *
+ * Parses the arguments as cobra does.
  * @param valued - the options that take a value, each with its short form or null
- * @param switches - those that take none but `=true` and `=false`
+ * @param switches - the options that take no value other than `=true` or `=false`
  */
 export function readOptions(
   argv: readonly string[],
@@ -27,7 +26,7 @@ export function readOptions(
     at += taken;
   }
   const { values } = reading;
-  // What follows `--` is no option, whatever it begins with.
+  // Anything after `--` is not an option, even if it starts with a dash.
   const words = end < 0 ? reading.words : [...reading.words, ...argv.slice(end + 1)];
   const last = (name: string) => values.get(name)?.at(-1) ?? null;
   return {
@@ -45,10 +44,9 @@ interface Reading {
   readonly switches: Names;
 }
 
-/** Short forms by the long one. */
 type Names = Readonly<Record<string, string | null>>;
 
-/** How many arguments the word at `at` takes, or what is wrong with it. */
+/** Returns how many arguments were consumed from position `at`, or an error message. */
 function readOne(argv: readonly string[], at: number, reading: Reading): number | string {
   const { words, values, valued, switches } = reading;
   const word = argv[at] ?? '';

@@ -1,19 +1,19 @@
 import type { SimulatedNode } from '../scenario.ts';
 import { seeded } from '../seeded.ts';
 
-/* The load of a machine in a living cluster. It is a function of time alone, so the past and the present agree. */
+/* The simulated load depends only on these fields and the time, so past and present readings agree. */
 
 type Machine = Pick<SimulatedNode, 'address' | 'load' | 'bootedAt'>;
 
-/** Work that comes back, and rises and falls smoothly. Times are in seconds. */
+/** A recurring job whose load rises and falls smoothly. Times are in seconds. */
 interface Job {
   readonly period: number;
   readonly length: number;
-  /** At its peak, as a share of what the machine has to spare. */
+  /** The peak load, as a share of the machine's spare capacity. */
   readonly height: number;
 }
 
-/** Ripples that are always there, a job every few minutes, two backups, and a long transcode. */
+/** These model constant ripples, a job every few minutes, two backups and a long transcode. */
 const jobs: readonly Job[] = [
   { period: 97, length: 97, height: 0.02 },
   { period: 420, length: 420, height: 0.04 },
@@ -27,21 +27,21 @@ const turn = 2 * Math.PI;
 
 const offsets = new Map<string, number>();
 
-/** Seconds on a clock of the machine's own, so that the nodes do not move in step. */
+/** Returns the time in seconds, offset per machine so that the nodes' loads do not move in step. */
 function secondsOf({ address, bootedAt }: Machine, at: number): number {
   const offset = offsets.get(address) ?? seeded(address, 'load') % 100_000;
   offsets.set(address, offset);
   return (at - bootedAt) / 1000 + offset;
 }
 
-/** The integral of a job, from 0 to `seconds`. */
+/** Integrates the job's load from 0 to `seconds`. */
 function doneBy({ period, length, height }: Job, seconds: number): number {
   const rounds = Math.floor(seconds / period);
   const part = Math.min(length, seconds - rounds * period);
   return (height / 2) * (rounds * length + part - (length / turn) * Math.sin((turn * part) / length));
 }
 
-/** How long one core was busy between two moments (ms since the epoch), in seconds. */
+/** Returns how long one core was busy. `from` and `to` are in ms since the epoch. */
 export function busySeconds(node: Machine, from: number, to: number): number {
   const [begin, end] = [secondsOf(node, from), secondsOf(node, to)];
   const base = node.load / 2;
@@ -49,7 +49,7 @@ export function busySeconds(node: Machine, from: number, to: number): number {
   return base * (end - begin) + (1 - base) * done;
 }
 
-/** The share of memory in use: it drifts, and grows for an hour after a boot. */
+/** Memory use drifts slowly, and grows during the first hour after a boot. */
 export function memoryShare(node: Machine, uptimeMs: number, at: number): number {
   const wave = (period: number): number => Math.sin((turn * secondsOf(node, at)) / period);
   const waves = 0.05 * wave(31_000) + 0.03 * wave(9700) + 0.015 * wave(4100) + 0.01 * wave(1300);

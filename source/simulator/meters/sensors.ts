@@ -2,9 +2,9 @@ import { machineOf } from '../hardware.ts';
 import type { NodeState } from '../world-state.ts';
 import { busySeconds } from './load.ts';
 
-/** A chip in /sys/class/hwmon. */
+/** A sensor chip, as listed in /sys/class/hwmon. */
 export interface SimulatedChip {
-  /** Its folder below /sys/devices; the last name is its entry in the class. */
+  /** The chip's folder under /sys/devices. The last segment is its entry in /sys/class/hwmon. */
   readonly path: readonly string[];
   readonly files: Readonly<Record<string, string | number>>;
 }
@@ -14,7 +14,7 @@ const nvme: SimulatedChip = {
   files: { name: 'nvme', temp1_label: 'Composite', temp1_input: 38_850, temp1_crit: 84_850 },
 };
 
-/** The sensors of a machine. The ARM ones are virtual and have none. AMD's chip reports no limit. */
+/** The ARM machines are virtual and have no sensors. AMD's chip reports no critical temperature. */
 export function chipsOf(state: NodeState, now: number): readonly SimulatedChip[] {
   const { node, life } = state;
   if (node.architecture === 'arm64') return [];

@@ -9,11 +9,11 @@ import {
   type Workload,
 } from './workloads.ts';
 
-/* Rook-Ceph with an OSD and a monitor on each host. The budgets follow Rook's `reconcilePDBsForOSDs`. */
+/* Simulates Rook-Ceph with an OSD and a monitor on each host. Budgets follow Rook's `reconcilePDBsForOSDs`. */
 
 export const cephClaim = 'cloud/files';
 
-/** null while all placement groups are clean. */
+/** This is null while all placement groups are clean. */
 export type Recovery = {
   /** The host whose OSD stopped first. */
   readonly host: string;
@@ -45,7 +45,7 @@ export const cephPods = (now: Conditions): readonly Workload[] => [
   ...monitors(now),
 ];
 
-/** One tick. */
+/** Advances the recovery by one tick. */
 export function reconcileRecovery(before: Recovery, pods: Placements, now: Conditions): Recovery {
   const down = osds(now).find((pod) => !isRunning(pods, pod));
   if (down) return { host: before?.host ?? down.home, degradedGroups: groups.all };
@@ -89,7 +89,7 @@ function healthChecks(recovery: Recovery, pods: Placements, now: Conditions): Re
   };
 }
 
-/** By resource. The arguments describe the moment at which Rook last asked Ceph. */
+/** Returns the objects by resource type. The arguments describe the time of Rook's last check of Ceph. */
 export function cephResources(recovery: Recovery, pods: Placements, now: Conditions, lastChecked: string) {
   const checks = Object.entries(healthChecks(recovery, pods, now));
   const details = Object.fromEntries(checks.map(([code, message]) => [code, { severity: 'HEALTH_WARN', message }]));

@@ -11,14 +11,14 @@ import {
   type Workload,
 } from './workloads.ts';
 
-/* Longhorn with its default settings. Objects and rules follow longhorn-manager. */
+/* Simulates Longhorn with its default settings. The objects and rules follow longhorn-manager. */
 
 const [photos, documents, archive] = ['media/photos', 'home/documents', 'backup/archive'] as const;
 
 /** A number is the progress of a rebuild, in percent. */
 type Replica = 'good' | 'failed' | number;
 
-/** By claim, and then in the order of the hosts. */
+/** Each claim's replicas are in the order of the hosts. */
 export type Replicas = Readonly<Record<string, readonly Replica[]>>;
 
 export const wholeReplicas = ({ hosts }: Conditions): Replicas =>
@@ -31,7 +31,7 @@ const manager = (node: string): Workload => ({
   home: node,
 });
 
-/** Nothing uses the archive, so it stays detached. */
+/** No pod uses the archive volume, so it stays detached. */
 export function longhornPods({ hosts }: Conditions): readonly Workload[] {
   const [first = '', second = first] = hosts;
   return [application(photos, first), application(documents, second), ...hosts.map(manager)];
@@ -54,7 +54,7 @@ function rebuilt(replica: Replica, hangs: boolean): Replica {
   return progress >= 100 ? 'good' : progress;
 }
 
-/** One tick. Only an attached volume notices that a replica is gone, and only an attached one is rebuilt. */
+/** Advances by one tick. Only an attached volume detects a lost replica and rebuilds it. */
 export function reconcileReplicas(before: Replicas, pods: Placements, now: Conditions): Replicas {
   const keeper = now.faults.find(({ name, node }) => name === 'last-replica' && now.hosts.includes(node ?? ''));
   const serves = now.hosts.map((node) => isRunning(pods, manager(node)));
@@ -70,7 +70,10 @@ export function reconcileReplicas(before: Replicas, pods: Placements, now: Condi
   return Object.fromEntries(Object.entries(before).map(([claim, own]) => [claim, next(claim, own)]));
 }
 
-/** The budget of a cordoned node goes once no volume is attached to it, and each has a good replica on a schedulable node. */
+/**
+ * A cordoned node's budget is removed once no volume is attached to the node and every volume has a good replica on a
+ * schedulable node.
+ */
 export function longhornGuards(all: Replicas, pods: Placements, now: Conditions): readonly Guard[] {
   const isSafe = (replicas: readonly Replica[]) =>
     now.hosts.some((node, index) => replicas[index] === 'good' && !now.cordoned.includes(node));
@@ -138,7 +141,7 @@ function volumeObjects(claim: string, stored: readonly Replica[], pods: Placemen
   };
 }
 
-/** By resource. @param at - the time that the objects name */
+/** Returns the objects by resource type. `at` is the timestamp that they carry. */
 export function longhornResources(all: Replicas, pods: Placements, now: Conditions, at: string) {
   const volumes = Object.entries(all).map(([claim, own]) => volumeObjects(claim, own, pods, now, at));
   return {

@@ -5,12 +5,12 @@ import { postgresGuards, postgresResources } from './postgres.ts';
 import { hasStorage, type Operators, operatorsAt, tickOf, workloadsOf } from './replay.ts';
 import { isRunning, metadataOf, placementOf, timestampOf, volumeNameOf, type Workload } from './workloads.ts';
 
-/** Rook asks Ceph once a minute; the practice is quicker. */
+/** The real Rook checks Ceph once a minute. The practice cluster does so more often. */
 const ticksBetweenChecks = 15;
 
 type Resources = Readonly<Record<string, readonly object[]>>;
 
-/** By API group and version. */
+/** The keys have the form GROUP/VERSION. */
 const customResources: Readonly<Record<string, (world: World) => Resources>> = {
   'longhorn.io/v1beta2': (world) => {
     const { replicas, pods, conditions } = operatorsAt(world, world.now);
@@ -27,13 +27,13 @@ const customResources: Readonly<Record<string, (world: World) => Resources>> = {
   },
 };
 
-/** GROUP/VERSION of each operator that is installed. */
+/** Returns the GROUP/VERSION of each installed operator. */
 export const storageApis = (world: World): readonly string[] => (hasStorage(world) ? Object.keys(customResources) : []);
 
 export const customObjects = (world: World, api: string, resource: string): readonly object[] =>
   new Map(Object.entries(customResources[api]?.(world) ?? {})).get(resource) ?? [];
 
-/** Makes a list that is empty in a cluster without storage. */
+/** Wraps `list` so that it returns an empty array for a cluster without storage. */
 const ifInstalled =
   <Item>(list: (operators: Operators) => readonly Item[]) =>
   (world: World): readonly Item[] =>
@@ -96,7 +96,7 @@ export const volumeAttachments = ifInstalled((operators) =>
   }),
 );
 
-/** The budgets, counted as the disruption controller counts them. */
+/** Counts each budget's healthy and desired pods in the same way as the disruption controller. */
 function countedGuards(operators: Operators) {
   const { replicas, recovery, primary, pods, conditions } = operators;
   return [
@@ -126,11 +126,11 @@ export const storageBudgets = ifInstalled((operators) =>
   })),
 );
 
-/** All pods, each with the budget that refuses its eviction now. */
+/** Returns all pods, each with the budget that currently blocks its eviction, if any. */
 export const guardedPods = ifInstalled((operators) => {
   const guards = countedGuards(operators);
   return workloadsOf(operators).map((pod) => {
-    // Evicting a pod that is not ready costs its budget nothing.
+    // Evicting a pod that is not ready does not count against its budget.
     const cost = isRunning(operators.pods, pod) ? 1 : 0;
     const holder = guards.find((one) => one.covered.includes(pod.id) && one.healthy - cost < one.desired);
     return {

@@ -9,9 +9,9 @@ import {
   type Workload,
 } from './workloads.ts';
 
-/* CloudNativePG with local volumes. The switchover follows its `setPrimaryOnSchedulableNode`. */
+/* Simulates CloudNativePG with local volumes. The switchover follows its `setPrimaryOnSchedulableNode`. */
 
-/** Of data/shop, as indexes of the hosts. They differ while the primary moves. */
+/** The host indexes of the data/shop database's primary. They differ during a switchover or failover. */
 export interface Primary {
   readonly current: number;
   readonly target: number;
@@ -50,7 +50,7 @@ const instancesOf = ({ id, hosts, current }: Database): readonly Workload[] =>
 export const postgresPods = (primary: Primary, now: Conditions): readonly Workload[] =>
   databases(primary, now).flatMap(instancesOf);
 
-/** One tick. The old primary restarts as a replica. */
+/** Advances by one tick. After a switchover, the old primary restarts as a replica. */
 export function reconcilePrimary(
   primary: Primary,
   pods: Placements,
@@ -74,7 +74,7 @@ export function postgresGuards(primary: Primary, now: Conditions): readonly Guar
   ]);
 }
 
-/** By resource. */
+/** Returns the objects by resource type. */
 export function postgresResources(primary: Primary, pods: Placements, now: Conditions) {
   const clusters = databases(primary, now).map((database) => {
     const { id, current, target } = database;

@@ -6,7 +6,6 @@ import { longhornPods, type Replicas, reconcileReplicas, wholeReplicas } from '.
 import { type Primary, postgresPods, reconcilePrimary } from './postgres.ts';
 import { type Conditions, type Placements, placementOf, scheduled, suffers, type Workload } from './workloads.ts';
 
-/** What the operators have done up to one moment. */
 export interface Operators {
   readonly conditions: Conditions;
   readonly pods: Placements;
@@ -15,7 +14,7 @@ export interface Operators {
   readonly primary: Primary;
 }
 
-/** A storage fault installs the systems in any practice cluster, so that it has something to break. */
+/** A storage fault installs the storage systems in any practice cluster, so that it has something to break. */
 export function hasStorage({ scenario, history }: World): boolean {
   const isWanted = scenario.storage || history.some(({ faults }) => faults.some(({ name }) => isOfStorage(name)));
   return isWanted && scenario.nodes.length > 0;
@@ -39,7 +38,7 @@ function conditionsAt({ scenario: { nodes }, history }: World, at: number): Cond
       .filter(({ address }) => names.some((name) => holds(faults, name, address)) === isWanted)
       .map(({ hostname }) => hostname);
   return {
-    // A fault that names no node is of the last one.
+    // The last three nodes store the data, because a fault that names no node applies to the last one.
     hosts: nodes.slice(-3).map(({ hostname }) => hostname),
     up: having(stopsPods, false),
     cordoned: having(['cordoned'], true),
@@ -67,12 +66,11 @@ function reconcile(before: Operators, conditions: Conditions, evicted: readonly 
   };
 }
 
-/** How often the operators act, in ms. */
 export const tickOf = ({ scenario }: World): number => Math.max(1, Math.round(1000 * scenario.pace));
 
 /**
- * Replays the operators from the start of the practice, so they need no state but the recorded actions. While they have
- * nothing to do, it skips to the next action.
+ * Replays the operators from the start of the practice cluster, so the recorded actions are their only state. Idle
+ * periods are skipped.
  */
 export function operatorsAt(world: World, until: number): Operators {
   const { startedAt } = world.scenario;

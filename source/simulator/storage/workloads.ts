@@ -1,6 +1,6 @@
 import type { FaultName } from '../fault-catalogue.ts';
 
-/** What the operators see of the cluster at one moment. Nodes have their names in Kubernetes. */
+/** The cluster as the operators see it at one time. Nodes are identified by their Kubernetes names. */
 export interface Conditions {
   /** The nodes that store data. */
   readonly hosts: readonly string[];
@@ -17,29 +17,29 @@ export const takesPods = ({ up, cordoned }: Conditions, node: string): boolean =
 
 /** A pod that its controller keeps running. */
 export interface Workload {
-  /** `NAMESPACE/NAME`. */
+  /** The format is `NAMESPACE/NAME`. */
   readonly id: string;
   readonly owner: string;
   readonly labels: Readonly<Record<string, string>>;
-  /** Where it starts. */
+  /** The node on which the pod first runs. */
   readonly home: string;
-  /** `NAMESPACE/NAME` of its network volume. A pod without one can only run at home. */
+  /** The `NAMESPACE/NAME` of the pod's network volume. A pod without one can only run on its `home` node. */
   readonly claim?: string;
   readonly graceSeconds?: number;
 }
 
 interface Placement {
-  /** null while it is pending. */
+  /** This is null while the pod is pending. */
   readonly node: string | null;
-  /** Ticks until it is ready. */
+  /** The number of ticks until the pod is ready. */
   readonly startsIn: number;
-  /** The node that its network volume is attached to. */
+  /** The node that the pod's network volume is attached to. */
   readonly attachedTo: string | null;
-  /** Ticks until the volume leaves a node on which the pod no longer runs. */
+  /** The number of ticks until the volume detaches from a node that no longer runs the pod. */
   readonly detachesIn: number;
 }
 
-/** By the pod's id. A pod without an entry has always run at home. */
+/** The key is the pod's ID. A pod without an entry has always run on its `home` node. */
 export type Placements = Readonly<Record<string, Placement>>;
 
 const ticks = { start: 2, detach: 3 } as const;
@@ -54,12 +54,12 @@ export const restarted = (all: Placements, pod: Workload): Placements => ({
   [pod.id]: { ...placementOf(all, pod), startsIn: ticks.start },
 });
 
-/** A volume takes a while to leave a node, unless that node is down. */
+/** A volume takes a while to detach from a node, unless that node is down. */
 function lingering({ attachedTo, detachesIn }: Placement, { up }: Conditions, isStuck: boolean): string | null {
   return up.includes(attachedTo ?? '') && (isStuck || detachesIn > 0) ? attachedTo : null;
 }
 
-/** One tick of the scheduler, the kubelet and the attach-detach controller. */
+/** Simulates one tick of the scheduler, the kubelet and the attach-detach controller. */
 export function scheduled(
   before: Placement,
   { home, claim }: Workload,
@@ -67,7 +67,7 @@ export function scheduled(
   { isEvicted, isStuck }: { readonly isEvicted: boolean; readonly isStuck: boolean },
 ): Placement {
   const isUp = (node: string | null) => node !== null && now.up.includes(node);
-  // Kubernetes waits five minutes before it moves the pods of a node that is down. The practice does not.
+  // Kubernetes waits five minutes before it moves pods off a failed node. The simulator moves them at once.
   const leaves = isEvicted || (claim !== undefined && before.node !== null && !isUp(before.node));
   const free = (claim ? now.hosts : [home]).find((one) => takesPods(now, one)) ?? null;
   const node = leaves ? null : (before.node ?? free);
@@ -82,9 +82,9 @@ export function scheduled(
   };
 }
 
-/** A disruption budget, which needs so many of the pods with these labels. */
+/** The budget applies `rule` to the pods that have these labels. */
 export interface Guard {
-  /** `NAMESPACE/NAME`. */
+  /** The format is `NAMESPACE/NAME`. */
   readonly id: string;
   readonly labels: Readonly<Record<string, string>>;
   readonly rule: { readonly minAvailable: number } | { readonly maxUnavailable: number };
@@ -95,14 +95,13 @@ export function metadataOf(id: string): { readonly namespace: string; readonly n
   return { namespace, name };
 }
 
-/** The application that uses a network volume. */
+/** Returns the application pod that uses a network volume. */
 export function application(claim: string, home: string): Workload {
   const labels = { 'app.kubernetes.io/name': metadataOf(claim).name };
   return { id: `${claim}-0`, owner: 'StatefulSet', labels, home, claim };
 }
 
-/** The name of the persistent volume behind a claim. */
 export const volumeNameOf = (claim: string): string => `pvc-${claim.replace('/', '-')}`;
 
-/** As Kubernetes writes times: in whole seconds. */
+/** Kubernetes writes timestamps in whole seconds. */
 export const timestampOf = (at: number): string => new Date(at).toISOString().replace(/\.\d+Z$/, 'Z');
