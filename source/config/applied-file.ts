@@ -5,17 +5,16 @@ import { expandPath, expandProgram, type Places } from './paths.ts';
 import { type Config, type ConfigInput, configSchema, keysWithoutTrust } from './schema.ts';
 import { addTrust, trustIn } from './trust.ts';
 
-/** What applies of a file, with the defaults for the rest. */
+/** Returns the file's settings that may be used, with defaults for the rest. */
 export async function appliedFile(places: Places, file: ConfigFile): Promise<LoadedConfig> {
   const { value, warnings } = await obeyed(places, file);
   return { path: file.path, config: withPaths(configSchema.parse(value), file.folder, places), warnings };
 }
 
 /**
- * Trusts the config.json in the working directory as it is now: the command `talos-tui trust`.
- *
- * @returns its path and the keys that are obeyed from now on.
- * @throws AppError `configuration` when there is no config.json of ours there, or it has mistakes.
+ * Trusts the current content of the working directory's config.json, for `talos-tui trust`.
+ * @returns its path and the keys that take effect from now on
+ * @throws AppError `configuration` if there is no talos-tui config.json there, or it is invalid
  */
 export async function trustWorkingDirectory(places: Places): Promise<{ path: string; keys: string[] }> {
   const file = await findInWorkingDirectory(places);
@@ -42,7 +41,7 @@ async function obeyed(places: Places, file: ConfigFile): Promise<{ value: Config
   return { value: allowed, warnings: [warning] };
 }
 
-/** The part of a file that applies without trust, and the (dotted) keys of the rest. */
+/** Splits a file into the settings that apply without trust, and the dotted keys of the rest. */
 function splitByTrust(value: ConfigInput): { allowed: ConfigInput; needTrust: string[] } {
   const allowed: Record<string, unknown> = {};
   const needTrust: string[] = [];
@@ -58,10 +57,7 @@ function splitByTrust(value: ConfigInput): { allowed: ConfigInput; needTrust: st
   return { allowed, needTrust };
 }
 
-/**
- * Relative paths start at the file's folder. The jump host's talosctl is a path on the jump host and stays as
- * it is.
- */
+/** Relative paths start at the file's folder. The jump host's talosctl path is remote, so it is unchanged. */
 function withPaths(config: Config, folder: string, places: Places): Config {
   const path = (value: string) => expandPath(value, folder, places.homeDirectory);
   const program = (value: string) => expandProgram(value, folder, places.homeDirectory);
@@ -75,7 +71,7 @@ function withPaths(config: Config, folder: string, places: Places): Config {
     notify: { ...notify, ...(notify.command && { command: command(notify.command) }) },
     ...(talosconfig === undefined ? {} : { talosconfig: path(talosconfig) }),
     ...(configDirectory === undefined ? {} : { configDirectory: path(configDirectory) }),
-    // It runs in the folder of the configurations, so relative paths start there.
+    // This command runs in the configuration folder, so its relative paths start there.
     ...(configCommand?.[0]?.startsWith('~/') && {
       configCommand: [path(configCommand[0]), ...configCommand.slice(1)],
     }),

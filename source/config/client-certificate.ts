@@ -2,21 +2,21 @@ import { createPrivateKey, generateKeyPairSync, type KeyObject, randomBytes, sig
 import { AppError } from '../text/errors.ts';
 
 /*
- * Signs a client certificate for the Talos API (RFC 5280). `talosctl gen config` makes one only for os:admin, and only from secrets
- * that pass checks which have nothing to do with it. Here the CA's key also stays off the disk.
+ * Signs a client certificate for the Talos API (RFC 5280). `talosctl gen config` creates one only for os:admin, and
+ * only from secrets that pass unrelated checks. Signing here also keeps the CA's key off the disk.
  */
 
-/** A certificate and its key as Talos writes them: base64 of PEM. */
+/** A certificate and its key in the format that Talos uses, which is base64-encoded PEM. */
 export interface TalosKeyPair {
   readonly crt: string;
   readonly key: string;
 }
 
 const yearMs = 365 * 86_400_000;
-/** A node whose clock is a little behind accepts the certificate at once. */
+/** The certificate is backdated, so that a node whose clock is slightly behind accepts it immediately. */
 const skewMs = 5 * 60_000;
 
-/** One DER value. Nothing in a certificate is longer than two bytes can count. */
+/** Encodes one DER value. Two length bytes are enough for anything in a certificate. */
 function der(tag: number, ...parts: readonly Uint8Array[]): Buffer {
   const content = Buffer.concat(parts);
   const { length } = content;
@@ -24,7 +24,7 @@ function der(tag: number, ...parts: readonly Uint8Array[]): Buffer {
   return Buffer.concat([Buffer.from([tag, ...size]), content]);
 }
 
-/** The values inside a DER sequence, each with its tag and length. */
+/** Returns the values inside a DER sequence, each with its tag and length. */
 function partsOf(value: Buffer): readonly Buffer[] {
   const bounds = (at: number): readonly [start: number, end: number] => {
     const first = value.readUInt8(at + 1);
@@ -45,14 +45,14 @@ const organization = oid('55040a');
 const extensions = der(
   0xa3,
   sequence(
-    // Key usage, critical: digital signature.
+    // The critical key usage extension allows digital signatures.
     sequence(oid('551d0f'), hex('0101ff'), der(0x04, hex('03020780'))),
-    // Extended key usage: client authentication.
+    // The extended key usage extension allows client authentication.
     sequence(oid('551d25'), der(0x04, sequence(oid('2b06010505070302')))),
   ),
 );
 
-/** By the type of the CA's key. Talos makes Ed25519 keys, and accepts the others. */
+/** The CA's key type selects the algorithm. Talos generates Ed25519 keys, but also accepts the others. */
 const algorithms: Readonly<Record<string, { readonly id: Buffer; readonly hash: string | null }>> = {
   ed25519: { id: sequence(oid('2b6570')), hash: null },
   ec: { id: sequence(oid('2a8648ce3d040302')), hash: 'sha256' },
@@ -73,7 +73,7 @@ function subjectOf({ raw }: X509Certificate): Buffer {
 
 const encoded = (pem: string): string => Buffer.from(pem).toString('base64');
 
-/** @throws AppError `configuration`, without anything of the key in it */
+/** @throws AppError `configuration`, whose message never contains any part of the key */
 function openAuthority({ crt, key }: TalosKeyPair) {
   const refused = (why: string): AppError =>
     new AppError('configuration', `the Talos CA in these secrets ${why}`, 'Use an intact copy of the secrets.');
@@ -81,7 +81,7 @@ function openAuthority({ crt, key }: TalosKeyPair) {
   let privateKey: KeyObject;
   try {
     certificate = new X509Certificate(Buffer.from(crt, 'base64'));
-    // Talos gives an ordinary PKCS #8 key a label of its own.
+    // Talos writes an ordinary PKCS #8 key with a non-standard PEM label.
     privateKey = createPrivateKey(Buffer.from(key, 'base64').toString().replaceAll('ED25519 PRIVATE', 'PRIVATE'));
   } catch {
     throw refused('is not a valid certificate with a key');
@@ -93,9 +93,8 @@ function openAuthority({ crt, key }: TalosKeyPair) {
 }
 
 /**
- * A new key, and its certificate for these roles, valid for a year.
- *
- * @param now - in ms since the epoch
+ * Creates a key and a certificate for these roles, valid for a year.
+ * @param now - the current time in ms since the epoch
  * @throws AppError `configuration` if the CA cannot sign
  */
 export function signClientCertificate(authority: TalosKeyPair, roles: readonly string[], now: number): TalosKeyPair {

@@ -3,10 +3,10 @@ import { AppError } from '../text/errors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import { contextsOf } from './talosconfig.ts';
 
-/** What identifies the client; the rest of a context is the user's own. */
+/** These fields identify the client. The rest of a context belongs to the user. */
 const fields = ['ca', 'crt', 'key'] as const;
 
-/** The credentials of the only context that `talosctl config new` has written. */
+/** Returns the credentials of the single context that `talosctl config new` wrote. */
 function madeBy(made: string): Readonly<Record<(typeof fields)[number], string>> {
   const { contexts = {} } = (parseDocument(made).toJS() ?? {}) as { contexts?: Record<string, object> };
   const [context = {}] = Object.values(contexts) as readonly Record<string, unknown>[];
@@ -17,10 +17,9 @@ function madeBy(made: string): Readonly<Record<(typeof fields)[number], string>>
 }
 
 /**
- * Puts a new certificate and its key into one context of a talosconfig. Every other byte of the text stays.
- *
- * @param made - what `talosctl config new` has written
- * @throws AppError `configuration` if the context does not have them as plain values
+ * Replaces the certificate and key in one context of a talosconfig, leaving every other byte unchanged.
+ * @param generated - the output of `talosctl config new`
+ * @throws AppError `configuration` if the context's credentials are not plain values
  */
 export function withNewCertificate(source: string, context: string, made: string): string {
   const credentials = madeBy(made);
@@ -35,7 +34,7 @@ export function withNewCertificate(source: string, context: string, made: string
       );
     }
     const [from, to] = node.range;
-    // A value on lines of its own ends with the last of them.
+    // The range of a block scalar includes its final line feed, which must be kept.
     const end = source.slice(from, to).endsWith('\n') ? '\n' : '';
     return { from, to, text: `${credentials[name]}${end}` };
   });
@@ -47,18 +46,17 @@ export function withNewCertificate(source: string, context: string, made: string
 const ownKeys: readonly string[] = ['context', 'contexts'];
 
 interface TalosconfigEntry {
-  /** The name of the context; an older one of this name is replaced. */
+  /** The name of the context. An existing context with this name is replaced. */
   readonly name: string;
   readonly endpoints: readonly string[];
   readonly nodes: readonly string[];
-  /** It becomes the current context only if the file has none. */
+  /** If true, the new context becomes the current one only if the file has no current context. */
   readonly keepsCurrent?: boolean;
 }
 
 /**
- * A talosconfig to edit; it may be empty. A kubeconfig has `contexts`, too, so that key alone proves nothing.
- *
- * @throws AppError `configuration` for any other file
+ * Parses a talosconfig, which may be empty. The key `contexts` is no proof, as a kubeconfig has it too.
+ * @throws AppError `configuration` for any other kind of file
  */
 export function openTalosconfig(text: string, name = 'the file'): Document {
   const refused = (why: string): AppError =>
@@ -77,10 +75,9 @@ export function openTalosconfig(text: string, name = 'the file'): Document {
 }
 
 /**
- * Adds the context of a new cluster to a talosconfig, and makes it the current one. The rest of the file stays as it is.
- *
- * @param text - the file that is there; null for none
- * @param made - what `talosctl gen config` has made of the secrets
+ * Adds a new cluster's context to a talosconfig and makes it current. The rest of the file is unchanged.
+ * @param text - the existing file, or null if there is none
+ * @param generated - the talosconfig that `talosctl gen config` generated from the secrets
  * @throws AppError `configuration` if the existing file is not a talosconfig
  */
 export function mergeTalosconfig(
@@ -93,7 +90,7 @@ export function mergeTalosconfig(
   if (!context) throw new AppError('other', 'talosctl generated a talosconfig without a context');
   const file = openTalosconfig(text ?? '');
   if (file.contents === null) file.contents = file.createNode({}) as never;
-  // An empty `contexts:` is none.
+  // An empty `contexts:` key is not a map, so it is replaced with one.
   if (!isMap(file.get('contexts'))) file.set('contexts', file.createNode({}));
   file.setIn(['contexts', name], file.createNode({ ...context, endpoints, nodes }));
   if (!keepsCurrent || !file.get('context')) file.set('context', name);

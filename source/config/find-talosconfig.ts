@@ -5,44 +5,40 @@ import { expandPath, type Places, variable } from './paths.ts';
 import { readConfigurationFile } from './read-file.ts';
 import { contextsOf } from './talosconfig.ts';
 
-/** Where a pod of Talos' own service accounts has its talosconfig (Talos, constants.ServiceAccountMountPath). */
+/** A pod with a Talos service account has its talosconfig here (Talos, constants.ServiceAccountMountPath). */
 const serviceAccountPath = '/var/run/secrets/talos.dev/config';
 
-/** A place without a talosconfig. */
+/** A location that was searched and had no talosconfig. */
 export interface TalosconfigSearch {
-  /** A flag, a variable or a path. */
+  /** The name of a flag or an environment variable, or a path. */
   readonly place: string;
-  /** E.g. "no such file". */
+  /** The result of the search there, e.g. "no such file". */
   readonly found: string;
 }
 
-/** For the user to read. */
 export const lookedText = ({ place, found }: TalosconfigSearch): string => `${place}: ${found}`;
 
 export interface FoundTalosconfig {
-  /** Absolute; null when there is none anywhere. */
+  /** The path is absolute. `file` is null if no talosconfig was found. */
   readonly file: { readonly path: string; readonly text: string } | null;
-  /** The searched places, in order, for the screen that lists them. */
+  /** The locations that were searched, in order, for the screen that lists them. */
   readonly lookedFor: readonly TalosconfigSearch[];
 }
 
-/** What may name a talosconfig; paths in the configuration are absolute already. */
+/** The settings that can point to a talosconfig. Paths from the configuration are already absolute. */
 export interface TalosconfigNames {
   readonly flag: string | undefined;
   readonly config: string | undefined;
   readonly configDirectory: string | undefined;
-  /** The path of the named file, if the command can create it: then it may be missing. */
+  /** The path of the named file if the command can create it, in which case it may be missing. */
   readonly newFile?: string | undefined;
 }
 
 /**
- * The first talosconfig of: `--talosconfig`, `TALOSCONFIG`, config.json, then where talosctl itself looks
- * (`$TALOS_HOME/config` or `~/.talos/config`, the service account's), then the configuration directory.
- *
- * talosctl passes over a `TALOSCONFIG` that does not exist. Here, a named file must exist, because the next
- * one could be for another cluster.
- *
- * @throws AppError `configuration` for a named file that does not exist, or one that cannot be read.
+ * Searches `--talosconfig`, `TALOSCONFIG`, config.json, talosctl's defaults (`$TALOS_HOME/config` or `~/.talos/config`,
+ * then the service account's) and the configuration directory, in that order. talosctl skips a missing `TALOSCONFIG`,
+ * but here a named file must exist, because the next one could be for another cluster.
+ * @throws AppError `configuration` if a named file does not exist, or a file cannot be read
  */
 export async function findTalosconfig(places: Places, names: TalosconfigNames): Promise<FoundTalosconfig> {
   const lookedFor: TalosconfigSearch[] = [];
@@ -59,7 +55,7 @@ export async function findTalosconfig(places: Places, names: TalosconfigNames): 
   }
   for (const path of usualPaths(places, names.configDirectory)) {
     const text = await readConfigurationFile(path, 'talosconfig');
-    // talosctl itself makes such a file when it asks a machine without one.
+    // talosctl itself creates an empty talosconfig when it contacts a machine without having one.
     const isEmpty = text !== null && contextsOf(text)?.length === 0;
     if (text !== null && !isEmpty) return { file: { path, text }, lookedFor };
     lookedFor.push({ place: sanitizeLine(path), found: isEmpty ? 'no contexts in it' : 'no such file' });
@@ -67,19 +63,19 @@ export async function findTalosconfig(places: Places, names: TalosconfigNames): 
   return { file: null, lookedFor };
 }
 
-/** The talosconfig of `--talosconfig` alone: the practice cluster must never find a real one. */
+/** Considers only `--talosconfig`, because a practice cluster must never find a real talosconfig. */
 export async function findNamedTalosconfig(places: Places, flag: string | undefined): Promise<FoundTalosconfig> {
   if (!flag) return { file: null, lookedFor: [{ place: '--talosconfig', found: 'not given' }] };
   return { file: await readNamed(places, flag, '--talosconfig', []), lookedFor: [] };
 }
 
-/** Where talosctl keeps its talosconfig, unless another one is named: `$TALOS_HOME/config` or `~/.talos/config`. */
+/** Returns talosctl's default path, which is `$TALOS_HOME/config` or `~/.talos/config`. */
 export function ownTalosconfig(places: Places): string {
   const talosHome = variable(places, 'TALOS_HOME') ?? '~/.talos';
   return join(expandPath(talosHome, places.workingDirectory, places.homeDirectory), 'config');
 }
 
-/** The path that `--talosconfig` or `TALOSCONFIG` names, whether it exists or not. */
+/** Returns the path that `--talosconfig` or `TALOSCONFIG` names, whether or not the file exists. */
 export function namedTalosconfig(places: Places, flag: string | undefined): string | undefined {
   const name = flag || variable(places, 'TALOSCONFIG');
   return name ? expandPath(name, places.workingDirectory, places.homeDirectory) : undefined;

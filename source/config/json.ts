@@ -1,29 +1,26 @@
-/** The first mistake in a JSON text: `line` and `column` count from 1, the column in characters. */
+/** The first error in a JSON text. `line` and `column` start at 1, and the column counts characters. */
 export interface JsonMistake {
   readonly line: number;
   readonly column: number;
-  /** What is wrong there and what would be right. */
+  /** Describes what is wrong and what was expected. */
   readonly what: string;
 }
 
-/** Deeper than any configuration; keeps hostile files from exhausting the stack. */
+/** No configuration is this deep. The limit keeps hostile files from exhausting the stack. */
 const deepest = 100;
-/**
- * Spaces (also those of web pages) and comments; each alternative starts differently, so nothing is tried
- * twice.
- */
+/** This includes no-break spaces from web pages. Each alternative starts differently, so there is no backtracking. */
 const blank = /(?:[ \t\r\n\u00a0]+|\/\/[^\n]*|\/\*(?:[^*]|\*(?!\/))*\*\/)*/y;
 const text = /"(?:[^"\\\u0000-\u001f]|\\(?:["\\/bfnrt]|u[0-9a-fA-F]{4}))*"/y;
 const literal = /(?:-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?|true|false|null)(?![\w.+-])/y;
 
 /**
- * Reads JSON as people write it: with comments, and with a comma after the last entry. Unlike JSON.parse it tells the
- * position of every mistake, refuses two equal keys in one object, and stops at a depth of 100.
+ * Parses JSON with comments and trailing commas. Unlike JSON.parse, it gives the position of every error, rejects
+ * duplicate keys, and stops at a depth of 100.
  */
 class JsonReader {
   private readonly source: string;
   private position = 0;
-  /** Where the content of the outer object begins, and where each of its values stands. */
+  /** The offset where the top-level object's content starts, and the range of each of its values. */
   readonly outer = { begin: 0, values: new Map<string, readonly [from: number, to: number]>() };
 
   constructor(source: string) {
@@ -70,11 +67,11 @@ class JsonReader {
       values.set(key, this.value(depth + 1));
       if (depth === 0) this.outer.values.set(key, [from, this.position]);
     });
-    // Makes an own property also of "__proto__", as JSON.parse does.
+    // Like JSON.parse, this makes "__proto__" an ordinary own property.
     return Object.fromEntries(values);
   }
 
-  /** The content of brackets, separated by commas; `entry` reads one entry. */
+  /** Reads the comma-separated entries up to the closing bracket, calling `entry` for each one. */
   private entries(close: '}' | ']', entry: () => void): void {
     this.position += 1;
     this.skipBlank();
@@ -111,7 +108,7 @@ class JsonReader {
     this.take(blank);
   }
 
-  /** What the pattern finds here; null for nothing. */
+  /** Consumes and returns the pattern's match at the current position, or returns null. */
   private take(pattern: RegExp): string | null {
     pattern.lastIndex = this.position;
     const found = pattern.exec(this.source);
@@ -148,7 +145,7 @@ class JsonSyntaxError extends Error {
   }
 }
 
-/** Parses JSON with comments. The error never quotes the text, because it might be a secret. */
+/** The error never quotes the text, because it might contain a secret. */
 export function parseJson(source: string): { value: unknown } | { problem: JsonMistake } {
   try {
     return { value: new JsonReader(source).document() };

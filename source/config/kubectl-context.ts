@@ -4,7 +4,7 @@ import { parse } from 'yaml';
 import { hostOf } from '../domain/address.ts';
 import { expandPath, type Places, variable } from './paths.ts';
 
-/** The files that kubectl reads: those of $KUBECONFIG, else ~/.kube/config. Absolute. */
+/** Returns the absolute paths that kubectl reads, which are those in $KUBECONFIG or else ~/.kube/config. */
 export function listedKubeconfigs(places: Places): readonly string[] {
   const named = (variable(places, 'KUBECONFIG') ?? '').split(path.delimiter).filter(Boolean);
   const { workingDirectory, homeDirectory } = places;
@@ -19,14 +19,14 @@ interface Entries {
 
 interface Context {
   readonly name: string;
-  /** Of its API server; null if that is not in the same file. */
+  /** The host of the context's API server, or null if its cluster is not defined in the same file. */
   readonly host: string | null;
 }
 
-/** None if the file is missing or is not a kubeconfig. */
+/** Returns an empty list if the file is missing or is not a kubeconfig. */
 function contextsIn(file: string): readonly Context[] {
   try {
-    // Reading a pipe would wait for its other end.
+    // Reading a named pipe would block until something writes to it.
     if (!statSync(file).isFile()) return [];
     const { clusters, contexts }: Entries = parse(readFileSync(file, 'utf8'), { logLevel: 'silent' });
     return contexts.map(({ name, context }) => {
@@ -38,21 +38,20 @@ function contextsIn(file: string): readonly Context[] {
   }
 }
 
-/** Several local clusters share these, and only their ports differ. */
+/** Loopback hosts cannot identify a cluster, because local clusters share them and differ only in port. */
 const loopback = /^(?:localhost$|127\.|::1$)/;
 
 /**
- * The context for kubectl commands: the user's own if its server is a machine of this cluster, else the name that Talos gives
- * it. kubectl refuses a context that does not exist, so it never falls back to the current one.
- *
- * @param name - of the context in the talosconfig
- * @param addresses - endpoints and nodes of the cluster, as this machine reaches them
+ * Picks a context whose server is a machine of this cluster, or else the name that Talos would give it. kubectl rejects
+ * an unknown context, so it never falls back to the current one.
+ * @param name - the name of the context in the talosconfig
+ * @param addresses - the cluster's endpoints and nodes, as this machine reaches them
  */
 export function kubectlContext(name: string, addresses: readonly string[], places: Places): string {
   const usual = `admin@${name}`;
   const hosts = addresses.map(hostOf).filter((host) => !loopback.test(host));
   const all = hosts.length === 0 ? [] : listedKubeconfigs(places).flatMap(contextsIn);
-  // kubectl takes the first context of a name.
+  // If several contexts share a name, kubectl uses the first.
   const own = all
     .filter((one) => all.find((first) => first.name === one.name) === one)
     .filter((one) => one.host !== null && hosts.includes(one.host) && !/\p{C}/u.test(one.name))

@@ -7,39 +7,36 @@ import { readConfigurationFile } from './read-file.ts';
 import type { Config, ConfigInput } from './schema.ts';
 
 /**
- * A config.json is ours when its `$schema` ends with this, as in
- * `https://unpkg.com/talos-tui/config.schema.json`, or is exactly `neighbourSchema`.
+ * A config.json belongs to talos-tui if its `$schema` ends with this (as in
+ * `https://unpkg.com/talos-tui/config.schema.json`) or equals `localSchemaPath`.
  */
 const ourSchema = 'talos-tui/config.schema.json';
-/** The other `$schema` that is ours: the schema file lying beside config.json, e.g. this project's own folder. */
+/** This `$schema` refers to a schema file next to config.json, as in this project's own folder. */
 const neighbourSchema = './config.schema.json';
 
-/** Whether a `$schema` value says that its file is a config.json of talos-tui. */
 export function isOurSchema(value: unknown): boolean {
   if (typeof value !== 'string') return false;
   return value === neighbourSchema || value === ourSchema || value.endsWith(`/${ourSchema}`);
 }
 
-/** A config.json that was found and has no mistakes. */
+/** A config.json that has been found and validated. */
 export interface ConfigFile {
-  /** Absolute. */
+  /** The path is absolute. */
   readonly path: string;
-  /** Where its relative paths start. */
+  /** Relative paths in the file start at this folder. */
   readonly folder: string;
-  /** The user did not choose the working directory's file, so it needs trust. */
+  /** A file found in the working directory needs trust, because the user did not choose it. */
   readonly fromWorkingDirectory: boolean;
   readonly text: string;
-  /** As written: without defaults. */
+  /** The settings as they are written in the file, without defaults. */
   readonly value: ConfigInput;
 }
 
 /**
- * The first config.json of: `--config`, `TALOS_TUI_CONFIG`, the user's configuration folder (XDG), the working
- * directory (only when its `$schema` is ours). The others are not read. Null when there is none.
- *
- * @param flag the value of `--config`.
- * @throws AppError `configuration` for a file named by flag or variable that does not exist, and for any mistake
- *   in the file: all of them, one line each.
+ * Reads the first config.json from `--config`, `TALOS_TUI_CONFIG`, the user's XDG configuration folder or the working
+ * directory (only with talos-tui's `$schema`). Returns null if there is none.
+ * @param flag - the value of `--config`
+ * @throws AppError `configuration` if a named file does not exist, or the file has errors (one line each)
  */
 export async function findConfigFile(places: Places, flag: string | undefined): Promise<ConfigFile | null> {
   const fromEnvironment = variable(places, 'TALOS_TUI_CONFIG');
@@ -51,7 +48,7 @@ export async function findConfigFile(places: Places, flag: string | undefined): 
   return findInWorkingDirectory(places);
 }
 
-/** The working directory's config.json; null when there is none or it is another program's. */
+/** Returns null if the working directory has no config.json, or if it belongs to another program. */
 export async function findInWorkingDirectory(places: Places): Promise<ConfigFile | null> {
   const path = join(places.workingDirectory, 'config.json');
   // An unreadable file may belong to another program.
@@ -60,7 +57,7 @@ export async function findInWorkingDirectory(places: Places): Promise<ConfigFile
   return configFile(path, text, true);
 }
 
-/** There config.json is the example that comes with the program, and no configuration. */
+/** In a checkout of talos-tui, config.json is the bundled example and not the user's configuration. */
 async function isOurCheckout(folder: string): Promise<boolean> {
   const text = await readConfigurationFile(join(folder, 'package.json'), 'package').catch(() => null);
   return text !== null && /^\s*\{\s*"name"\s*:\s*"talos-tui"/.test(text);
@@ -79,7 +76,7 @@ async function readNamed(places: Places, named: string, by: string): Promise<Con
   return configFile(path, text, false);
 }
 
-/** Searches the text of invalid JSON, so that a mistake in our own file is not ignored. */
+/** Invalid JSON is searched as text, so that a syntax error in a talos-tui file is not silently ignored. */
 function saysItIsOurs(text: string): boolean {
   const parsed = parseJson(text);
   if ('problem' in parsed) return isOurSchema(/"\$schema"\s*:\s*"([^"]*)"/.exec(text)?.[1]);
@@ -97,7 +94,7 @@ async function configFile(path: string, text: string, fromWorkingDirectory: bool
     const { line, column, what } = parsed.problem;
     throw new AppError('configuration', `${name} is not valid JSON:\nline ${line}, column ${column}: ${what}`, hint);
   }
-  // Most users have no such file: what checks one is loaded with the first.
+  // The validation code is imported on demand, because most users have no config.json.
   const [{ configSchema }, { describeProblems }] = await Promise.all([import('./schema.ts'), import('./problems.ts')]);
   const checked = configSchema.safeParse(parsed.value);
   if (!checked.success) {
@@ -109,7 +106,7 @@ async function configFile(path: string, text: string, fromWorkingDirectory: bool
   return { path, folder: dirname(path), fromWorkingDirectory, text, value };
 }
 
-/** What applies without any config.json: the defaults of the schema, which takes long to load. */
+/** These values repeat the schema's defaults for use without a config.json, as the schema is slow to load. */
 export const defaults: Config = {
   talosctl: { path: 'talosctl', perMinor: {} },
   poll: {
@@ -142,22 +139,21 @@ export const defaults: Config = {
   keys: {},
 };
 
-/** The configuration in force, paths absolute; the defaults alone when there is no file. */
+/** The effective configuration, with absolute paths. Without a file, it holds only the defaults. */
 export interface LoadedConfig {
   readonly path: string | null;
   readonly config: Config;
-  /** For the user: ignored keys, and what to do. */
+  /** These messages tell the user which keys are ignored and what to do. */
   readonly warnings: readonly string[];
 }
 
-/** The defaults, for a start without any config.json. */
 export function defaultConfig(): LoadedConfig {
   return { path: null, config: defaults, warnings: [] };
 }
 
 /**
- * Finds and reads config.json (see `findConfigFile`, also for the errors). In a working directory without
- * trust, only `keysWithoutTrust` apply; a warning lists the others.
+ * Finds and reads config.json (see `findConfigFile` for the search order and errors). From an untrusted working
+ * directory only `keysWithoutTrust` apply, and a warning lists the other keys.
  */
 export async function loadConfig(places: Places, flag: string | undefined): Promise<LoadedConfig> {
   const file = await findConfigFile(places, flag);
@@ -166,7 +162,7 @@ export async function loadConfig(places: Places, flag: string | undefined): Prom
   return appliedFile(places, file);
 }
 
-/** The user's own keys for a practice cluster, which uses nothing else of config.json. A mistake there is a warning. */
+/** A practice cluster uses only the key bindings from config.json. An error in the file becomes a warning. */
 export async function practiceKeys(
   places: Places,
   flag: string | undefined,

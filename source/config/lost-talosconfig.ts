@@ -5,21 +5,21 @@ import { signClientCertificate, type TalosKeyPair } from './client-certificate.t
 import { mergeTalosconfig, withNewCertificate } from './edit-talosconfig.ts';
 import { authorityOf, contextsOf, readCertificate } from './talosconfig.ts';
 
-/** What the user has asked for, and what a new context needs. */
+/** The user's choices, and the data that a new context needs. */
 export interface WantedContext {
-  /** As the user has named it; null: that of the cluster. */
+  /** The context name that the user gave, or null to use the cluster's own. */
   readonly named: string | null;
-  /** null: those of the old certificate, or os:admin for a new context. */
+  /** If this is null, the old certificate's roles are used, or os:admin for a new context. */
   readonly roles: readonly string[] | null;
   readonly clusterName: string | null;
   readonly endpoints: readonly string[];
 }
 
 export interface Regained {
-  /** The whole talosconfig. */
+  /** The full text of the updated talosconfig. */
   readonly text: string;
   readonly context: string;
-  /** False if an old context of this cluster got new credentials. */
+  /** This is false if an existing context of this cluster received the new credentials. */
   readonly isNew: boolean;
   readonly roles: readonly string[];
   /** The context that talosctl uses by default. */
@@ -28,13 +28,13 @@ export interface Regained {
 
 const currentOf = (text: string): string => String(parseDocument(text).get('context') ?? '');
 
-/** The context of this cluster: the one that is named, else the current one, else any other; null if there is none. */
+/** Finds this cluster's context with the given name. Without a name, it prefers the current context. */
 function oldContext(text: string, authority: string, named: string | null): string | null {
   const own = (contextsOf(text) ?? []).filter((name) => authorityOf(text, name) === authority);
   return own.find((name) => name === (named ?? currentOf(text))) ?? (named === null ? (own[0] ?? null) : null);
 }
 
-/** @throws AppError `configuration` if they are unknown: a guess could turn a reader into an admin */
+/** @throws AppError `configuration` if the roles are unknown, as a guess could turn a reader into an admin */
 function rolesOf(text: string, context: string): readonly string[] {
   const crt = parseDocument(text).getIn(['contexts', context, 'crt']);
   const { roles } = readCertificate(typeof crt === 'string' ? crt : null);
@@ -62,11 +62,10 @@ function newContext(text: string, { named, clusterName, endpoints }: WantedConte
 }
 
 /**
- * Puts new credentials into a talosconfig: into the context that the cluster has there, which is known by its CA; otherwise into a
- * new one. Other contexts stay as they are, and so does the choice of the current one.
- *
- * @param text - the existing file; empty if there is none
- * @param now - in ms since the epoch
+ * Puts new credentials into the cluster's context, which is identified by its CA, or else into a new context. Other
+ * contexts and the choice of the current context are unchanged.
+ * @param text - the existing talosconfig, or an empty string if there is none
+ * @param now - the current time in ms since the epoch
  * @throws AppError `configuration`, e.g. if the name belongs to another cluster
  */
 export function regain(text: string, authority: TalosKeyPair, wanted: WantedContext, now: number): Regained {

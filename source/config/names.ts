@@ -3,20 +3,17 @@ import { AppError } from '../text/errors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 
 const longest = 80;
-/** PEM, a run of 40 and more characters of base64 (but not a bare hexadecimal digest), a password in a URL. */
+/** Matches PEM, 40 or more base64 characters (except a plain hex digest), and a password in a URL. */
 const secret = /-----BEGIN|(?<![\w+])(?![0-9a-f]+(?![\w+]))[\w+]{40,}|:\/\/[^/\s]*:[^/\s]*@/i;
 
-/** JSON escapes only the old control characters; these would disappear and make the value misleading. */
+/** JSON escapes only ASCII control characters. These others would be invisible and make a value misleading. */
 const invisible = /[\p{Cc}\p{Cf}\p{Default_Ignorable_Code_Point}]/gu;
 
 function escaped(character: string): string {
   return `\\u{${character.codePointAt(0)?.toString(16)}}`;
 }
 
-/**
- * A value of a configuration file for a message: as JSON, on one line, cut off at 80 characters. What looks like
- * a secret is not shown.
- */
+/** Formats a configuration value as one line of JSON, cut off at 80 characters. Likely secrets are hidden. */
 export function showValue(value: unknown): string {
   const text = JSON.stringify(value) ?? String(value);
   if (secret.test(text)) return 'a value that is not shown because it looks like a secret';
@@ -25,34 +22,31 @@ export function showValue(value: unknown): string {
 }
 
 /**
- * An address or a host name as used in talosctl's arguments, and through a jump host in a remote command
- * line. A list of allowed characters, so that nothing can be read as an option, as two entries or by a shell.
- * `https://` and `/` are for Omni endpoints, `%` for IPv6 zones, brackets for IPv6 with a port.
+ * Addresses go into talosctl's arguments and, with a jump host, into a remote command line. Only listed characters are
+ * allowed, so that none can be read as an option, as two entries or as shell syntax. `https://` and `/` are for Omni
+ * endpoints, `%` for IPv6 zones, and brackets for IPv6 with a port.
  */
 export const addressPattern = /^[A-Za-z0-9_:[][A-Za-z0-9_.:%[\]/-]{0,254}$/;
-/** The same in words. */
 export const addressRule = 'an address or a host name (letters, digits and . : - _ % / [ ], not starting with -)';
 
 /**
- * A user and a host for ssh; the host comes after the last "@". Never an option, and nothing that a shell
- * could interpret. User names of domains and bastions can contain more characters.
+ * Matches an ssh user and host, where the host follows the last "@". It excludes options and shell syntax. User names
+ * allow more characters, because domains and bastions need them.
  */
 export const jumpDestinationPattern =
   /^([A-Za-z0-9._]([A-Za-z0-9._@+%#=:,/\\-]{0,126}[A-Za-z0-9._+%#=:,/-])?@)?[A-Za-z0-9_[:][A-Za-z0-9_.:%[\]-]{0,254}$/;
 
-/** Where talosctl runs with a jump host. */
+/** The mode decides where talosctl runs if a jump host is used. */
 export const jumpModes = ['auto', 'remote', 'forward'] as const;
 
-/** The name of a context as it is put into talosctl's arguments: no option, no control characters. */
+/** A context name goes into talosctl's arguments, so it must not look like an option or have control characters. */
 export const contextPattern = /^[^\u0000-\u001f\u007f-][^\u0000-\u001f\u007f]{0,254}$/;
-/** The same in words. */
 export const contextRule = 'a valid context name (not starting with -, no control characters)';
 
 /**
- * The entries trimmed and without repetitions, in their order.
- *
- * @param from where they come from, for the message: `--nodes`, `nodes of the context homelab in …`.
- * @throws AppError `configuration` for the first entry that is not an address or a host name.
+ * Trims the entries and removes duplicates, keeping their order.
+ * @param from - their origin, for the error message, e.g. `--nodes` or `nodes of the context homelab in …`
+ * @throws AppError `configuration` for the first entry that is not an address or a host name
  */
 export function cleanAddresses(entries: readonly string[], from: string): string[] {
   const trimmed = entries.map((entry) => entry.trim());
@@ -74,8 +68,8 @@ export function checkContextName(name: string, from: string): void {
 }
 
 /**
- * The name that was probably meant: one that differs in spelling only (`read_only` for readOnly), in few
- * letters, or is longer (`gate` for gateCommand). Null when none is near.
+ * Returns the name that was probably meant, or null. It may differ in style (`read_only` for readOnly) or in a few
+ * letters, or be longer (`gate` for gateCommand).
  */
 export function didYouMean(wanted: string, names: readonly string[]): string | null {
   const spelled = fold(wanted);
@@ -86,7 +80,7 @@ export function didYouMean(wanted: string, names: readonly string[]): string | n
   return ranked[0]?.name ?? null;
 }
 
-/** The spelling that does not matter when guessing. */
+/** Removes differences of case and separators, which do not matter when guessing a name. */
 export function fold(name: string): string {
   return name.toLowerCase().replaceAll(/[-_\s]/g, '');
 }

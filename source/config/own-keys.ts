@@ -14,13 +14,12 @@ const table = keyTable
     focus: words(focus),
   }));
 
-/** The actions whose keys can be changed. */
 export const actionNames = [...new Set(table.flatMap(({ name }) => name ?? []))].toSorted();
 
-/** Escape goes back, Ctrl+C quits and Ctrl+Z suspends, wherever the user is. */
+/** Escape goes back, Ctrl+C quits and Ctrl+Z suspends on every screen. */
 const leaving: readonly string[] = ['escape', 'ctrl+c', 'ctrl+z'];
 
-/** For each of the user's keys, by action: the other actions that have it in the same place; null for a fixed one. */
+/** Maps each action to the others that share one of its keys on the same screen. Null stands for a fixed key. */
 function clashes(own: OwnKeys): ReadonlyMap<string, ReadonlySet<string | null>> {
   const owners = new Map<string, string | null>();
   const found = new Map<string, Set<string | null>>();
@@ -40,7 +39,7 @@ function clashes(own: OwnKeys): ReadonlyMap<string, ReadonlySet<string | null>> 
   return found;
 }
 
-/** What is wrong with the keys that the user has chosen, by action. */
+/** Returns an [action, message] pair for each custom key that cannot be used. */
 export function keyMistakes(own: OwnKeys): readonly (readonly [string, string])[] {
   const others = clashes(own);
   return Object.entries(own).flatMap(([name, key]) => {
@@ -57,7 +56,7 @@ export function keyMistakes(own: OwnKeys): readonly (readonly [string, string])[
 
 const same = (name: string): [string, string] => [name, name];
 
-/** The keys that are no characters, as people call them. */
+/** Maps the common names of non-character keys to their internal names. */
 const names = new Map([
   ['space', ' '],
   ['return', 'enter'],
@@ -69,7 +68,7 @@ const names = new Map([
   ...['up', 'down', 'left', 'right'].map(same),
 ]);
 
-/** Terminals send the same for both. */
+/** Terminals send the same bytes for both keys of each pair. */
 const sameKeys: Readonly<Record<string, string>> = {
   'shift+tab': 'backtab',
   'ctrl+i': 'tab',
@@ -79,13 +78,13 @@ const sameKeys: Readonly<Record<string, string>> = {
   'ctrl+[': 'escape',
 };
 
-/** A character with Shift or Ctrl as a terminal sends it; null if it cannot. */
+/** Returns the character as a terminal sends it with Shift or Ctrl, or null if it cannot be sent. */
 function character(typed: string, hasShift: boolean, hasCtrl: boolean): string | null {
   if (!hasShift) return hasCtrl ? typed.toLowerCase() : typed;
   return hasCtrl || !/\p{L}/u.test(typed) ? null : typed.toUpperCase();
 }
 
-/** A key as people write it, e.g. "Ctrl+U", "ctrl-u", "PgDn" or "G"; null if a terminal has no such key. */
+/** Parses a key such as "Ctrl+U", "ctrl-u", "PgDn" or "G". Returns null if terminals have no such key. */
 export function readKey(written: string): string | null {
   const text = written.trim();
   const modifiers = /^(?:(?:ctrl|alt|shift)[+-](?=.))*/i.exec(text)?.[0] ?? '';

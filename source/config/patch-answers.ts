@@ -9,16 +9,16 @@ import { expandPath, type Places, userConfigPath } from './paths.ts';
 import { replaceFile } from './private-file.ts';
 import { addTrust, trustIn } from './trust.ts';
 
-/** `configPatches` of config.json. The file is read each time, so a change needs no restart. */
+/** Stores `configPatches` in config.json. The file is read each time, so a change needs no restart. */
 export interface AnswerStore {
   read(folder: string): Promise<PatchAnswers>;
-  /** @returns the path of config.json. @throws AppError if that has mistakes, and what the file system says */
+  /** Returns the path of config.json. @throws AppError if that file is invalid, or a file system error */
   keep(folder: string, answers: PatchAnswers): Promise<string>;
 }
 
-/** @param named - the config.json in use; null if there is none yet */
+/** `configPath` is the config.json in use, or null if there is none yet. */
 export function answerStore(places: Places, named: string | null): AnswerStore {
-  // Found the usual way, the file of the working directory is marked as one that needs trust.
+  // The default search comes first, because only it marks the working directory's file as needing trust.
   async function find(): Promise<ConfigFile | null> {
     const usual = await findConfigFile(places, undefined).catch(() => null);
     return usual?.path === named ? usual : findConfigFile(places, named ?? undefined);
@@ -40,7 +40,7 @@ export function answerStore(places: Places, named: string | null): AnswerStore {
         throw new AppError('configuration', `./config.json is not trusted: read it, then run ${talosTuiLine('trust')}`);
       const configPatches = { ...file?.value.configPatches, [keyIn(file, folder)]: answers };
       const text = withJsonKey(file?.text ?? '{}\n', 'configPatches', configPatches);
-      // It may be a link into the user's dotfiles.
+      // The file may be a symbolic link into the user's dotfiles.
       const target = file ? await realpath(file.path) : userConfigPath(places);
       const mode = file ? (await stat(target)).mode : 0o600;
       await mkdir(path.dirname(target), { recursive: true });

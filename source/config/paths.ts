@@ -1,46 +1,45 @@
 import { homedir } from 'node:os';
 import { isAbsolute, join, resolve } from 'node:path';
 
-/** The environment of this program; a parameter, so that tests and the practice cluster have their own. */
+/** The process environment is passed as a parameter, so that tests and the practice cluster can supply their own. */
 export interface Places {
   readonly environment: Readonly<Record<string, string | undefined>>;
   readonly workingDirectory: string;
   readonly homeDirectory: string;
 }
 
-/** An environment variable; null when it is not set or empty. */
+/** Returns null if the variable is unset or empty. */
 export function variable(places: Places, name: string): string | null {
   return places.environment[name] || null;
 }
 
-/** A path as a user writes it: `~` and `~/…` are the home folder, a relative path starts at `folder`. */
+/** Expands `~` and `~/…` to the home folder, and resolves a relative path against `folder`. */
 export function expandPath(path: string, folder: string, homeDirectory: string): string {
   if (path === '~') return homeDirectory;
   return path.startsWith('~/') ? join(homeDirectory, path.slice(2)) : resolve(folder, path);
 }
 
-/** A program as a user writes it: a bare name stays as it is and is looked up in PATH, anything else is a path. */
+/** Expands a program's path. A bare name is left unchanged, so that it is looked up in PATH. */
 export function expandProgram(program: string, folder: string, homeDirectory: string): string {
   return program.includes('/') || program === '~' ? expandPath(program, folder, homeDirectory) : program;
 }
 
-/** `$XDG_CONFIG_HOME/talos-tui/config.json`, or the same in ~/.config. */
+/** Returns `$XDG_CONFIG_HOME/talos-tui/config.json`, where the variable defaults to ~/.config. */
 export function userConfigPath(places: Places): string {
   return join(xdgFolder(places, 'XDG_CONFIG_HOME', '.config'), 'talos-tui', 'config.json');
 }
 
-/** `$XDG_STATE_HOME/talos-tui`, or the same in ~/.local/state: private to talos-tui. */
+/** Returns the private folder `$XDG_STATE_HOME/talos-tui`, where the variable defaults to ~/.local/state. */
 export function stateFolder(places: Places): string {
   return join(xdgFolder(places, 'XDG_STATE_HOME', '.local/state'), 'talos-tui');
 }
 
-/** The XDG base directory specification has relative paths ignored. */
+/** The XDG base directory specification requires relative paths to be ignored. */
 function xdgFolder(places: Places, name: string, standard: string): string {
   const value = variable(places, name);
   return value && isAbsolute(value) ? value : join(places.homeDirectory, standard);
 }
 
-/** Where this process finds its files. */
 export function userPlaces(): Places {
   return {
     environment: process.env,

@@ -2,40 +2,35 @@ import { randomUUID } from 'node:crypto';
 import { chmod, type FileHandle, link, lstat, mkdir, open, rename, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 
-/** Files that only their user can read (0600), written whole or not at all, even after a power cut. */
+/** Writes files that only their owner can read (0600). A write is all or nothing, even after a power cut. */
 
-/** Puts the content into the opened, empty file. */
+/** Writes the content to the open, empty file. */
 type Fill = (file: FileHandle) => Promise<void>;
 
-/** The file system has no hard links: FAT, and many that come over a network. */
+/** These codes mean that the file system has no hard links, like FAT and many network file systems. */
 const withoutLinks: readonly unknown[] = ['EPERM', 'ENOTSUP', 'EOPNOTSUPP', 'ENOSYS'];
 
-/**
- * Creates the directory, with its parents, readable only by its user (0700). @throws what the file system
- * says
- */
+/** Creates the directory and its parents, readable only by the owner (0700). @throws a file system error */
 export async function makePrivateFolder(folder: string): Promise<void> {
   await mkdir(folder, { recursive: true, mode: 0o700 });
   await chmod(folder, 0o700);
 }
 
 /**
- * Replaces the file in one step. A symbolic link is replaced, not followed.
- *
- * @throws what the file system says, or `fill`; then the old file is unchanged, and nothing else is left
- *   behind
+ * A symbolic link is replaced, not followed.
+ * @throws any error of the file system or `writeContent`, leaving the old file unchanged and nothing else behind
  */
 export function replaceFile(path: string, fill: Fill): Promise<void> {
   return writeBeside(path, fill, (temporary) => rename(temporary, path));
 }
 
-/** The same for a file that must not exist yet. @throws EEXIST too, also for a broken symbolic link */
+/** Like `replaceFileAtomically`, but fails with EEXIST if the path exists, even as a broken symbolic link. */
 export function createFile(path: string, fill: Fill): Promise<void> {
   return writeBeside(path, fill, (temporary) => renameToNew(temporary, path));
 }
 
 async function writeBeside(path: string, fill: Fill, putInPlace: (temporary: string) => Promise<void>): Promise<void> {
-  // Not the file's own name with a suffix, because that could be too long.
+  // The name is not the file's own name plus a suffix, because that could be too long.
   const temporary = join(dirname(path), `.talos-tui-${randomUUID()}`);
   const file = await open(temporary, 'wx', 0o600);
   try {
@@ -63,7 +58,7 @@ async function renameToNew(temporary: string, path: string): Promise<void> {
   await rm(temporary);
 }
 
-/** Whether anything has this name, including a broken symbolic link. */
+/** A broken symbolic link also counts as existing. */
 export async function isThere(path: string): Promise<boolean> {
   try {
     await lstat(path);

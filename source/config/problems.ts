@@ -4,10 +4,10 @@ import { sanitizeLine } from '../text/sanitize.ts';
 import { didYouMean, fold, showValue } from './names.ts';
 import { configSchema } from './schema.ts';
 
-/** The part of JSON Schema that zod writes for config.json. */
+/** The subset of JSON Schema that zod generates for config.json. */
 export interface KeySchema {
   readonly type?: string;
-  /** What is allowed, in words; schema.ts gives it to every string that has a pattern. */
+  /** Describes the allowed values. schema.ts sets it for every string that has a pattern. */
   readonly title?: string;
   readonly description?: string;
   readonly default?: unknown;
@@ -22,12 +22,12 @@ export interface KeySchema {
 
 let generated: KeySchema | undefined;
 
-/** config.json as JSON Schema: what config.schema.json holds, and where the messages take their words from. */
+/** Returns the content of config.schema.json, from which the error messages also take their wording. */
 export function configKeySchema(): KeySchema {
   generated ??= {
     ...z.toJSONSchema(configSchema, {
       io: 'input',
-      // `{}` as the default of a group of keys says less than the defaults of its keys.
+      // A group's default of `{}` is removed, because the defaults of its keys are more informative.
       override: ({ jsonSchema }) => {
         if (jsonSchema.properties !== undefined) delete jsonSchema.default;
       },
@@ -36,7 +36,7 @@ export function configKeySchema(): KeySchema {
   return generated;
 }
 
-/** The schema of the key at a path as zod reports it (`['poll', 'etcd']`, `['nodes', 0]`); null when there is none. */
+/** Takes a path as zod reports it, e.g. `['poll', 'etcd']` or `['nodes', 0]`. Returns null for an unknown key. */
 export function schemaAt(path: readonly PropertyKey[]): KeySchema | null {
   let here: KeySchema = configKeySchema();
   for (const step of path) {
@@ -53,14 +53,14 @@ function childOf(schema: KeySchema, step: PropertyKey): KeySchema | false | unde
   return schema.additionalProperties;
 }
 
-/** All keys that hold a value, dotted, in the schema's order: `poll.etcd`, `upgrade.order`. */
+/** Lists all keys that hold a value in schema order, as dotted paths such as `poll.etcd`. */
 export function leafKeys(schema: KeySchema = configKeySchema(), prefix = ''): [string, KeySchema][] {
   return Object.entries(schema.properties ?? {}).flatMap(([name, child]) =>
     child.properties ? leafKeys(child, `${prefix}${name}.`) : [[`${prefix}${name}`, child]],
   );
 }
 
-/** What a key may hold, in words: "a whole number from 1 to 1024", "true or false". */
+/** Returns text such as "a whole number from 1 to 1024" or "true or false". */
 export function allowedIn(schema: KeySchema): string {
   if (schema.title) return schema.title;
   if (schema.enum) return schema.enum.map((value) => `"${value}"`).join(' or ');
@@ -82,12 +82,12 @@ export function allowedIn(schema: KeySchema): string {
   }
 }
 
-/** Lines in one message; more mistakes than this are counted. */
+/** Further problems are only counted. */
 const most = 20;
 
 /**
- * What zod found wrong in a config.json, one line for each: the key, the value found, what is allowed or which
- * key was meant. The lines are safe to print.
+ * Returns one line per zod issue, with the key, the actual value, and the allowed values or a suggested key. The lines
+ * are safe to print.
  */
 export function describeProblems(issues: readonly z.core.$ZodIssue[], value: unknown): string[] {
   const lines = issues.flatMap((issue) => describeIssue(issue, value)).map(sanitizeLine);
@@ -107,7 +107,7 @@ function describeIssue(issue: z.core.$ZodIssue, root: unknown): string[] {
   return [`${key}: ${found === undefined ? 'missing' : `found ${showValue(found)}`}, must be ${allowed}`];
 }
 
-/** The schema of the names of the object that holds this key. */
+/** Returns the schema for the key names of the object that contains this key. */
 function keyNames(path: readonly PropertyKey[]): KeySchema {
   return schemaAt(path.slice(0, -1))?.propertyNames ?? {};
 }
@@ -124,7 +124,7 @@ function unknownKey(path: readonly PropertyKey[], key: string): string {
   return `${showPath([...path, key])}: unknown key, ${remedy}`;
 }
 
-/** A key of the same object, or one with the same name in another object. */
+/** Suggests a similar key of the same object, or a key with the same name in another object. */
 function meantKey(path: readonly PropertyKey[], key: string): string | null {
   const near = didYouMean(key, siblings(path));
   if (near) return near;
@@ -136,7 +136,7 @@ function siblings(path: readonly PropertyKey[]): string[] {
   return Object.keys((schemaAt(path) ?? configKeySchema()).properties ?? {});
 }
 
-/** `nodes[1]`, `talosctl.perMinor["1.12"]`; the whole file for an empty path. */
+/** Returns e.g. `nodes[1]` or `talosctl.perMinor["1.12"]`, or "the file" for an empty path. */
 function showPath(path: readonly PropertyKey[]): string {
   const text = path.map((step) => {
     if (typeof step === 'number') return `[${step}]`;

@@ -6,13 +6,13 @@ import { whyFailed } from '../text/file-words.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 
 const mebibyte = 1024 * 1024;
-/** Far more than any configuration needs, so that a wrong path cannot fill the memory. */
+/** This is far more than any configuration needs, but keeps a wrong path from filling the memory. */
 const mostMebibytes = 1;
 
-/** The text of a file, or why it is not read and what to do about it. */
+/** The text of a file, or the reason it could not be read and a remedy. */
 export type FileText = { readonly text: string } | { readonly problem: string; readonly hint: string };
 
-/** A file that people write; null when there is none at this path. Refuses pipes, and what is too large or not text. */
+/** Returns null if the file does not exist. Pipes, oversized files and binary files are rejected. */
 export async function readTextFile(path: string, most = mostMebibytes): Promise<FileText | null> {
   try {
     return { text: await read(path, most) };
@@ -25,12 +25,10 @@ export async function readTextFile(path: string, most = mostMebibytes): Promise<
 }
 
 /**
- * A configuration file's text; null when there is none at this path.
- *
- * @param what for the messages: `configuration file`, `talosconfig`.
- * @param most how large it may be, in MiB.
- * @throws AppError `configuration` when it is there and cannot be read, is no ordinary file (a pipe would be
- *   empty for talosctl, which reads the talosconfig again), is too large or is not text.
+ * Returns the text of a configuration file, or null if it does not exist.
+ * @param fileKind - used in messages, e.g. `configuration file` or `talosconfig`
+ * @throws AppError `configuration` if the file is unreadable, too large, not text or not a regular file (a pipe would
+ * be empty when talosctl reads the talosconfig again)
  */
 export async function readConfigurationFile(path: string, what: string, most = mostMebibytes): Promise<string | null> {
   const found = await readTextFile(path, most);

@@ -9,7 +9,7 @@ import type { Config } from './schema.ts';
 import type { Flags, JumpSettings, Settings } from './settings.ts';
 import { type ContextChoice, contextsOf, readTalosconfig, type Talosconfig } from './talosconfig.ts';
 
-/** "user@host", "user@host:port", "user@[::1]:port"; an IPv6 address without brackets has no port. */
+/** Parses "user@host", "user@host:port" or "user@[::1]:port". An IPv6 address needs brackets to take a port. */
 function typed(jump: string): Pick<JumpSettings, 'destination' | 'port'> {
   const [, user = '', bracketed, port] = /^(.*@)?\[([^\]]+)\](?::(\d+))?$/.exec(jump) ?? [];
   const [, plain, plainPort] = /^((?:.*@)?[^:@]+):(\d+)$/.exec(jump) ?? [];
@@ -26,10 +26,9 @@ function typed(jump: string): Pick<JumpSettings, 'destination' | 'port'> {
 }
 
 /**
- * The jump host from the flag, else for the context, else for all contexts.
- *
- * @param context - null while it is not known
- * @throws AppError `configuration` if the flag is not a host
+ * Takes the jump host from the flag, then from the context's setting, then from the global setting.
+ * @param context - null if the context is not known yet
+ * @throws AppError `configuration` if the flag is not a valid host
  */
 export function jumpHostOf(
   { jump, jumpMode: typedMode }: Flags,
@@ -44,10 +43,10 @@ export function jumpHostOf(
   const mode = chosen === 'auto' ? 'remote' : chosen;
   const rest = {
     mode,
-    // A talosconfig on the jump host is of use only there.
+    // Forwarding is no fallback if the talosconfig is on the jump host, because it can be used only there.
     ...(chosen === 'auto' && talosconfig === null && { mayForward: true as const }),
     talosctlPath,
-    // If talosctl runs here, its talosconfig is here.
+    // If talosctl runs locally, it uses the local talosconfig.
     talosconfig: mode === 'remote' ? talosconfig : null,
   };
   if (jump !== undefined) return { ...rest, ...typed(jump) };
@@ -58,14 +57,13 @@ type ContextMarks = Config['contexts'][string];
 
 const unmarked: ContextMarks = { production: false, readOnly: false };
 
-/** How config.json marks this context. */
 function marksOf({ contexts }: Config, context: string | null): ContextMarks {
   const marks = context !== null && Object.hasOwn(contexts, context) ? contexts[context] : undefined;
   return marks ?? unmarked;
 }
 
 /**
- * Warnings about marks for a context that is probably misspelled: it would go unprotected. Other unknown names may belong
+ * Warns if config.json probably misspells a context, which would leave it unprotected. Other unknown names may belong
  * to another talosconfig.
  */
 function misspelledMarks({ contexts }: Config, names: readonly string[]): readonly string[] {
@@ -80,7 +78,7 @@ function misspelledMarks({ contexts }: Config, names: readonly string[]): readon
   });
 }
 
-/** Omni gives its users the role os:operator at most, and its talosconfig lists no nodes. */
+/** Omni grants its users at most the role os:operator, and its talosconfig lists no nodes. */
 const omniWarnings = ({ nodesFrom }: Pick<Settings, 'nodesFrom'>): readonly string[] => [
   ...(nodesFrom === 'none' ? ['an Omni talosconfig lists no nodes: set them with --nodes'] : []),
   'Omni allows reading, reboots and service restarts, but no upgrades, resets, configurations, kubeconfig or restores (talos-tui docs install)',
@@ -88,19 +86,18 @@ const omniWarnings = ({ nodesFrom }: Pick<Settings, 'nodesFrom'>): readonly stri
 
 export interface ResolveInput extends Places {
   readonly flags: Flags;
-  /** The practice cluster: no config.json is read, and no talosconfig but that of the flag. */
+  /** For a practice cluster, no config.json is read, and only the talosconfig from the flag is used. */
   readonly practice?: boolean;
-  /** Reads the talosconfig on the jump host; without it, none is searched there. @throws AppError */
+  /** Reads the talosconfig on the jump host. If it is omitted, the jump host is not searched. @throws AppError */
   readonly readThere?: (jumpHost: JumpSettings) => Promise<NonNullable<FoundTalosconfig['file']>>;
   /** The path of the named talosconfig, if the command can create it. */
   readonly newTalosconfig?: string | undefined;
 }
 
 /**
- * Settles the configuration: flags, then environment, then config.json, then the talosconfig's context.
- *
- * @throws AppError `configuration` for a mistake in a file or a flag, and for a context without endpoints when
- *   nothing else names any. A missing talosconfig is no error (unless it was named): see `Settings.talosconfig`.
+ * Resolves the settings from the flags, the environment, config.json and the talosconfig, in that order.
+ * @throws AppError `configuration` for an error in a file or flag, or if no endpoints are set anywhere. A missing
+ * talosconfig is an error only if it was named (see `Settings.talosconfig`).
  */
 export async function resolveSettings(input: ResolveInput): Promise<Settings> {
   const { flags, practice = false } = input;
@@ -142,7 +139,7 @@ function folderOf({ flags, workingDirectory, homeDirectory }: ResolveInput, conf
   return expandPath(flags.folder, workingDirectory, homeDirectory);
 }
 
-/** "~/" was taken for the home folder here; these programs run on the jump host. */
+/** Restores "~/", which was expanded to the local home folder, because these programs run on the jump host. */
 function inHomeThere({ homeDirectory }: ResolveInput, { talosctl }: Config): Settings['talosctlPerMinor'] {
   const entries = Object.entries(talosctl.perMinor).map(([minor, path]) => {
     const isInHome = path.startsWith(`${homeDirectory}/`);
@@ -152,7 +149,7 @@ function inHomeThere({ homeDirectory }: ResolveInput, { talosctl }: Config): Set
 }
 
 interface Own extends Pick<Settings, 'talosconfig' | 'lookedFor'> {
-  /** With a talosconfig only if that is the one that was read. */
+  /** Its `talosconfig` is set only if the talosconfig was read from the jump host. */
   readonly jumpHost: JumpSettings | null;
 }
 
@@ -162,7 +159,7 @@ async function readPracticeTalosconfig(input: ResolveInput, config: Config): Pro
   return { talosconfig, lookedFor, jumpHost: null };
 }
 
-/** The one on this machine, or on the jump host if the configuration says so. */
+/** Reads the local talosconfig, or the one on the jump host if the configuration says so. */
 async function readOwnTalosconfig(input: ResolveInput, config: Config): Promise<Own> {
   const { flags } = input;
   const chosen = chosenContext(flags, config);
@@ -177,7 +174,7 @@ async function readOwnTalosconfig(input: ResolveInput, config: Config): Promise<
   if (!file) return { talosconfig: null, lookedFor, jumpHost: jumpHostOf(flags, config, null) };
   const talosconfig = readTalosconfig(file.path, file.text, chosen);
   const { contextName } = talosconfig;
-  // Only now is the current context known; its own jump host may have another talosconfig.
+  // The current context is known only now, and its jump host may have a different talosconfig.
   const current = { name: contextName, by: `the current context in ${sanitizeLine(file.path)}` };
   const its = await readTalosconfigThere(input, config, current);
   if (its) return its;
@@ -185,7 +182,7 @@ async function readOwnTalosconfig(input: ResolveInput, config: Config): Promise<
   return { talosconfig, lookedFor, jumpHost: jumpHost && { ...jumpHost, talosconfig: null } };
 }
 
-/** Null if this machine's talosconfig is used and sent there, as always for one given on the command line. */
+/** Returns null if the local talosconfig is sent to the jump host, as one from the command line always is. */
 async function readTalosconfigThere(
   { flags, readThere }: ResolveInput,
   config: Config,
@@ -268,7 +265,7 @@ function nodesOf(
   return { nodes, nodesFrom: 'talosconfig' };
 }
 
-/** The addresses from the command line, else from config.json; null if neither has any. */
+/** Returns the addresses from the command line or else from config.json, or null if neither has any. */
 function configuredAddresses(key: 'nodes' | 'endpoints', flags: Flags, { path, config }: LoadedConfig) {
   if (flags.ownAddresses) return null;
   if (flags[key]?.length) return cleanAddresses(flags[key], `--${key}`);
@@ -280,9 +277,8 @@ function contextOf({ contextName, path }: Talosconfig): string {
 }
 
 /**
- * The contexts one can choose from, also if none of them is the current one.
- *
- * @throws AppError `configuration` for a mistake in config.json, and for a named talosconfig that cannot be read.
+ * Lists the available contexts, even if none of them is current.
+ * @throws AppError `configuration` for an error in config.json, or if a named talosconfig cannot be read
  */
 export async function contextNames(places: Places, flags: Flags): Promise<readonly string[]> {
   const { config } = await loadConfig(places, flags.config);

@@ -10,14 +10,14 @@ import {
 } from './names.ts';
 import { actionNames, keyMistakes, readKey } from './own-keys.ts';
 
-/** A string that matches a pattern; `rule` says in words which, for editors, messages and the documentation. */
+/** `rule` describes the pattern in words, for editors, error messages and the documentation. */
 function matching(pattern: RegExp, rule: string) {
   return z.string().regex(pattern).meta({ title: rule });
 }
 
 const address = z.string().trim().regex(addressPattern).meta({ title: addressRule });
 
-/** Run without a shell. */
+/** The program and its arguments are run without a shell. */
 const programWithArguments = z
   .array(matching(/^[^\u0000]+$/, 'a string (not empty, no NUL characters)'))
   .min(1)
@@ -257,7 +257,7 @@ const contextMarks = z.strictObject({
   readOnly: z.boolean().default(false).describe('Disable everything that changes a node or the cluster.'),
 });
 
-/** config.json. Times are in seconds here and in milliseconds in `Settings`. */
+/** The schema of config.json. Times are in seconds here, and in milliseconds in `Settings`. */
 export const configSchema = z
   .strictObject({
     $schema: z
@@ -348,15 +348,14 @@ export const configSchema = z
   })
   .describe('Configuration of talos-tui.');
 
-/** What config.json may contain. */
+/** The content of config.json as it is written, without defaults. */
 export type ConfigInput = z.input<typeof configSchema>;
-/** config.json with its defaults filled in. */
+/** The content of config.json with the defaults filled in. */
 export type Config = z.output<typeof configSchema>;
 
 /**
- * The keys that apply from a config.json in the working directory before its folder is trusted: those that
- * neither run a program, nor name a machine or a file, nor choose a cluster. Every other key, also a new one,
- * needs trust.
+ * These keys of an untrusted config.json in the working directory still apply, because they do not run a program, name
+ * a machine or file, or choose a cluster. Every other key, including any new one, needs trust.
  */
 export const keysWithoutTrust: readonly string[] = [
   '$schema',

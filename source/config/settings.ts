@@ -2,119 +2,117 @@ import type { TalosconfigSearch } from './find-talosconfig.ts';
 import type { Config } from './schema.ts';
 import type { Talosconfig } from './talosconfig.ts';
 
-/** The flags that affect the settings; undefined if not given. */
+/** The command-line flags that affect the settings. A flag that was not given is undefined. */
 export interface Flags {
   readonly config?: string | undefined;
   readonly talosconfig?: string | undefined;
   readonly context?: string | undefined;
-  /** Where the context comes from, if not from `--context`. */
+  /** Names the origin of `context` for messages, if it is not `--context`. */
   readonly contextBy?: string | undefined;
   readonly nodes?: readonly string[] | undefined;
   readonly endpoints?: readonly string[] | undefined;
-  /** The configured nodes and endpoints belong to another context: those of the talosconfig are used. */
+  /** If true, the configured nodes and endpoints are ignored, because they belong to another context. */
   readonly ownAddresses?: boolean | undefined;
   readonly talosctl?: string | undefined;
   readonly readOnly?: boolean | undefined;
-  /** "user@host[:port]"; "none" for none. */
+  /** The value is "user@host[:port]", or "none" to connect directly. */
   readonly jump?: string | undefined;
   readonly jumpMode?: Config['jumpMode'] | undefined;
-  /** The folder with the machine configurations; empty: as configured. */
+  /** The folder with the machine configurations. An empty string means the configured folder. */
   readonly folder?: string | undefined;
 }
 
-/** A machine through which the cluster is reached. */
 export interface JumpSettings {
-  /** "user@host", or a Host of the user's ssh configuration. */
+  /** This is "user@host", or a Host from the user's ssh configuration. */
   readonly destination: string;
-  /** Null: ssh's own setting. */
+  /** If this is null, ssh chooses the port. */
   readonly port: number | null;
-  /** `remote`: talosctl runs there. `forward`: it runs here, and its connections go through there. */
+  /** With `remote`, talosctl runs on the jump host. With `forward`, it runs locally through a tunnel. */
   readonly mode: 'remote' | 'forward';
-  /** The user chose no mode: `forward` is used instead if the jump host cannot run talosctl. */
+  /** This is set if the user chose no mode, so `forward` is used if the jump host cannot run talosctl. */
   readonly mayForward?: true;
-  /** On the jump host. */
+  /** The path of talosctl on the jump host. */
   readonly talosctlPath: string;
-  /** On the jump host; null: that of this machine is used there. */
+  /** The path of a talosconfig on the jump host. If it is null, the local talosconfig is used there. */
   readonly talosconfig: string | null;
 }
 
-/** How and of what the user is notified. */
 export interface NotifySettings {
   readonly bell: boolean;
   readonly desktop: Config['notify']['desktop'];
-  /** A program and its arguments. */
+  /** The program to run for each notification, followed by its arguments. */
   readonly command: readonly string[] | null;
   readonly health: boolean;
   readonly questions: boolean;
-  /** The least time between two notifications about health, in ms. */
+  /** The minimum time between two health notifications, in ms. */
   readonly pause: number;
 }
 
-/** The whole configuration, resolved once at the start. All paths are absolute, all times in milliseconds. */
+/** The whole configuration, resolved once at start-up. Paths are absolute, and times are in ms unless noted. */
 export interface Settings {
-  /** The config.json that was read; null when there is none. */
+  /** The path of the config.json that was read, or null if there is none. */
   readonly configFile: string | null;
-  /** For the user, one line each. */
+  /** Each entry is a one-line message for the user. */
   readonly warnings: readonly string[];
-  /** Null if there is none: then nothing can be read, and `lookedFor` shows why. */
+  /** If this is null, nothing can be read from the cluster, and `lookedFor` lists the searched locations. */
   readonly talosconfig: Talosconfig | null;
-  /** The context in use, for `--context`; null without a talosconfig. */
+  /** The context to pass to `--context`, or null if there is no talosconfig. */
   readonly context: string | null;
-  /** The values for `-e`; not empty unless `talosconfig` is null. */
+  /** The values for `-e`. The list is empty only if `talosconfig` is null. */
   readonly endpoints: readonly string[];
-  /** The values for `-n`; the cluster may report others. */
+  /** The values for `-n`. The cluster may report further nodes. */
   readonly nodes: readonly string[];
-  /** `configuration` is config.json or the command line. */
+  /** `configuration` means config.json or the command line. */
   readonly nodesFrom: 'configuration' | 'talosconfig' | 'none';
-  /** A path, or a bare name to be looked up in PATH. */
+  /** This is a path, or a bare name to look up in PATH. */
   readonly talosctlPath: string;
-  /** The same for nodes of one Talos minor, by "1.12". */
+  /** Overrides `talosctlPath` for nodes of a Talos minor version. The keys look like "1.12". */
   readonly talosctlPerMinor: Readonly<Record<string, string>>;
-  /** Milliseconds. The keys are those of config.json. */
+  /** The keys are the same as in config.json, but the values are in milliseconds. */
   readonly poll: Readonly<Config['poll']>;
   readonly readOnly: boolean;
   readonly theme: Config['theme'];
   readonly mouse: boolean;
-  /** The context is marked as production: a single key never confirms a change. */
+  /** In a context that is marked as production, a single key press never confirms a change. */
   readonly production: boolean;
   readonly logs: Readonly<Config['logs']>;
   readonly upgrade: {
-    /** A version or a minor, as written. */
+    /** A full or minor version, as it is written in config.json. */
     readonly to: string | null;
     readonly installerImage: string | null;
-    /** A program and its arguments. */
+    /** The program to run between nodes, followed by its arguments. */
     readonly gateCommand: readonly string[] | null;
-    /** How often the gate command is run again before it counts as failed. */
+    /** The number of times that the gate command is retried before it counts as failed. */
     readonly gateRetries: number;
-    /** Seconds to wait between two nodes. */
+    /** The time to wait between two nodes, in seconds. */
     readonly soak: number;
-    /** Seconds that the workloads of a rebooted node must stay ready. */
+    /** The time that a rebooted node's workloads must stay ready, in seconds. */
     readonly steadyTime: number;
     readonly order: Config['upgrade']['order'];
-    /** Seconds, as talosctl takes it. */
+    /** The timeout is in seconds, as talosctl expects. */
     readonly drainTimeout: number;
-    /** Additions to the release table. */
+    /** These releases are added to the built-in release table. */
     readonly releases: NonNullable<Config['upgrade']['releases']>;
     /** The address of the Image Factory that lists newer releases. */
     readonly imageFactory: string;
-    /** The address of Kubernetes' release files, if it is set. */
+    /** The URL of the Kubernetes release files, if it is configured. */
     readonly kubernetesReleases: string | undefined;
-    /** Whether both may be read without a key press. */
+    /** If true, both release lists may be refreshed without a key press. */
     readonly updateReleases: boolean;
   };
   readonly configDirectory: string | null;
-  /** A program and its arguments that print the machine configuration of `{node}`. */
+  /** The program that prints the machine configuration of `{node}`, followed by its arguments. */
   readonly configCommand: readonly string[] | null;
-  /** Notifications while the user looks elsewhere; null for none. */
+  /** This is null if notifications are off. */
   readonly notify: NotifySettings | null;
   readonly doctor: Config['doctor'];
   readonly jumpHost: JumpSettings | null;
-  /** The user's own keys in the live view, by action. */
+  /** The user's custom keys for the live view, by action. */
   readonly keys: Config['keys'];
-  /** The roles of the client certificate, as `os:admin`; null when they are not known. */
+  /** The roles of the client certificate, e.g. `os:admin`, or null if they are unknown. */
   readonly roles: readonly string[] | null;
-  /** When the client certificate ends, in ms since the epoch; null when it is not known. */
+  /** The expiry time of the client certificate in ms since the epoch, or null if it is unknown. */
   readonly certificateNotAfter: number | null;
-  /** Where there was no talosconfig, in order. */
+  /** The locations that were searched for a talosconfig without success, in order. */
   readonly lookedFor: readonly TalosconfigSearch[];
 }

@@ -5,17 +5,16 @@ import { AppError } from '../text/errors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import { checkContextName, didYouMean, showValue } from './names.ts';
 
-/** What a client certificate says about its owner. */
 interface CertificateFacts {
-  /** Talos roles, as `os:admin`: the organizations of the subject. Null when there is no readable certificate. */
+  /** The subject's organizations are the Talos roles, e.g. `os:admin`. This is null without a readable certificate. */
   readonly roles: string[] | null;
-  /** The end of its validity, in ms since the epoch; null likewise. */
+  /** The expiry time in ms since the epoch, or null without a readable certificate. */
   readonly notAfter: number | null;
 }
 
 /**
- * Reads a talosconfig's `crt`: a PEM certificate in base64 (Talos, pkg/machinery/client/config). A talosconfig
- * may have none (Omni signs its calls with another key), and a garbled one is for talosctl to complain about.
+ * Parses a talosconfig's `crt`, a base64-encoded PEM certificate (Talos, pkg/machinery/client/config). It may be
+ * missing, as Omni signs its calls with another key. A corrupt one is left for talosctl to report.
  */
 export function readCertificate(crt: string | null): CertificateFacts {
   if (crt === null) return { roles: null, notAfter: null };
@@ -29,35 +28,35 @@ export function readCertificate(crt: string | null): CertificateFacts {
 }
 
 /**
- * Read from the text of the subject, a line for each part: "O=os:admin". After `toLegacyObject`, Node's TLS lacks
- * `createSecureContext` for whoever imports it later, and Kubernetes cannot be reached.
+ * Parses the subject's text, which has lines like "O=os:admin". `toLegacyObject` is avoided, because after it later
+ * imports of Node's TLS lack `createSecureContext`, and Kubernetes cannot be reached.
  */
 function organizations({ subject }: X509Certificate): string[] {
   const parts = subject.split(/\n| \+ (?=[\w.]+=)/);
   return parts.flatMap((part) => (part.startsWith('O=') ? [part.slice(2).replaceAll(/\\(.)/g, '$1')] : []));
 }
 
-/** The needed parts of a talosconfig, never the client key. */
+/** The parts of a talosconfig that talos-tui needs. The client key is never included. */
 export interface Talosconfig {
   readonly path: string;
-  /** The context in use. */
+  /** The name of the context in use. */
   readonly contextName: string;
-  /** All contexts, in the file's order, as written: clean them before showing them. */
+  /** All context names, in file order. They are not sanitised, so sanitise them before showing them. */
   readonly contextNames: readonly string[];
-  /** As written in the context; checked by whoever uses them. */
+  /** The addresses are as written in the context, so the caller must validate them. */
   readonly endpoints: readonly string[];
   readonly nodes: readonly string[];
-  /** The certificate's Talos roles, as `os:admin`; null when there is no readable certificate. */
+  /** The certificate's Talos roles, e.g. `os:admin`, or null without a readable certificate. */
   readonly roles: readonly string[] | null;
-  /** When the certificate ends, in ms since the epoch; null likewise. */
+  /** The certificate's expiry time in ms since the epoch, or null without a readable certificate. */
   readonly certificateNotAfter: number | null;
-  /** The context signs its calls for Omni instead of using a certificate. */
+  /** This is set if the context signs its calls for Omni instead of using a certificate. */
   readonly isOmni?: true;
-  /** Tells clusters of the same name apart, see `clusterKeyOf`; null without a CA, as with Omni. */
+  /** Distinguishes clusters with the same name (see `computeClusterKey`). It is null without a CA, as with Omni. */
   readonly clusterKey: string | null;
 }
 
-/** The wanted context, and where it comes from: `--context`, `context in config.json`. */
+/** `by` names the origin of the request, e.g. `--context` or `context in config.json`. */
 export interface ContextChoice {
   readonly name: string;
   readonly by: string;
@@ -65,7 +64,7 @@ export interface ContextChoice {
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** A part of the file has another form than in a talosconfig; the message says which. */
+/** A part of the file does not have the shape of a talosconfig. The message is the path of that part. */
 class WrongForm extends Error {}
 
 function fieldsOf(value: unknown, where: string): Fields {
@@ -73,7 +72,7 @@ function fieldsOf(value: unknown, where: string): Fields {
   throw new WrongForm(where);
 }
 
-/** Go reads a bare number into a text field too, as in `context: 1`. */
+/** Numbers are accepted because Go also reads a bare number into a string field, as in `context: 1`. */
 function textOf(value: unknown, where: string): string {
   if (typeof value === 'string' || typeof value === 'number') return String(value);
   throw new WrongForm(where);
@@ -84,7 +83,7 @@ function textsOf(value: unknown, where: string): readonly string[] {
   return value.map((one, index) => textOf(one, `${where}.${index}`));
 }
 
-/** The current context, and what is written of each. */
+/** Returns the name of the current context, and the unvalidated content of each context. */
 function readFile(value: unknown) {
   const { context, contexts } = fieldsOf(value, '');
   return {
@@ -94,10 +93,9 @@ function readFile(value: unknown) {
 }
 
 /**
- * 16 hex digits of the SHA-256 of a cluster's CA. Every talosconfig of the cluster has that CA, whatever its role or the name of its
- * context, so the key is known even while no machine responds.
- *
- * @param ca - a PEM certificate in base64
+ * Returns 16 hex digits of the SHA-256 of a cluster's CA. Every talosconfig of the cluster has that CA, whatever its
+ * role or context name, so the key is known even if no machine responds.
+ * @param ca - a base64-encoded PEM certificate
  */
 function clusterKeyOf(ca: string): string {
   const pem = Buffer.from(ca, 'base64').toString();
@@ -105,10 +103,10 @@ function clusterKeyOf(ca: string): string {
   return createHash('sha256').update(der).digest('hex').slice(0, 16);
 }
 
-/** A context without its `key`. */
+/** The context's private `key` is never read. */
 function readContext(value: unknown, where: string) {
   const { endpoints, target, nodes, auth, crt, ca } = fieldsOf(value ?? {}, where);
-  // The one endpoint of an old talosconfig; talosctl adds it to the endpoints.
+  // An old talosconfig has a single `target`, which talosctl adds to the endpoints.
   const old = textOf(target ?? '', `${where}.target`);
   return {
     endpoints: [...textsOf(endpoints ?? [], `${where}.endpoints`), ...(old === '' ? [] : [old])],
@@ -120,10 +118,9 @@ function readContext(value: unknown, where: string) {
 }
 
 /**
- * Reads one context of a talosconfig: the one asked for, else the file's current one.
- *
- * @throws AppError `configuration` when it is not YAML, has not the form of a talosconfig, or has no such context.
- *   The message contains nothing from the file except names of contexts.
+ * Parses the requested context of a talosconfig, or else its current context.
+ * @throws AppError `configuration` if the file is not YAML, is not a talosconfig, or has no such context. The message
+ * quotes nothing from the file except context names.
  */
 export function readTalosconfig(path: string, source: string, choice: ContextChoice | null): Talosconfig {
   const { context: current, contexts } = checked(path, () => readFile(parseYaml(path, source)));
@@ -136,14 +133,14 @@ export function readTalosconfig(path: string, source: string, choice: ContextCho
   return { path, contextName: name, contextNames, ...context, roles, certificateNotAfter: notAfter };
 }
 
-/** The certificate by which a context knows its cluster, base64 of PEM; null if it has none. */
+/** Returns the context's CA certificate as base64-encoded PEM, or null if it has none. */
 export function authorityOf(source: string, context: string): string | null {
   const document = parseDocument(source, { prettyErrors: false, logLevel: 'silent' });
   const ca = document.errors.length > 0 ? null : document.getIn(['contexts', context, 'ca']);
   return typeof ca === 'string' ? ca.trim() : null;
 }
 
-/** The names of all contexts; null if the file cannot be read. */
+/** Returns null if the text cannot be parsed as a talosconfig. */
 export function contextsOf(source: string): readonly string[] | null {
   const document = parseDocument(source, { prettyErrors: false, logLevel: 'silent' });
   if (document.errors.length > 0) return null;
@@ -166,7 +163,7 @@ function parseYaml(path: string, source: string): unknown {
   }
 }
 
-/** @throws AppError for a wrong form */
+/** Runs `read`, and converts a `TalosconfigShapeError` into an AppError. */
 function checked<T>(path: string, read: () => T): T {
   try {
     return read();

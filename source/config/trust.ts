@@ -9,18 +9,18 @@ import { type Places, stateFolder } from './paths.ts';
 import { makePrivateFolder, replaceFile } from './private-file.ts';
 import { readConfigurationFile } from './read-file.ts';
 
-/** A file with what the user trusts in which folder. */
+/** A file that records what the user trusts in each folder. */
 interface TrustList {
-  /** Below the state folder. */
+  /** The file name within the state folder. */
   readonly file: string;
-  /** For the messages, e.g. "list of trusted folders". */
+  /** The name to use in messages, e.g. "list of trusted folders". */
   readonly what: string;
 }
 
-/** SHA-256 of what is trusted (hexadecimal); `others`: of more than one text. */
+/** `sha256` is the hex digest of the first trusted text, and `others` holds those of any further texts. */
 const entrySchema = z.object({ sha256: z.string(), others: z.array(z.string()).optional() });
 
-/** By the real path of each folder. */
+/** The keys are the real paths of the folders. */
 const listSchema = z.object({ version: z.literal(1), folders: z.record(z.string(), entrySchema) });
 
 export const trustListPath = (places: Places, { file }: TrustList): string => join(stateFolder(places), file);
@@ -37,7 +37,7 @@ async function readList(places: Places, list: TrustList): Promise<Map<string, z.
   }
 }
 
-/** Whether all these texts were trusted in the folder; null if nothing was. */
+/** Returns true if all these texts are trusted in the folder, or null if the folder has no entry. */
 async function isTrustedIn(
   places: Places,
   list: TrustList,
@@ -52,10 +52,9 @@ async function isTrustedIn(
 }
 
 /**
- * Trusts these texts in the folder, replacing what was trusted there before. The list is replaced in one step
- * and is readable by this user only.
- *
- * @throws AppError `configuration` when the list cannot be written.
+ * Trusts these texts in the folder, replacing its previous entry. The list is written atomically and is readable only
+ * by this user.
+ * @throws AppError `configuration` if the list cannot be written
  */
 async function trustTexts(places: Places, list: TrustList, folder: string, texts: readonly string[]): Promise<void> {
   const folders = await readList(places, list);
@@ -75,13 +74,13 @@ async function trustTexts(places: Places, list: TrustList, folder: string, texts
   }
 }
 
-/** `changed`: the folder was trusted with another text of its config.json. */
+/** `changed` means that the folder's config.json had different content when it was trusted. */
 type Trust = 'trusted' | 'changed' | 'unknown';
 
-/** The folders whose config.json is trusted, each with its text: `$XDG_STATE_HOME/talos-tui/trusted.json`. */
+/** `$XDG_STATE_HOME/talos-tui/trusted.json` records each trusted folder with a hash of its config.json. */
 export const trustedFolders = { file: 'trusted.json', what: 'list of trusted folders' } as const;
 
-/** Whether the user trusts the config.json of this folder as it is now (`text`). */
+/** `text` is the current content of the folder's config.json. */
 export async function trustIn(places: Places, folder: string, text: string): Promise<Trust> {
   const isTrusted = await isTrustedIn(places, trustedFolders, folder, [text]);
   if (isTrusted === null) return 'unknown';
@@ -89,17 +88,16 @@ export async function trustIn(places: Places, folder: string, text: string): Pro
 }
 
 /**
- * Trusts the config.json of this folder as it is now (`text`); a change of the file ends the trust.
- *
- * @throws AppError `configuration` when the list cannot be written.
+ * Trusts the current content (`text`) of the folder's config.json. Any change to the file ends the trust.
+ * @throws AppError `configuration` if the list cannot be written
  */
 export const addTrust = (places: Places, folder: string, text: string): Promise<void> =>
   trustTexts(places, trustedFolders, folder, [text]);
 
-/** The commands that may be run, each in its folder. */
+/** This file records the command that is allowed to run in each folder. */
 const list = { file: 'trusted-commands.json', what: 'list of trusted commands' } as const;
 
-/** What SOPS decrypts is allowed file by file: an allowed one stays so when there are more of them. */
+/** SOPS decryption is trusted per file, so that a file stays allowed if the command lists other files too. */
 function textsOf(command: readonly string[]): readonly string[] {
   const [program, flag, ...files] = command;
   const hasFiles = files.length > 0 && !files.some((one) => one.startsWith('-'));
@@ -108,13 +106,13 @@ function textsOf(command: readonly string[]): readonly string[] {
   return parts.map((one) => JSON.stringify(one));
 }
 
-/** Whether the user has allowed this very command in this folder. */
+/** Returns true if the user has allowed exactly this command in this folder. */
 export const isCommandTrusted = async (places: Places, folder: string, command: readonly string[]): Promise<boolean> =>
   (await isTrustedIn(places, list, folder, textsOf(command))) === true;
 
 /**
- * Allows it, replacing what was allowed there before. @throws AppError `configuration` when the list cannot
- * be written
+ * Allows the command in this folder, replacing the one that was allowed before.
+ * @throws AppError `configuration` if the list cannot be written
  */
 export const trustCommand = (places: Places, folder: string, command: readonly string[]): Promise<void> =>
   trustTexts(places, list, folder, textsOf(command));

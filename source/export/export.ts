@@ -8,13 +8,12 @@ import { createOpener, type ExportedLines, type OpenerOptions, type ProgramKind,
 
 const countLines = (count: number): string => `${count} line${count === 1 ? '' : 's'}`;
 
-/** The result; or the problem with a remedy; then no incomplete file is left. */
+/** A problem includes a remedy. A failed save leaves no incomplete file behind. */
 type SaveResult = { readonly sentence: string } | { readonly problem: string };
 
 /**
- * Writes the lines to a new file; never replaces a file.
- *
- * @param typed as the user wrote it: from the working directory, or with `~/`; blanks around it do not count
+ * Writes the lines to a new file. An existing file is never replaced.
+ * @param typed - the path as typed, which may be relative or start with `~/`; surrounding spaces are ignored
  */
 async function saveLines(places: Places, typed: string, lines: ExportedLines): Promise<SaveResult> {
   const name = typed.trim();
@@ -24,7 +23,7 @@ async function saveLines(places: Places, typed: string, lines: ExportedLines): P
   const isTaken = { problem: `not saved, the file already exists: choose a name other than ${shown}` };
   try {
     if (name.endsWith('/') || (await isFolder(path))) throw Object.assign(new Error(name), { code: 'EISDIR' });
-    // Said before a million lines are written, not after.
+    // Checking early avoids writing a million lines before reporting the conflict.
     if (await isThere(path)) return isTaken;
     let count = 0;
     await createFile(path, async (file) => {
@@ -38,20 +37,19 @@ async function saveLines(places: Places, typed: string, lines: ExportedLines): P
   }
 }
 
-/** Behind a symbolic link, too. */
+/** Follows symbolic links. */
 async function isFolder(path: string): Promise<boolean> {
   try {
     return (await stat(path)).isDirectory();
   } catch {
-    // Nothing, or a broken symbolic link; anything else comes again when the file is written.
+    // The path is missing or a broken link. Any other error will occur again when the file is written.
     return false;
   }
 }
 
 /**
- * To the terminal's clipboard, by `write`, and to copied.txt in the state folder, which works everywhere.
- *
- * @returns one sentence that says which of the two was done
+ * Copies the text to the terminal's clipboard and to copied.txt in the state folder, which works everywhere.
+ * @returns a sentence that says which of the two succeeded
  */
 async function copyText(
   places: Places,
@@ -78,34 +76,30 @@ async function copyText(
   return `copied ${count} ${note}; also in ${shown}`;
 }
 
-/** Copies, saves and opens lines. */
 export interface Exporter {
-  /** Where files are saved whose path is not absolute, e.g. "~/talos". */
+  /** Relative paths are resolved against this folder, e.g. "~/talos". */
   readonly folder: string;
   /**
-   * Copies to the terminal's clipboard, and to a file that always works. Resolves to a sentence that says
-   * which of them worked, and names what was copied: `what`, or the number of lines.
+   * Copies the text to the terminal's clipboard and to a fallback file. Resolves to a sentence that says which of them
+   * worked and names what was copied (`label`, or else the number of lines).
    */
   copy(text: string, what?: string): Promise<string>;
-  /** Writes the lines to a new file, whole or not at all. They are asked for as the disk takes them. */
+  /** Writes the lines to a new file, completely or not at all. They are consumed as fast as the disk allows. */
   save(path: string, lines: ExportedLines): Promise<SaveResult>;
   /**
-   * $PAGER (else less, else more) or $VISUAL, $EDITOR (else vi, nano) on these lines, with the terminal handed over.
-   * `at`: the number of the line it should begin at, from 1; asked for when all lines are written.
-   * Resolves when the program has ended: to null, or to a sentence about what went wrong.
+   * Opens the lines in $PAGER (else less, more) or in $VISUAL or $EDITOR (else vi, nano), which takes over the
+   * terminal. `at` is called once all lines are written and returns the 1-based line to start at. Resolves when the
+   * program exits, to an error message or null.
    */
   open(program: ProgramKind, lines: ExportedLines, title: string, at: () => number): Promise<string | null>;
-  /**
-   * Opens a file of the user's own, at this line, in the same editor. Resolves when the editor has ended: to null, or to a
-   * sentence about what went wrong.
-   */
+  /** Opens one of the user's files in the editor at this line. Resolves on exit, to an error message or null. */
   edit(path: string, line: number): Promise<string | null>;
   /** Stops the program that has the terminal, and deletes the temporary file. */
   close(): Promise<void>;
 }
 
 interface TakeAwayOptions extends OpenerOptions {
-  /** Writes to the terminal what moves no cursor. */
+  /** Writes an escape sequence to the terminal. The sequence must not move the cursor. */
   readonly write: (sequence: string) => void;
 }
 

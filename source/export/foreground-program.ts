@@ -1,30 +1,29 @@
-// The user's own pager and editor, which share our terminal; everything else is started by talosctl/.
+// This file starts the user's pager and editor, which share our terminal. talosctl/ starts all other programs.
 import { spawn } from 'node:child_process';
 
-/** How a program ended. */
 export type ProgramEnd =
   | { readonly kind: 'exited'; readonly exitCode: number }
   | { readonly kind: 'killed'; readonly signal: NodeJS.Signals }
-  /** It never ran: `code` is the system error (ENOENT: program not found). */
+  /** `code` is the system error, e.g. ENOENT if the program was not found. */
   | { readonly kind: 'not started'; readonly code: string };
 
 export interface ForegroundProgram {
-  /** Never rejects. */
+  /** This promise never rejects. */
   readonly ended: Promise<ProgramEnd>;
-  /** Stops it, with force after half a second. Resolves once it has ended. */
+  /** Stops the program, by force after half a second, and resolves once it has exited. */
   end(): Promise<void>;
 }
 
-/** Starts a program on our terminal: the first word is looked up in PATH, no shell reads the others. */
+/** Starts a program on our terminal without a shell. The first word is looked up in PATH. */
 export type StartProgram = (
   command: readonly string[],
   environment: Readonly<Record<string, string | undefined>>,
 ) => ForegroundProgram;
 
-/** In ms. Shorter than what the shutdown gives the screen (1 s). */
+/** This must be shorter than the 1 s that the shutdown allows the screen. */
 const killAfterMs = 500;
 
-/** In our process group, so that Ctrl+Z and `fg` of the shell are for both. */
+/** The program runs in our process group, so that Ctrl+Z and the shell's `fg` apply to both processes. */
 export const startForeground: StartProgram = ([file = '', ...args], environment) => {
   const { promise: ended, resolve } = Promise.withResolvers<ProgramEnd>();
   const fail = (error: unknown): void =>
@@ -39,7 +38,7 @@ export const startForeground: StartProgram = ([file = '', ...args], environment)
       else resolve({ kind: 'exited', exitCode: exitCode ?? 0 });
     });
   } catch (error) {
-    // Some refusals are thrown, others come as an event.
+    // `spawn` throws some errors and emits others as an event.
     fail(error);
   }
   return {

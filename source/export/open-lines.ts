@@ -5,16 +5,14 @@ import { fileWords } from '../text/file-words.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import type { ForegroundProgram, ProgramEnd, StartProgram } from './foreground-program.ts';
 
-/** From memory, or as they are found. */
 export type ExportedLines = Iterable<string> | AsyncIterable<string>;
 
-/** In characters. Small enough that putting it together holds up no key. */
+/** A batch is small enough that joining it does not delay a key press. */
 const batchLength = 65_536;
 
 /**
- * Writes each line with a line feed, a batch at a time: the next one is asked for when the disk has taken the last.
- *
- * @returns how many there were
+ * Writes each line with a line feed, and fetches the next batch only once the last one has been written.
+ * @returns the number of lines written
  */
 export async function writeLines(file: FileHandle, lines: ExportedLines): Promise<number> {
   let count = 0;
@@ -35,16 +33,14 @@ export async function writeLines(file: FileHandle, lines: ExportedLines): Promis
   return count;
 }
 
-/** Characters that hold together, quoted or not; the last two are quotes that are never closed. */
+/** Matches a quoted or unquoted run of characters. The last alternative matches an unclosed quote. */
 const part = /'[^']*'|"[^"]*"|[^\s'"]+|['"]/;
 const word = new RegExp(`(?:${part.source})+`, 'g');
 const parts = new RegExp(part.source, 'g');
 
 /**
- * A program and its arguments as they stand in $PAGER or $EDITOR: words between blanks, with '…' and "…" around what
- * holds blanks. Nothing else means anything: no variable, no backslash, no second command, for no shell reads it.
- *
- * @returns the words, none for blanks only; null when a quote is never closed
+ * Splits the value of $PAGER or $EDITOR into words at spaces, honouring '…' and "…". No shell is involved, so
+ * variables, backslashes and command separators have no special meaning. Returns null if a quote is never closed.
  */
 export function splitCommand(text: string): readonly string[] | null {
   const words = text.match(word) ?? [];
@@ -63,29 +59,26 @@ export type ProgramKind = 'pager' | 'editor';
 
 export interface OpenerOptions {
   readonly places: Places;
-  /** `os.tmpdir()`. */
+  /** This is normally `os.tmpdir()`. */
   readonly temporaryFolder: string;
-  /**
-   * Gives the terminal to another program while the callback runs; does not call back if another program
-   * already has it.
-   */
+  /** Releases the terminal while the callback runs. The callback is skipped if another program has the terminal. */
   readonly handOver: (callback: () => Promise<void>) => Promise<void>;
   readonly start: StartProgram;
 }
 
 interface Opener {
-  /** @returns null, or a sentence about what went wrong */
+  /** Resolves to an error message, or to null on success. */
   open(program: ProgramKind, lines: ExportedLines, title: string, at: () => number): Promise<string | null>;
-  /** Opens a file of the user's own in the editor, at this line. @returns null, or a sentence about what went wrong */
+  /** Opens one of the user's files in the editor at this line. Resolves to an error message or null. */
   edit(path: string, line: number): Promise<string | null>;
   /** Stops the running program and deletes its file. */
   close(): Promise<void>;
 }
 
 interface Choice {
-  /** The first one that is set wins. */
+  /** The first of these environment variables that is set wins. */
   readonly variables: readonly string[];
-  /** Without: the first that is installed. */
+  /** If no variable is set, the first of these programs that is installed is used. */
   readonly standard: readonly string[];
 }
 
@@ -94,18 +87,17 @@ const choices: Readonly<Record<ProgramKind, Choice>> = {
   editor: { variables: ['VISUAL', 'EDITOR'], standard: ['vi', 'nano'] },
 };
 
-/** The commands to try in turn, and the variable they come from. */
+/** The commands are tried in order. `variable` is the environment variable that they came from, if any. */
 interface Wanted {
   readonly variable: string | null;
   readonly commands: readonly (readonly string[])[];
 }
 
-/** In characters: what a title adds to a path. */
 const longestTitle = 60;
 
 const isBusy = 'another program is already opening';
 
-/** Opens lines in the user's pager or editor, from a temporary file; only one program at a time. */
+/** Opens lines in the user's pager or editor through a temporary file. Only one program runs at a time. */
 export function createOpener({ places, temporaryFolder, handOver, start }: OpenerOptions): Opener {
   let underWay = false;
   let isClosed = false;
@@ -119,7 +111,7 @@ export function createOpener({ places, temporaryFolder, handOver, start }: Opene
     return end;
   };
 
-  /** The first command that there is. */
+  /** Runs the first command that is installed. */
   const runFirst = async (program: ProgramKind, wanted: Wanted, path: string, at: number) => {
     let problem: string | null = null;
     for (const command of wanted.commands) {
@@ -167,14 +159,13 @@ export function createOpener({ places, temporaryFolder, handOver, start }: Opene
     try {
       path = await write(lines, title);
     } catch (error) {
-      // Its directory may have been deleted.
+      // Closing the opener may have deleted the temporary folder.
       if (isClosed) return null;
       return `not opened: cannot write to ${sanitizeLine(temporaryFolder)}: ${fileWords(error).why}`;
     }
     return handOverTo(program, wanted, path, at);
   };
 
-  /** One program at a time. */
   const alone = async (program: ProgramKind, openIt: (wanted: Wanted) => Promise<string | null>) => {
     const wanted = wantedOf(choices[program], places.environment);
     if (typeof wanted === 'string') return wanted;
@@ -191,7 +182,7 @@ export function createOpener({ places, temporaryFolder, handOver, start }: Opene
   return {
     open: (program, lines, title, at) => alone(program, (wanted) => openWanted(program, wanted, lines, title, at)),
     async edit(path, line) {
-      // An editor would create a new file.
+      // An editor would create the file if it is missing.
       if (!(await isFile(path))) return `not opened: ${sanitizeLine(path)} does not exist`;
       return alone('editor', (wanted) => handOverTo('editor', wanted, path, () => line));
     },
@@ -203,10 +194,10 @@ export function createOpener({ places, temporaryFolder, handOver, start }: Opene
   };
 }
 
-/** Programs that take `+NUMBER` for the line to begin at. */
+/** These programs accept `+NUMBER` as the line to start at. */
 const placing = new Set(['less', 'more', 'most', 'vi', 'vim', 'nvim', 'view', 'nano', 'emacs', 'kak', 'joe', 'micro']);
 
-/** Programs that take `FILE:NUMBER`; some want an option before it. */
+/** These programs accept `FILE:NUMBER`. Some need a flag before it. */
 const placingBehind: Readonly<Record<string, readonly string[]>> = {
   hx: [],
   helix: [],
@@ -216,7 +207,7 @@ const placingBehind: Readonly<Record<string, readonly string[]>> = {
   codium: ['--goto'],
 };
 
-/** The file as the program takes it, with the line to begin at where it takes one. */
+/** Returns the arguments that open the file, at the given line if the program supports that. */
 function fileArguments(command: string, path: string, at: number): readonly string[] {
   const name = basename(command);
   if (at <= 1) return [path];
@@ -225,7 +216,7 @@ function fileArguments(command: string, path: string, at: number): readonly stri
   return before ? [...before, `${path}:${at}`] : [path];
 }
 
-/** @returns a sentence when what the variable holds cannot be read */
+/** Returns an error message instead if the variable's value cannot be parsed. */
 function wantedOf(choice: Choice, environment: Places['environment']): Wanted | string {
   for (const variable of choice.variables) {
     const text = environment[variable] ?? '';

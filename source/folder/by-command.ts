@@ -9,16 +9,16 @@ import { type Renderer, whyAnswerIncomplete } from './renderer.ts';
 import type { RunningCluster, RunningNode } from './running.ts';
 import { type Entries, withoutDocuments } from './whole.ts';
 
-/** It may call a password manager or the network. */
+/** The timeout is long because the command may call a password manager or use the network. */
 const timeoutMs = 60_000;
 
-/** Replaced by the host name of the node. */
+/** The node's host name replaces this text in the command. */
 const placeholder = '{node}';
 
-/** Changes when any file of the folder does. */
+/** The hash changes whenever any file in the folder changes. */
 async function stateOfFolder(folder: string, signal: AbortSignal): Promise<string> {
   const list = await listFiles(folder, /./, signal);
-  // Too many to check each time: only a refresh by the user runs the command again.
+  // There are too many files to check each time, so only a manual refresh runs the command again.
   if ('problem' in list) return '';
   const hash = createHash('sha256');
   for (const { path } of list.files) hash.update(`${path} ${await fileStampOf(path)}\n`);
@@ -29,7 +29,7 @@ export interface CommandFolder {
   read(folder: string, cluster: RunningCluster, signal: AbortSignal): Promise<Entries>;
 }
 
-/** Configurations that a program of the user prints, one node at a time. */
+/** Reads machine configurations by running the user's command once for each node. */
 export function createCommandFolder(command: readonly string[], renderer: Renderer): CommandFolder {
   let state: string | null = null;
   let edition = 0;
@@ -53,7 +53,7 @@ export function createCommandFolder(command: readonly string[], renderer: Render
     return { ...facts, hostname: null, ...its, documents };
   }
 
-  /** If it fails for the first two nodes in the same way, it is not run for the others. */
+  /** If the command fails in the same way for the first two nodes, it is not run for the others. */
   async function entriesOf(
     folder: string,
     nodes: readonly RunningNode[],
@@ -80,7 +80,7 @@ export function createCommandFolder(command: readonly string[], renderer: Render
         ...(await entriesOf(folder, named ?? [], signal)),
         ...(await Promise.all((nameless ?? []).map((node) => entryOf(folder, node, signal)))),
       ];
-      // Files that the command itself writes there do not count as a change.
+      // Files that the command itself writes to the folder do not count as a change.
       state = await stateOfFolder(folder, signal);
       const problems = [...new Set(entries.flatMap(({ problem }) => problem ?? []))];
       const mistakes = problems.map((reason) => {

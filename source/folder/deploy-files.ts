@@ -20,19 +20,17 @@ import { AppError } from '../text/errors.ts';
 import type { WrittenValues } from './running.ts';
 import { valuesFile, valuesText } from './written-values.ts';
 
-/** The ID of a schematic is the hash of its file. */
+/** A schematic's ID is the SHA-256 hash of its file. */
 const idOf = (text: string): string => createHash('sha256').update(text).digest('hex');
 
-/** The image that a machine installs. */
 export interface MachineImage extends WantedImage {
   readonly machine: BareMachine;
   readonly hostname: string;
   readonly extensions: readonly string[];
-  /** Of its schematic. */
+  /** This is the schematic ID. */
   readonly id: string;
 }
 
-/** The images of the chosen machines. */
 export const machineImages = (choices: DeployChoices, machines: readonly BareMachine[]): readonly MachineImage[] =>
   choices.machines.flatMap(({ address, hostname, extensions }) => {
     const machine = machines.find((one) => one.address === address);
@@ -42,13 +40,13 @@ export const machineImages = (choices: DeployChoices, machines: readonly BareMac
     return { ...wanted, machine, hostname, extensions, id };
   });
 
-/** @param factory - the host of the Image Factory, as in "factory.talos.dev" */
+/** @param factory - the host of the Image Factory, e.g. "factory.talos.dev" */
 function imageName({ id, platform, isSigned }: MachineImage, talos: string, factory: string): string {
   const prefix = isFrom('1.10', talos) === false ? '' : `${platform}-`;
   return `${factory}/${prefix}installer${isSigned ? '-secureboot' : ''}/${id}:${talos}`;
 }
 
-/** The patches that each belong to one machine, by its name. @throws what the file system says */
+/** Reads the per-machine patches, each named after its machine. File system errors are thrown. */
 export function nodePatches(folder: string): readonly NamedPatch[] {
   const place = path.join(folder, 'patches', 'nodes');
   if (!existsSync(place)) return [];
@@ -57,7 +55,7 @@ export function nodePatches(folder: string): readonly NamedPatch[] {
     .map((file) => ({ name: path.parse(file).name, text: readFileSync(path.join(place, file), 'utf8') }));
 }
 
-/** The Talos version with which the configurations of the folder are made; null if it names none. @throws what the file system says */
+/** Reads the Talos version that the folder's configurations are generated for, if any. File system errors are thrown. */
 export async function writtenContract(folder: string): Promise<string | null> {
   const text = await textAt(path.join(folder, valuesFile));
   const talosVersion = text === null ? null : /^talosVersion:\s*["']?(v?[\d.]+)/m.exec(text)?.[1];
@@ -66,7 +64,7 @@ export async function writtenContract(folder: string): Promise<string | null> {
 
 const ofControlPlanes = 'patches/controlplane.yaml';
 
-/** What must not be committed in clear text. A schematic with a part of a configuration may have secrets, too. */
+/** These files must not be committed in clear text. A schematic with an embedded configuration may also hold secrets. */
 const secretFiles = ['secrets.yaml', 'talosconfig', 'kubeconfig'];
 
 function ofMachine(
@@ -93,7 +91,7 @@ async function textAt(file: string): Promise<string | null> {
   }
 }
 
-/** Lines are added to a .gitignore, not replaced. */
+/** Appends the missing entries and keeps the existing lines. */
 function ignoreText(before: string | null, ignored: readonly string[]): string {
   const lines = before?.split(/\r?\n/) ?? [];
   const missing = ignored.filter((one) => !lines.includes(one) && !lines.includes(`/${one}`));
@@ -103,9 +101,8 @@ function ignoreText(before: string | null, ignored: readonly string[]): string {
 }
 
 /**
- * What a folder that is new for a running cluster needs of its settings; patches that are there stay.
- *
- * @throws AppError if not all of it can be written, or what the file system says
+ * Plans the patches that carry a running cluster's settings into a new folder. Existing patches are kept.
+ * @throws AppError if some settings cannot be written, or a file system error
  */
 async function sharedPatches(
   folder: string,
@@ -134,7 +131,7 @@ async function sharedPatches(
   return found.flat();
 }
 
-/** What the user has written stays; without one of the values, no configuration can be made. */
+/** Keeps the user's text and appends the missing values, because generating a configuration needs all of them. */
 function completed(before: string | null, values: Required<WrittenValues>): string {
   if (before === null) return valuesText(values);
   const isThere = (field: string): boolean => new RegExp(`^[^#\\n]*\\b${field}["']?\\s*:`, 'm').test(before);
@@ -144,13 +141,13 @@ function completed(before: string | null, values: Required<WrittenValues>): stri
 }
 
 export interface PlanOptions {
-  /** The host of the Image Factory, as in "factory.talos.dev". */
+  /** This is the host of the Image Factory, e.g. "factory.talos.dev". */
   readonly factory: string;
-  /** The cluster that the machines may join. */
+  /** This is the existing cluster that the machines may join. */
   readonly running: JoinedCluster | null;
 }
 
-/** The folder of a cluster, without its secrets. @throws what the file system says */
+/** Plans the files of a cluster's folder, except its secrets. File system errors are thrown. */
 export async function planFiles(
   folder: string,
   choices: DeployChoices,
@@ -185,7 +182,7 @@ export async function planFiles(
   return Promise.all(
     wanted.map(async ([file, text]) => {
       const before = await textAt(path.join(folder, file));
-      // A README is the user's own once it is there.
+      // An existing README belongs to the user and is never overwritten.
       const kept = file === 'README.md' && before !== null ? before : text;
       return { file, text: kept, before: before === kept ? null : before, isThere: before !== null };
     }),
@@ -193,9 +190,8 @@ export async function planFiles(
 }
 
 /**
- * Writes what has changed, each file in one step.
- *
- * @throws what the file system says; `EEXIST` for a file that was created since it was read
+ * Writes each changed file atomically.
+ * @throws a file system error, e.g. `EEXIST` if a file was created after the folder was read
  */
 export async function writeFiles(folder: string, files: readonly DeployFile[]): Promise<void> {
   for (const { file, text, before, isThere } of files) {
@@ -204,7 +200,7 @@ export async function writeFiles(folder: string, files: readonly DeployFile[]): 
     await mkdir(path.dirname(at), { recursive: true });
     await (isThere ? replaceFile : createFile)(at, async (handle) => {
       await handle.writeFile(text);
-      // None of them holds a secret, and others may work in the folder.
+      // These files hold no secrets, and other people may work in the folder.
       await handle.chmod(0o666 & ~process.umask());
     });
   }

@@ -16,15 +16,15 @@ import { writtenContract } from './deploy-files.ts';
 import { givenBy } from './given.ts';
 import { configuredClusterId } from './joining-secrets.ts';
 
-/** The cluster of the talosconfig, as one of its control planes reports it. */
+/** Describes the talosconfig's cluster, as reported by one of its control planes. */
 export interface FoundCluster extends JoinedCluster {
-  /** The machine configuration of that control plane, with all secrets; its parts that 1.14 moved elsewhere included. */
+  /** This is that control plane's machine configuration, with all secrets and the parts that 1.14 moved elsewhere. */
   readonly configuration: string;
 }
 
 const timeoutMs = 10_000;
 
-/** Whether the folder has the secrets of another cluster. */
+/** Returns true if the folder holds the secrets of another cluster. */
 function isForeign(folder: string, documents: readonly ConfigurationDocument[]): boolean {
   const file = path.join(folder, 'secrets.yaml');
   if (!existsSync(file)) return false;
@@ -33,18 +33,18 @@ function isForeign(folder: string, documents: readonly ConfigurationDocument[]):
     readonly certs?: { readonly os?: { readonly crt?: unknown } };
   } | null;
   const id = configuredClusterId(documents);
-  // A cluster without an ID is known by its Talos CA. The ID comes first, because it outlasts a rotation of the CA.
+  // The cluster ID is preferred because it survives a CA rotation. Without one, the Talos CA identifies the cluster.
   const [own, theirs] = id
     ? [secrets?.cluster?.id, id]
     : [secrets?.certs?.os?.crt, valueAt(documents, 'v1alpha1', 'machine', 'ca', 'crt')];
-  // Encrypted with SOPS, so unknown.
+  // A value encrypted with SOPS cannot be compared.
   if (typeof own === 'string' && own.startsWith('ENC[')) return false;
   return own !== theirs;
 }
 
 /**
- * The names that a new machine must not get. Discovery lists a machine for half an hour after its end: a control plane that has left
- * etcd and does not respond is gone, and its successor may have its name.
+ * Lists the names that a new machine must not use. Discovery lists a machine for half an hour after it is gone, so a
+ * control plane that has left etcd and does not respond is ignored, and its successor may reuse the name.
  */
 async function takenNames(
   client: Client,
@@ -62,7 +62,7 @@ async function takenNames(
   return listed.filter((one) => !isGone(one)).map(({ hostname }) => hostname);
 }
 
-/** @returns null if the node is no control plane, or does not say enough */
+/** Returns null if the node is not a control plane or reports too little. */
 async function clusterOf(
   client: Client,
   node: string,
@@ -75,7 +75,7 @@ async function clusterOf(
   const members = (await client.readEtcdMembers(node, via)).values.get(node);
   const given = givenBy({ documents, talos: talos ?? null, kubernetes: null });
   if (!talos || !members || 'missing' in given) return null;
-  // The patches get the form of what they are merged with.
+  // Patches must have the same form as the configuration that they are merged into.
   const contract = (await writtenContract(folder)) ?? given.talosVersion;
   return {
     name: given.clusterName,
@@ -91,7 +91,7 @@ async function clusterOf(
   };
 }
 
-/** The configurations of the nodes that answer, the endpoint itself first: one that is no node, e.g. a load balancer, leads to others. */
+/** Yields the configuration of each node that responds, endpoint first. A load balancer only leads to other nodes. */
 async function* configurationsBehind(client: Client, nodes: readonly string[], via: Via) {
   const itself = hostOf(via.endpoint);
   for (const node of new Set([itself, ...nodes])) {
@@ -103,7 +103,7 @@ async function* configurationsBehind(client: Client, nodes: readonly string[], v
   }
 }
 
-/** @returns null if no control plane answers, or the folder is for another cluster */
+/** Returns null if no control plane responds or the folder belongs to another cluster. */
 export async function findCluster(
   client: Client,
   { endpoints, nodes }: { readonly endpoints: readonly string[]; readonly nodes: readonly string[] },

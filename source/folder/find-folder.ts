@@ -1,7 +1,7 @@
 import { access, readdir } from 'node:fs/promises';
 import path from 'node:path';
 
-/** Where people keep the configuration of their machines, below the top of a repository. */
+/** People commonly keep machine configurations at these paths, relative to the repository root. */
 const usual = [
   'talos',
   'infrastructure/talos',
@@ -17,12 +17,12 @@ const isThere = (at: string): Promise<boolean> =>
     () => false,
   );
 
-/** The folder and those above it, up to the top of its git repository; the folder alone if it is in none. */
+/** The list starts with the folder itself. Outside a git repository, it has only that folder. */
 export async function upwards(from: string): Promise<readonly string[]> {
   const folders: string[] = [];
   for (let at = from; ; at = path.dirname(at)) {
     folders.push(at);
-    // A file in the work trees and submodules of git.
+    // In git work trees and submodules, `.git` is a file rather than a folder.
     if (await isThere(path.join(at, '.git'))) return folders;
     if (path.dirname(at) === at) return [from];
   }
@@ -43,9 +43,8 @@ async function ofOneCluster(level: string, isOne: IsOne): Promise<string | null>
 }
 
 /**
- * Looks for a folder of machine configurations from here upwards.
- *
- * @param isOne - whether there are any in it. Any folder may be the top of a large repository: only its own files count.
+ * Searches for a folder of machine configurations, from this folder upwards.
+ * @param hasConfigs - tests a folder. A searched folder may be a large repository's root, so only its own files count.
  */
 export async function findFolder(from: string, isOne: IsOne): Promise<string | null> {
   for (const level of await upwards(from)) {
@@ -57,7 +56,7 @@ export async function findFolder(from: string, isOne: IsOne): Promise<string | n
   return null;
 }
 
-/** The folder at one of the usual places from here upwards; without one, this folder. */
+/** Returns the first common location that exists, searching upwards, or else the starting folder. */
 export async function findUsualFolder(from: string): Promise<string> {
   for (const level of await upwards(from)) {
     for (const at of usual.map((name) => path.join(level, name))) if (await isThere(at)) return at;

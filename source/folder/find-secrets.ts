@@ -8,13 +8,12 @@ import { createFileReader, isGood, type ReadFile } from './read-files.ts';
 import { hasSignature } from './sops.ts';
 import { type PlainFolder, valuesFile } from './written-values.ts';
 
-/** Encrypted values are unknown. */
 const plainText = (value: unknown): string | null =>
   typeof value === 'string' && value !== '' && !value.startsWith('ENC[') ? value : null;
 
 const isControlPlane = ({ documents }: GoodFile): boolean => factsOf(documents).role === 'controlplane';
 
-/** A complete configuration of a control plane has all secrets of its cluster; one that was made for showing has no keys. */
+/** A complete control plane configuration has all of the cluster's secrets, but one made for display has no keys. */
 const hasKeys = ({ documents }: GoodFile): boolean => Boolean(valueAt(documents, 'v1alpha1', 'machine', 'ca', 'key'));
 
 function fromConfigurations(files: readonly ReadFile[]): SecretsFile | null {
@@ -30,7 +29,8 @@ function fromConfigurations(files: readonly ReadFile[]): SecretsFile | null {
     isConfiguration: true,
     authority: plainText(written('machine', 'ca', 'crt')),
     clusterName: plainText(written('cluster', 'clusterName')),
-    // Never the Kubernetes endpoint: a virtual IP is gone when etcd loses quorum, and a load balancer may serve port 6443 alone.
+    // The Kubernetes endpoint is not used: a virtual IP vanishes without etcd quorum, and a load balancer may serve
+    // only port 6443.
     addresses: [...new Set(own)],
   };
 }
@@ -57,17 +57,16 @@ async function readSecrets(folder: string, list: readonly ListedFile[]): Promise
 }
 
 /**
- * The secrets of the cluster in its folder: what `talosctl gen secrets` wrote, else the configuration of a control plane. Null if
- * there are none, or they cannot be read.
- *
- * @param levels - how many folders deep; what generators write is one below
+ * Finds the cluster's secrets in a folder: the output of `talosctl gen secrets`, or else a control plane's
+ * configuration. Returns null if there are none or they cannot be read.
+ * @param levels - how many folder levels to search; generators write their output one level down
  */
 export async function findSecrets(folder: string, levels = 2): Promise<SecretsFile | null> {
   const list = await listFiles(folder, /\.ya?ml$/i, new AbortController().signal, levels).catch(() => null);
   return list === null || 'problem' in list ? null : readSecrets(folder, list.files);
 }
 
-/** The same of one file, with what its folder says about the cluster. */
+/** Reads the secrets from one file, along with the cluster details in its folder. */
 export async function secretsIn(file: string): Promise<SecretsFile | null> {
   const folder = path.dirname(file);
   const names = [...new Set([path.basename(file), valuesFile])];
@@ -77,7 +76,7 @@ export async function secretsIn(file: string): Promise<SecretsFile | null> {
   );
 }
 
-/** The same at the usual places from here upwards. */
+/** Searches the common configuration folders for secrets, from the working directory upwards. */
 export async function findSecretsFrom(workingDirectory: string): Promise<SecretsFile | null> {
   const found = new Map<string, SecretsFile>();
   const folder = await findFolder(workingDirectory, async (one, levels) => {

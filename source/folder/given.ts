@@ -16,8 +16,8 @@ const feature =
     valueAt(documents, 'v1alpha1', 'machine', 'features', ...path) !== undefined;
 
 /**
- * The first minor of Talos 1 for which `gen config` writes something, the newest first (pkg/machinery/config/contract.go). Minors
- * between two lines get the same.
+ * Each entry is the first Talos 1.x minor for which `gen config` writes a setting, newest first
+ * (pkg/machinery/config/contract.go). The minors between two entries have the same defaults.
  */
 const marks: readonly (readonly [minor: number, isWritten: (documents: Documents) => boolean])[] = [
   [14, (documents) => documents.some(({ kind }) => kind === 'KubeClusterConfig')],
@@ -32,10 +32,9 @@ const marks: readonly (readonly [minor: number, isWritten: (documents: Documents
 const oldest = 1;
 
 /**
- * The Talos version whose defaults this configuration has, as `gen config --talos-version` takes it. An upgrade does not
- * change it.
- *
- * @param running - the version of the node; returned if its defaults are the same
+ * Returns the Talos version whose defaults this configuration has, as `gen config --talos-version` takes it. An upgrade
+ * does not change this version.
+ * @param running - the node's version, which is returned if it has the same defaults
  */
 export function contractOf(documents: Documents, running: string | null): string {
   const at = marks.findIndex(([, isWritten]) => isWritten(documents));
@@ -46,7 +45,7 @@ export function contractOf(documents: Documents, running: string | null): string
   return `v1.${next === Number.POSITIVE_INFINITY ? first : next - 1}`;
 }
 
-/** A version in `cluster.yaml` that is newer than the cluster: `gen config` would give it other defaults. */
+/** Warns if the version in `cluster.yaml` is newer than the cluster's, as `gen config` would use other defaults. */
 export function contractNotes(
   { written: { talosVersion }, valuesFile }: Pick<PlainFolder, 'written' | 'valuesFile'>,
   onNode: Documents,
@@ -76,7 +75,7 @@ const clusterName = (documents: Documents): string | null =>
 const endpoint = (documents: Documents): string | null =>
   textAt(documents, ['v1alpha1', 'cluster', 'controlPlane', 'endpoint'], ['KubeClusterConfig', 'endpoint']);
 
-/** @returns `missing`, in words, if the node does not report a value */
+/** Returns a `missing` message instead if the node does not report one of the values. */
 export function givenBy({ documents, talos, kubernetes }: NodeAnswer): Given | { readonly missing: string } {
   const { kubeletImage, installImage } = factsOf(documents);
   const found = {
@@ -84,7 +83,7 @@ export function givenBy({ documents, talos, kubernetes }: NodeAnswer): Given | {
     endpoint: endpoint(documents),
     talosVersion: contractOf(documents, talos),
     kubernetesVersion: (kubeletImage === null ? null : parseImage(kubeletImage)?.tag) ?? kubernetes,
-    // A placeholder: each node keeps its own.
+    // This is only a placeholder, because each node keeps its own installer image.
     installImage: installImage ?? 'installer',
   };
   const { kubernetesVersion } = found;
@@ -94,7 +93,7 @@ export function givenBy({ documents, talos, kubernetes }: NodeAnswer): Given | {
   return { ...found, clusterName: found.clusterName, endpoint: found.endpoint, kubernetesVersion };
 }
 
-/** The folder's own values come first, so that a node that was upgraded differs from them. */
+/** The folder's own values take precedence, so that an upgraded node shows up as a difference. */
 export function withWritten(
   told: Given | { readonly missing: string },
   { clusterName, endpoint, talosVersion, kubernetesVersion }: WrittenValues,
@@ -113,11 +112,10 @@ export function withWritten(
 }
 
 /**
- * The values that the folder lacks, in words.
- *
+ * Describes the values that the folder lacks.
  * @param written - the values in `cluster.yaml`
- * @param patches - the documents of each
- * @param left - what each node keeps
+ * @param patches - the documents of each patch
+ * @param left - the settings that each node keeps
  */
 export function givenWords(
   given: Given,

@@ -5,12 +5,13 @@ import { documentsText, readDocuments } from '../talosctl/parse/configuration-do
 import { AppError } from '../text/errors.ts';
 
 /*
- * `talosctl gen config --with-secrets` refuses the secrets of some valid clusters: those with both encryption keys, with none, or
- * without a cluster ID (pkg/machinery/config/generate/secrets/bundle.go, `Validate`). It also leaves out an aescbc key (init.go), without
- * which a control plane cannot read old Secrets. So talosctl gets placeholders, and its output gets the cluster's own values.
+ * `talosctl gen config --with-secrets` refuses the secrets of some valid clusters: those with both encryption keys,
+ * with neither, or without a cluster ID (pkg/machinery/config/generate/secrets/bundle.go, `Validate`). It also omits an
+ * aescbc key (init.go), which a control plane needs to read old Secrets. So talosctl is given placeholders, and the
+ * cluster's own values are put into its output.
  */
 
-/** 32 zero bytes. It never reaches a machine. */
+/** The placeholder is 32 zero bytes and never reaches a machine. */
 const placeholder = Buffer.alloc(32).toString('base64');
 
 type Fields = Readonly<Record<string, string | undefined>>;
@@ -20,10 +21,10 @@ interface Bundle {
   readonly secrets?: Fields;
 }
 
-/** @param documents - of secrets.yaml */
+/** @param documents - the documents of secrets.yaml */
 export const bundleIn = (documents: readonly ConfigurationDocument[]): Bundle => documents[0]?.value ?? {};
 
-/** The text of a secrets.yaml that talosctl accepts; null if it accepts this bundle as it is. */
+/** Returns the text of a secrets.yaml that talosctl accepts, or null if it accepts the bundle unchanged. */
 export function acceptedBundle(bundle: Bundle): string | null {
   const { id, secret } = bundle.cluster ?? {};
   const { aescbcencryptionsecret: aescbc, secretboxencryptionsecret: secretbox, ...others } = bundle.secrets ?? {};
@@ -35,10 +36,10 @@ export function acceptedBundle(bundle: Bundle): string | null {
   });
 }
 
-/** The same for the text of the file. */
+/** Applies `fillBundlePlaceholders` to the text of a secrets.yaml. */
 export const acceptedSecrets = (text: string): string | null => acceptedBundle(parse(text) as Bundle);
 
-/** Fields of `cluster`, and the documents that have them since Talos 1.14. */
+/** Each of these lists fields of `cluster` and the document kinds that hold them since Talos 1.14. */
 const identity = { fields: ['id', 'secret'], kinds: ['DiscoveryIdentityConfig'] };
 const encryption = {
   fields: ['secretboxEncryptionSecret', 'aescbcEncryptionSecret'],
@@ -59,8 +60,8 @@ const clusterIn = (documents: readonly ConfigurationDocument[]) =>
   Object.entries(valueAt(documents, 'v1alpha1', 'cluster') ?? {});
 
 /**
- * What talosctl has made from `acceptedBundle`, with the values of the bundle itself. They never come from a node, because a comparison must
- * show a node that has others. What a patch has set stays.
+ * Replaces the placeholders in talosctl's output with the bundle's own values, and keeps what a patch has set. The
+ * values never come from a node, because a comparison must reveal a node that has different ones.
  */
 export function withBundleSecrets(
   made: readonly ConfigurationDocument[],
@@ -79,11 +80,10 @@ export function withBundleSecrets(
 }
 
 /**
- * The configuration of a joining machine, with the cluster ID and the encryption keys that the cluster runs with.
- *
- * @param made - by talosctl
+ * Gives a joining machine's configuration the ID and encryption keys of the running cluster.
+ * @param generated - talosctl's output
  * @param running - the configuration of one of the cluster's control planes
- * @param hasPlaceholders - it was made from `acceptedSecrets`
+ * @param hasPlaceholders - true if the output was generated from `fillSecretsPlaceholders`
  */
 export function withClusterSecrets(made: string, running: string, hasPlaceholders: boolean): string {
   const [own, theirs] = [documentsIn(made), documentsIn(running)];
@@ -91,7 +91,7 @@ export function withClusterSecrets(made: string, running: string, hasPlaceholder
   const parts = [
     identity,
     ...(valueAt(own, 'v1alpha1', 'machine', 'type') === 'worker' ? [] : [encryption]),
-    // talosctl turns discovery on, which is not valid without an ID.
+    // talosctl enables discovery, which is invalid without a cluster ID.
     ...(configuredClusterId(theirs) ? [] : [discovery]),
   ];
   const [fields, kinds] = [parts.flatMap((part) => part.fields), parts.flatMap((part) => part.kinds)];

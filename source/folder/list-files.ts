@@ -7,11 +7,11 @@ import type { LineFinder } from '../talosctl/parse/configuration-documents.ts';
 import { whyFailed } from '../text/file-words.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 
-/** Far more than any folder of configurations: keeps a wrong path from being read for minutes. */
+/** These limits are far above any real configuration folder. They keep a wrong path from being read for minutes. */
 const folderLimits = { entries: 10_000, files: 2000, levels: 6 } as const;
 
 export interface ListedFile {
-  /** Below the folder, as it is shown. */
+  /** This is the path relative to the folder, as shown to the user. */
   readonly file: string;
   readonly path: string;
 }
@@ -20,7 +20,7 @@ type FileList =
   | { readonly files: readonly ListedFile[]; readonly mistakes: readonly FolderMistake[] }
   | { readonly problem: string };
 
-/** Hidden files that are read at the top of a folder: templates get values from them. */
+/** These hidden files are read at the top of a folder, because templates get values from them. */
 export const hiddenFiles = ['.env', '.justfile'];
 
 const isLeftOut = (name: string): boolean => name.startsWith('.') || name === 'node_modules';
@@ -38,11 +38,10 @@ async function kindOf(entry: Dirent, at: string): Promise<Kind> {
 }
 
 /**
- * The files with one of these endings, in the folder and below it, in the order of their names. Each is there once, however many
- * links lead to it; links to folders elsewhere are not followed.
- *
- * @param levels - how many folders deep
- * @throws what the file system says of the folder itself
+ * Lists the matching files in the folder and its subfolders, in name order. Each file appears once, however many links
+ * lead to it. Links to outside folders are not followed.
+ * @param levels - how many folder levels to search
+ * @throws a file system error if the root folder cannot be read
  */
 export async function listFiles(
   root: string,
@@ -60,7 +59,7 @@ export async function listFiles(
     mistakes.push({ file: sanitizeLine(below), line: null, reason });
   }
 
-  /** It may have led to such a file, or to a folder with some. */
+  /** A broken link is reported if it may have pointed to a matching file or to a folder. */
   function refuseLink(name: string, below: string): null {
     if (endings.test(name) || path.extname(name) === '') refuse(below, 'a broken symbolic link');
     return null;
@@ -114,14 +113,12 @@ export async function listFiles(
   return { problem: `it has more than ${mostFiles} files of configuration, or ${most} files in all` };
 }
 
-/** An editor saves a file in several steps, and git many files. In ms. */
+/** Changes are debounced because an editor saves a file in several steps, and git writes many files. */
 const quietMs = 200;
 const mostFolders = 500;
 
-/** What editors put beside a file while they save it. */
 const isPassing = (name: string): boolean => (isLeftOut(name) && !hiddenFiles.includes(name)) || /~$|^4913$/.test(name);
 
-/** The folder, and all folders below it that are read. */
 async function foldersIn(top: string): Promise<readonly string[]> {
   const found = [top];
   let level: readonly string[] = [top];
@@ -141,10 +138,9 @@ async function foldersIn(top: string): Promise<readonly string[]> {
 }
 
 /**
- * Calls back once when something in the folder has changed and nothing more does, also when the whole folder is replaced.
- * Folders that cannot be watched are read again from time to time. The watch does not keep the program running.
- *
- * @returns a function that ends the watch
+ * Calls back once changes in the folder have settled, even if the whole folder is replaced. Folders that cannot be
+ * watched are reread periodically. The watch does not keep the process alive.
+ * @returns a function that stops watching
  */
 export function watchFolder(folder: string, changed: () => void): () => void {
   let watchers: FSWatcher[] = [];
@@ -166,7 +162,7 @@ export function watchFolder(folder: string, changed: () => void): () => void {
     }, quietMs).unref();
   }
 
-  /** @param only - the one name that matters there, beside that of the folder itself: it may be moved away */
+  /** @param only - if set, only events for this name or for the watched folder itself (which may be moved) count */
   function add(at: string, only: string | null): boolean {
     try {
       const watcher = watch(at, { persistent: false }, (_event, name) => {
@@ -185,7 +181,7 @@ export function watchFolder(folder: string, changed: () => void): () => void {
     if (isOver) return;
     close();
     for (const at of folders) add(at, null);
-    // Another branch of a repository may have no such folder, nor the one above it: the nearest one that exists is watched.
+    // Another git branch may lack the folder and even its parent, so the nearest existing ancestor is watched.
     for (let at = folder; path.dirname(at) !== at; at = path.dirname(at)) {
       if (add(path.dirname(at), path.basename(at))) break;
     }
@@ -200,10 +196,10 @@ export function watchFolder(folder: string, changed: () => void): () => void {
 }
 
 export interface GoodFile extends ListedFile {
-  /** Changes with the file. */
+  /** This stamp changes whenever the file changes. */
   readonly state: string;
   readonly documents: readonly ConfigurationDocument[];
   readonly lineOf: LineFinder;
-  /** A list of operations: its documents only say which fields it sets. */
+  /** If true, the file is a list of operations, and `documents` only shows which fields it sets. */
   readonly isJsonPatch: boolean;
 }

@@ -22,34 +22,32 @@ import type { RunningCluster, WrittenValues } from './running.ts';
 import { type Entries, wholeConfigurations, whyNone } from './whole.ts';
 import { type PlainFolder, type WrittenIn, writeValues, writtenInFiles } from './written-values.ts';
 
-/** The programs that the user has allowed. */
 export interface CommandTrust {
   isTrusted(folder: string, command: readonly string[]): Promise<boolean>;
-  /** @throws AppError when it cannot be noted */
+  /** @throws AppError if the permission cannot be saved */
   add(folder: string, command: readonly string[]): Promise<void>;
 }
 
 export interface FolderOptions {
-  /** The absolute path of the folder; null to search for it. */
+  /** This is the folder's absolute path, or null to search for it. */
   readonly named: string | null;
-  /** That of a practice cluster: if it is missing, there is none. */
+  /** If true, the folder belongs to a practice cluster, and it is not an error if it is missing. */
   readonly isPractice?: boolean;
   readonly workingDirectory: string;
-  /** Prints the configuration of `{node}`; null: the files are read. */
+  /** This command prints the configuration of `{node}`. If it is null, the folder's files are read. */
   readonly command: readonly string[] | null;
   readonly trust: CommandTrust;
-  /** Which nodes get which patch; missing for a practice cluster. */
+  /** This stores which nodes get which patch. A practice cluster has no store. */
   readonly answers?: AnswerStore;
-  /** On this machine. */
+  /** This is the talosctl on this computer. */
   readonly talosctl: Program;
   readonly run: RunProgram;
-  /** Whether there is such a program on this machine. */
+  /** Returns true if the program is installed on this computer. */
   isInstalled(file: string): boolean;
-  /** The user waits for it, as for a command; else it is read in the background, where no program may ask anything. */
+  /** This is true if the user is waiting, as for a CLI command. In a background read, no program may prompt. */
   readonly isWanted: boolean;
 }
 
-/** A command that the user has not allowed yet. */
 export interface AskedCommand {
   readonly folder: string;
   readonly command: readonly string[];
@@ -57,19 +55,21 @@ export interface AskedCommand {
 
 export interface OpenFolder {
   read(cluster: RunningCluster, signal: AbortSignal): Promise<FolderReading>;
-  /** Has everything rendered again at the next reading: it may be made of more than the files in the folder. */
+  /** Forces the next read to render everything again, because the output may depend on more than the folder's files. */
   again(): void;
-  /** Where values are written in it, as of the last reading; null if only a program knows. */
+  /** Returns where values are defined in the folder as of the last read, or null if only a program knows. */
   written(): WrittenIn | null;
   /**
-   * Writes the values that the folder lacks into it. @returns the new file; null if there is nothing to write
-   *
-   * @throws what the file system says
+   * Writes the values that the folder lacks into a new file, and returns it (null if there is nothing to write).
+   * @throws a file system error
    */
   writeDown(): Promise<string | null>;
-  /** Stores which nodes get which patch. @returns the path of config.json. @throws AppError, and what the file system says */
+  /**
+   * Saves which nodes get which patch, and returns the path of config.json.
+   * @throws AppError, or a file system error
+   */
   assign(folder: string, answers: PatchAnswers): Promise<string>;
-  /** Allows it. @throws AppError when that cannot be noted */
+  /** Allows the command to run. Throws an AppError if that cannot be saved. */
   trust(asked: AskedCommand): Promise<void>;
 }
 
@@ -81,7 +81,7 @@ const noAnswers: AnswerStore = {
 const yamlFile = /\.ya?ml$/i;
 const templateFile = /\.(?:j2|jinja2?|tpl|tmpl|gotmpl|jsonnet|cue|ytt|erb)$/i;
 
-/** Whether the folder has templates of an unknown form. */
+/** Returns true if the folder has machine configuration templates in an unknown format. */
 async function hasTemplates(folder: string, signal: AbortSignal): Promise<boolean> {
   const list = await listFiles(folder, templateFile, signal).catch(() => null);
   for (const { path } of list !== null && 'files' in list ? list.files : []) {
@@ -102,7 +102,7 @@ const failed = (path: string, message: string, hint: string | null = null): Fold
   error: { kind: 'configuration', message, hint },
 });
 
-/** Whether the folder has machine configurations, or the parts that they are made of. */
+/** Returns true if the folder has machine configurations or the parts to generate them. */
 async function hasConfigurations(
   folder: string,
   readFiles: FileReader,
@@ -114,13 +114,13 @@ async function hasConfigurations(
   if (list === null || 'problem' in list) return false;
   const files = await readFiles(list.files, signal);
   if (wholeConfigurations(files).entries.length > 0 || plainFolder(folder, files) !== null) return true;
-  // At the top of a repository they may be for anything.
+  // Loose patches and templates at the top of a repository do not count, as they could be for anything.
   return levels === undefined && (patchesAmong(files).some(isGood) || (await hasTemplates(folder, signal)));
 }
 
-/** Whether a folder with any name has patches, in itself or in patches/. */
+/** Returns true if the folder, whatever its name, has patches directly in it or in patches/. */
 async function hasLoosePatches(folder: string, readFiles: FileReader, signal: AbortSignal): Promise<boolean> {
-  // It is only part of the folder above it.
+  // Such a folder is only a part of its parent folder.
   if (/[\\/](?:patches|nodes)(?:[\\/][^\\/]+)?$/.test(folder)) return false;
   const list = await listFiles(folder, yamlFile, signal, 2).catch(() => null);
   const near = list && 'files' in list ? list.files.filter(({ file }) => /^(?:patches[\\/])?[^\\/]+$/.test(file)) : [];
@@ -137,7 +137,7 @@ async function search(
   return found ?? findFolder(from, (folder) => hasLoosePatches(folder, readFiles, signal));
 }
 
-/** Complete configurations beside patches: most are what `gen config` wrote once. */
+/** Complete configurations next to patches are usually old output of `gen config`. */
 function oldOutput({ entries }: Entries): readonly FolderNote[] {
   const [first, ...others] = entries.filter(
     ({ file, problem }) => problem === undefined && patchTargetOf(file) === undefined,
@@ -154,13 +154,12 @@ function oldOutput({ entries }: Entries): readonly FolderNote[] {
   ];
 }
 
-/** What the user can do to make the folder complete. */
 const needsOf = ({ lacksValues, asks }: PlainEntries) => ({
   ...(lacksValues && { lacksValues }),
   ...(asks && { asks }),
 });
 
-/** Reads the machine configurations of the user's folder. */
+/** Returns a reader for the machine configurations in the user's folder. */
 export function openFolder(options: FolderOptions): OpenFolder {
   const { named, isPractice, command, trust } = options;
   const readFiles = createFileReader();

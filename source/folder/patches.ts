@@ -8,18 +8,18 @@ import { namesUnknownKind } from '../talosctl/validate-configuration.ts';
 import type { GoodFile } from './list-files.ts';
 import { isRunningNodeCalled, type RunningNode } from './running.ts';
 
-/** Which nodes a patch is for. */
+/** Says which nodes a patch applies to. */
 export type PatchTarget = 'all' | 'controlplane' | 'worker' | { readonly node: string };
 
 export interface PatchFile extends GoodFile {
   readonly target: PatchTarget;
-  /** Its position, if the order is not that of the standard layout. */
+  /** This is the patch's position in the order, if that differs from the standard layout. */
   readonly rank?: number;
-  /** Why it cannot be read. */
+  /** This explains why the patch cannot be read. */
   readonly problem?: string;
-  /** Decrypted, if it is encrypted. */
+  /** This is the decrypted text of an encrypted patch. */
   readonly text?: string;
-  /** Why it is still encrypted. */
+  /** This explains why the patch is still encrypted. */
   readonly closed?: MissingPart;
 }
 
@@ -31,8 +31,8 @@ const roles: Readonly<Record<string, PatchTarget>> = {
 };
 
 /**
- * Which nodes a file is for: `patches/all.yaml`, `patches/worker.yaml` and `patches/nodes/NAME.yaml`; a folder of such a name may hold
- * several. undefined: not a patch. null: unknown.
+ * Recognises `patches/all.yaml`, `patches/worker.yaml`, `patches/nodes/NAME.yaml`, and folders with such names. Returns
+ * undefined if the file is not a patch, and null if its target is unknown.
  */
 export function patchTargetOf(file: string): PatchTarget | null | undefined {
   const [top, ...rest] = file.replace(/(?:\.sops)?\.ya?ml$/i, '').split(/[\\/]/);
@@ -42,13 +42,13 @@ export function patchTargetOf(file: string): PatchTarget | null | undefined {
   return roles[first] ?? null;
 }
 
-/** The same for a patch beside complete configurations, which may have any name; null if that does not say it. */
+/** A patch next to complete configurations may have any name. Returns null if the name suggests no target. */
 export function likelyTarget(file: string): PatchTarget | null {
   const [, controlPlane, worker] = /(?:(control-?plane)|(worker))[^\\/]*$/i.exec(file) ?? [];
   return patchTargetOf(file) ?? (controlPlane ? 'controlplane' : worker ? 'worker' : null);
 }
 
-/** Whether a folder or file that could not be listed may have patches. */
+/** Returns true if a path that could not be listed may contain patches. */
 export const mayHavePatches = ({ file }: FolderMistake): boolean => patchTargetOf(`${file}/any`) !== undefined;
 
 export const unknownTarget = (file: string): FolderMistake => ({
@@ -62,18 +62,18 @@ export const unknownTarget = (file: string): FolderMistake => ({
 const isForNode = ({ target }: PatchFile, node: RunningNode): boolean =>
   typeof target === 'object' && isRunningNodeCalled(node, target.node);
 
-/** The patches for a node, in the order in which they are applied: those for all, for its type, and its own. */
+/** Returns the node's patches in the order applied: those for all nodes, those for its role, then its own. */
 export function patchesFor(patches: readonly PatchFile[], node: RunningNode): readonly PatchFile[] {
   const of = (wanted: PatchTarget | null): readonly PatchFile[] => patches.filter(({ target }) => target === wanted);
   const own = [...of('all'), ...of(node.role), ...patches.filter((patch) => isForNode(patch, node))];
   return own.sort((one, other) => (one.rank ?? 0) - (other.rank ?? 0));
 }
 
-/** Patches for machines that are not in the cluster. */
+/** Finds the patches for machines that are not in the cluster. */
 export const forNobody = (patches: readonly PatchFile[], nodes: readonly RunningNode[]): readonly PatchFile[] =>
   patches.filter((patch) => typeof patch.target === 'object' && !nodes.some((node) => isForNode(patch, node)));
 
-/** "/machine/nodeLabels/a~1b" leads to the label "a/b". */
+/** For example, "/machine/nodeLabels/a~1b" refers to the label "a/b". */
 const stepsOf = (pointer: string): readonly string[] =>
   pointer
     .split('/')
@@ -96,13 +96,13 @@ function put(fields: Fields, [key = '', ...rest]: readonly string[], value: unkn
   return { ...fields, [key]: rest.length === 0 ? value : put(isFields(inner) ? inner : {}, rest, value) };
 }
 
-/** Whether one path leads to the other, or to something in it. */
+/** Returns true if one path equals the other or is a prefix of it. */
 const isAround = (one: readonly string[], other: readonly string[]): boolean =>
   one.every((step, at) => other[at] === undefined || other[at] === step);
 
 /**
- * A JSON patch, which is a list of operations, as a document with the fields that it sets; null if the text is something else.
- * talosctl takes such a patch only for a configuration with one document.
+ * Converts a JSON patch (a list of operations) to a document with the fields that it sets. Returns null for any other
+ * text. talosctl accepts such a patch only for a single-document configuration.
  */
 export function readJsonPatch(text: string): Pick<GoodFile, 'documents' | 'lineOf'> | null {
   const operations = operationsIn(text);
@@ -123,7 +123,7 @@ export function readJsonPatch(text: string): Pick<GoodFile, 'documents' | 'lineO
   };
 }
 
-/** The patch that gives a node what the folder has, as YAML; or why there is none. */
+/** Returns the YAML patch that gives a node the folder's value, or the reason why there is none. */
 export function patchText(difference: Difference): { readonly text: string } | { readonly problem: string } {
   const fix = fixOf(difference);
   if (typeof fix.why === 'string') return { problem: fix.why };
@@ -132,7 +132,7 @@ export function patchText(difference: Difference): { readonly text: string } | {
 
 const openFile = (): string => `${userKey('open-file', 'o')} opens the file`;
 
-/** The patch that gives the folder what a node has; or why there is none. */
+/** Returns the YAML patch that gives the folder a node's value, or the reason why there is none. */
 export function patchForFolder(difference: Difference): { readonly text: string } | { readonly problem: string } {
   const { kind, folder, node, isSecret } = difference;
   if (kind === 'running')
@@ -144,10 +144,9 @@ export function patchForFolder(difference: Difference): { readonly text: string 
 }
 
 /**
- * The patch that makes talosctl fail. Its message names no file, so the patches are tried one more at a time.
- *
- * @param isRefused - whether talosctl fails with these patches
- * @returns null if it fails without any patch, too
+ * talosctl's error names no file, so the patches are added one at a time until it fails.
+ * @param isRefused - tests whether talosctl fails with these patches
+ * @returns null if talosctl fails even without patches
  */
 export async function findRefused(
   patches: readonly PatchFile[],
@@ -159,7 +158,7 @@ export async function findRefused(
   return patches.at(-1) ?? null;
 }
 
-/** The line of the field that talosctl does not know, or of the document that it names. */
+/** Returns the line of the field that talosctl does not know, or of the document that its message names. */
 function lineOf({ documents, lineOf: find }: PatchFile, words: string, unknownField: string | null): number | null {
   const field = unknownField?.split('.') ?? [];
   const document = documents.find((one) => valueAt([one], one.kind, ...field) !== undefined);
@@ -168,7 +167,7 @@ function lineOf({ documents, lineOf: find }: PatchFile, words: string, unknownFi
   return line === undefined ? null : Number(line);
 }
 
-/** undefined: it only has to be corrected. */
+/** Returns undefined if there is no advice beyond correcting the patch. */
 function nextStep(words: string, unknownField: string | null): string | undefined {
   if (words.includes('JSON6902')) {
     return 'Write it as a strategic merge patch, with the fields as they are in a configuration.';
@@ -179,7 +178,7 @@ function nextStep(words: string, unknownField: string | null): string | undefine
   return undefined;
 }
 
-/** @param reason - in the words of talosctl */
+/** @param reason - talosctl's error message */
 export function refusedPatch(patch: PatchFile, reason: string, unknownField: string | null): FolderMistake {
   const words = reason.replace(/^error parsing config JSON patch: /, '');
   const next = nextStep(words, unknownField);

@@ -14,7 +14,7 @@ import { type PlainFolder, readValues, type SecretsFile } from './written-values
 const isFields = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null;
 
-/** Whether it is what `gen secrets` writes. */
+/** Returns true if the file is the output of `talosctl gen secrets`. */
 export const hasSecrets = (file: ReadFile): file is GoodFile =>
   isGood(file) && file.documents.some(({ value }) => isFields(value.certs) && isFields(value.trustdinfo));
 
@@ -30,14 +30,13 @@ export const withProblem = (file: ReadFile): SecretsFile =>
         problem: mistakeText(file.mistake),
       };
 
-/** By its name, if it cannot be read: it may be locked, e.g. by git-crypt. */
+/** An unreadable secrets file is recognised by its name. It may be locked, e.g. by git-crypt. */
 export const brokenSecrets = (files: readonly ReadFile[]): ReadFile | undefined =>
   files.find((file) => !isGood(file) && /^secrets\.ya?ml$/i.test(file.file));
 
 /**
- * null if the folder is not made like that.
- *
- * @param unlisted - what is below the folder and could not even be listed
+ * Returns null if the folder does not have the standard layout.
+ * @param unlisted - errors for the paths in the folder that could not be listed
  */
 export function plainFolder(
   path: string,
@@ -63,7 +62,7 @@ export function plainFolder(
   return { path, secrets: own, patches, lost: lost[0] ?? null, mistakes, written, valuesFile };
 }
 
-/** The first patch that may be for a node and cannot be read; null if there is none. @param own - the patches for it */
+/** Returns the first unreadable patch that may apply to a node, or null. `own` holds the node's patches. */
 export function missingPatch({ lost }: PlainFolder, own: readonly PatchFile[]): MissingPart | null {
   if (lost) return missingBy(lost);
   const broken = own.find(({ problem }) => problem !== undefined);
@@ -73,9 +72,8 @@ export function missingPatch({ lost }: PlainFolder, own: readonly PatchFile[]): 
 export const isEncrypted = ({ secrets }: PlainFolder): boolean => hasSignature(secrets.documents);
 
 /**
- * The arguments that have talosctl print one configuration.
- *
- * @param hasClusterId - Talos refuses discovery without one
+ * Returns the talosctl arguments that print one configuration.
+ * @param hasClusterId - if false, discovery is disabled, because Talos refuses it without a cluster ID
  */
 export function generateCommand(
   { secrets }: PlainFolder,
@@ -103,16 +101,15 @@ export function generateCommand(
   ];
 }
 
-/** What decrypts the secrets of a folder, and whether it may be run there. */
 export interface SecretTools {
   readonly renderer: Renderer;
   readonly run: RunProgram;
   isTrusted(folder: string, command: readonly string[]): Promise<boolean>;
-  /** Whether there is such a program on this machine. */
+  /** Returns true if the program is installed on this computer. */
   isInstalled(file: string): boolean;
 }
 
-/** It stays encrypted: either the user has not allowed the program yet, or a note says why. */
+/** Either the user has not allowed the decrypting program yet (`asks`), or `note` explains the failure. */
 interface Closed {
   readonly missing: MissingPart;
   readonly asks?: readonly string[];
@@ -122,12 +119,12 @@ interface Closed {
 export type Secrets =
   | {
       readonly documents: readonly ConfigurationDocument[];
-      /** Decrypted; null if the file can be read as it is. */
+      /** This is the decrypted text, or null if the file is not encrypted. */
       readonly text: string | null;
     }
   | Closed;
 
-/** All files that need it. Asked for first: each decides which servers SOPS calls for a key. */
+/** Names every encrypted file. The user must allow each first, because a file decides which key servers SOPS calls. */
 export function decryptCommand({ secrets, patches }: PlainFolder): readonly string[] {
   const files = [secrets, ...patches].filter(({ documents }) => hasSignature(documents));
   return files.length === 0 ? [] : ['sops', '--decrypt', ...new Set(files.map(({ file }) => file))];
@@ -141,7 +138,7 @@ function closedBy(file: string, why: string, next?: string): Closed {
   };
 }
 
-/** Decrypts a file. SOPS is run once for each state of it; the output is kept in memory only. */
+/** SOPS runs once for each state of the file, and its output is kept only in memory. */
 async function openFile(
   folder: PlainFolder,
   { file, path, state }: GoodFile,
@@ -185,7 +182,7 @@ export async function openSecrets(folder: PlainFolder, tools: SecretTools, signa
   return isEncrypted(folder) ? openFile(folder, folder.secrets, tools, signal) : { documents, text: null };
 }
 
-/** The patches of the folder, decrypted where they can be; with the first reason why one cannot. */
+/** Decrypts the folder's patches if possible, and also returns the first failure. */
 export async function openPatches(
   folder: PlainFolder,
   tools: SecretTools,

@@ -18,12 +18,12 @@ import {
 import type { RunningNode } from './running.ts';
 import { allowKeys } from './whole.ts';
 
-/** A folder that has complete configurations, or a program that makes them. Nothing is written into it. */
+/** Represents a read-only folder that has complete configurations, or a program that generates them. */
 export interface PreparedFolder {
   readonly machines: readonly PreparedMachine[];
-  /** Puts the configuration of a machine into a private file while `use` runs. @throws AppError if there is none, or it is not valid */
+  /** Keeps a machine's configuration in a private file while `use` runs. Throws an AppError if it is missing or invalid. */
   withConfiguration<T>(machine: RenderedMachine, tools: RenderTools, use: (file: string) => Promise<T>): Promise<T>;
-  /** The talosconfig of its cluster, and the name of that. @throws AppError */
+  /** Returns the cluster's name and talosconfig. Throws an AppError on failure. */
   talosconfig(tools: RenderTools): Promise<{ readonly name: string; readonly text: string }>;
 }
 
@@ -59,7 +59,10 @@ const textOf = ({ documents }: FolderConfiguration): string => documentsText(doc
 const isWhole = ({ documents, role, missing }: FolderConfiguration): boolean =>
   documents.length > 0 && role !== null && !missing;
 
-/** @returns null if no machine has a configuration there. @throws AppError if the folder cannot be read, or its program is not allowed */
+/**
+ * Returns null if the folder configures no machine. Throws an AppError if it is unreadable or its program is not
+ * allowed.
+ */
 export async function openPreparedFolder(folder: OpenFolder, signal: AbortSignal): Promise<PreparedFolder | null> {
   const entries = await read(folder, [], signal);
   const machines = entries.flatMap((entry) => {

@@ -8,7 +8,7 @@ import { patchTargetOf, readJsonPatch } from './patches.ts';
 
 export interface BrokenFile extends ListedFile {
   readonly mistake: FolderMistake;
-  /** It looks like a complete configuration. Others may be something else, e.g. a template. */
+  /** This is true if the file looks like a complete configuration rather than, say, a template. */
   readonly isLikely: boolean;
 }
 
@@ -16,10 +16,10 @@ export type ReadFile = GoodFile | BrokenFile;
 
 export const isGood = (file: ReadFile): file is GoodFile => 'documents' in file;
 
-/** How a machine configuration begins its main parts. */
+/** Matches the top-level keys of a machine configuration. */
 const mark = /^(?:machine|cluster):|^["']?version["']?: *["']?v1alpha1\b/m;
 
-/** The folder may be a whole repository: most of its files are for Kubernetes, and some of those are long. */
+/** The folder may be a whole repository, where most files are for Kubernetes and some are slow to parse. */
 const isOurs = (file: string, text: string): boolean =>
   !/[\\/]/.test(file) ||
   patchTargetOf(file) !== undefined ||
@@ -44,10 +44,10 @@ async function readFile(listed: ListedFile, state: string): Promise<ReadFile | n
   return { ...listed, mistake: { file, ...read }, isLikely: mark.test(text) };
 }
 
-/** Reads files, and again only those that have changed. One that is gone is left out. */
+/** Reads the files, using cached results for unchanged ones. Files that no longer exist are omitted. */
 export type FileReader = (list: readonly ListedFile[], signal: AbortSignal) => Promise<readonly ReadFile[]>;
 
-/** Changes when the file is written or replaced; null if it is gone. */
+/** Returns a stamp that changes when the file is written or replaced, or null if the file is gone. */
 export async function fileStampOf(path: string): Promise<string | null> {
   const found = await stat(path).catch(() => null);
   return found && `${found.ino} ${found.size} ${found.mtimeMs} ${found.ctimeMs}`;

@@ -19,7 +19,6 @@ import type { PlainFolder } from './written-values.ts';
 
 const timeoutMs = 30_000;
 
-/** A machine whose configuration is made. */
 export interface RenderedMachine extends RunningNode {
   readonly hostname: string;
   readonly role: 'controlplane' | 'worker';
@@ -31,7 +30,7 @@ export interface RenderTools {
   readonly signal: AbortSignal;
 }
 
-/** Runs talosctl for files that are named by their whole path. @returns its output @throws AppError with its own words */
+/** Runs talosctl in "/", so file arguments must be absolute. Returns stdout, or throws an AppError with its message. */
 async function runTalosctl(
   args: readonly string[],
   what: string,
@@ -52,10 +51,9 @@ async function runTalosctl(
 }
 
 /**
- * Uses the secrets of the folder, decrypted only for that time.
- *
- * @param own - which patches are used, too
- * @throws AppError if it has none, or SOPS does not decrypt them
+ * Decrypts the folder's secrets only for as long as `use` runs.
+ * @param selectPatches - picks the patches that are also used
+ * @throws AppError if the folder has no secrets or SOPS cannot decrypt them
  */
 async function withSecrets<T>(
   folder: string,
@@ -83,7 +81,7 @@ async function withSecrets<T>(
   });
 }
 
-/** All values of `cluster.yaml`. @throws AppError if a part is missing */
+/** Returns the values from `cluster.yaml`. Throws an AppError if one is missing. */
 function givenIn({ written }: PlainFolder) {
   const { clusterName, endpoint, talosVersion, kubernetesVersion } = written;
   if (!clusterName || !endpoint || !talosVersion || !kubernetesVersion) {
@@ -92,7 +90,7 @@ function givenIn({ written }: PlainFolder) {
   return { clusterName, endpoint, talosVersion, kubernetesVersion, installImage: 'installer' };
 }
 
-/** Checks a configuration, and has it in a private file while `use` runs. @throws AppError if it is not valid */
+/** Validates a configuration and keeps it in a private file while `use` runs. Throws an AppError if it is invalid. */
 export const withChecked = <T>(
   hostname: string,
   text: string,
@@ -115,7 +113,7 @@ export const withChecked = <T>(
     return use(file);
   });
 
-/** New secrets, or those of the cluster that a control plane with this configuration belongs to. @throws AppError */
+/** Generates new secrets, or extracts them from a control plane's configuration. Throws an AppError on failure. */
 export function generateSecrets(contract: string, controlPlane: string | null, tools: RenderTools): Promise<string> {
   const words = ['gen', 'secrets', '--output-file', '-', '--talos-version', contract];
   const make = (more: readonly string[]): Promise<string> =>
@@ -124,7 +122,7 @@ export function generateSecrets(contract: string, controlPlane: string | null, t
   return withPrivateFile('controlplane.yaml', controlPlane, (file) => make(['--from-controlplane-config', file]));
 }
 
-/** The talosconfig of a cluster, with its one context. @param secrets - the path of the file @throws AppError */
+/** Generates a single-context talosconfig from the secrets file at this path. Throws an AppError on failure. */
 export function generateTalosconfig(
   secrets: string,
   { clusterName, endpoint }: Pick<Given, 'clusterName' | 'endpoint'>,
@@ -136,8 +134,8 @@ export function generateTalosconfig(
 }
 
 /**
- * Makes and checks the configuration of a machine, in a private folder that is removed after use, also after a `kill -9`.
- *
+ * Generates and validates a machine's configuration in a private folder, which is removed after use, even after a `kill
+ * -9`.
  * @param running - the configuration of a control plane, if the machine joins its cluster
  * @throws AppError if talosctl refuses the folder
  */
@@ -168,6 +166,6 @@ export async function withRendered<T>(
   return withChecked(machine.hostname, text, tools, use);
 }
 
-/** The talosconfig of the cluster, with its one context. @throws AppError */
+/** Generates a single-context talosconfig for the folder's cluster. Throws an AppError on failure. */
 export const renderTalosconfig = (folder: string, tools: RenderTools): Promise<string> =>
   withSecrets(folder, tools, (plain) => generateTalosconfig(plain.secrets.path, givenIn(plain), tools));

@@ -27,30 +27,30 @@ import { withoutSignature } from './sops.ts';
 import { correctIt, type Entries, missingBy, placeInPatches, withoutDocuments } from './whole.ts';
 import type { PlainFolder } from './written-values.ts';
 
-/** `gen config` takes some 100 ms. */
+/** `gen config` normally takes a fraction of a second. */
 const timeoutMs = 30_000;
 
 export interface PlainTools extends SecretTools {
   readonly talosctl: Program;
 }
 
-/** The configurations, and the values that were taken from the nodes for them; null if the nodes do not report them. */
+/** Holds the configurations and the values taken from the nodes for them (null if the nodes do not report them). */
 export interface PlainEntries extends Entries {
   readonly values: Given | null;
-  /** The folder lacks one of them that holds for the whole cluster. */
+  /** This is true if the folder lacks one of the cluster-wide values. */
   readonly lacksValues: boolean;
   readonly notes: readonly FolderNote[];
-  /** The program that would decrypt the secrets, while the user has not allowed it. */
+  /** This is the command that would decrypt the secrets, set until the user allows it. */
   readonly asks?: readonly string[];
 }
 
-/** All texts in it that are long enough to be a secret. */
+/** Returns every string in the value that is long enough to be a secret. */
 function secretsIn(value: unknown): readonly string[] {
   if (typeof value === 'string') return value.length < 6 ? [] : [value];
   return typeof value === 'object' && value !== null ? Object.values(value).flatMap(secretsIn) : [];
 }
 
-/** What `cluster.yaml` says instead of a patch. The endpoint is also a name in certificates. */
+/** These settings come from `cluster.yaml` rather than a patch. The endpoint is also a name in certificates. */
 const inValues: Partial<Record<Subject, keyof WrittenValues>> = {
   clusterName: 'clusterName',
   endpoint: 'endpoint',
@@ -74,16 +74,14 @@ function placeIn(
 const clearOf = ({ documents, isJsonPatch }: PatchFile): readonly ConfigurationDocument[] =>
   isJsonPatch ? [] : withoutSignature(documents);
 
-/** The names of all fields in it. */
 const namesIn = (value: unknown): readonly string[] =>
   typeof value === 'object' && value !== null
     ? Object.entries(value).flatMap(([key, one]) => [key, ...namesIn(one)])
     : [];
 
 /**
- * Only what the patches say themselves is compared: talosctl cannot make the whole configuration.
- *
- * @param refused - one that talosctl does not take
+ * If talosctl cannot generate the whole configuration, only the values in the patches themselves are compared.
+ * @param refused - a patch that talosctl does not accept
  */
 function partOf(
   folder: PlainFolder,
@@ -100,11 +98,11 @@ function partOf(
   return { role: node.role, layers, wanted, ...(!missingPatch(folder, patches) && { alsoSet }) };
 }
 
-/** Why talosctl cannot make a configuration with these patches; undefined if it can. */
+/** Explains why talosctl cannot generate a configuration with these patches, or returns undefined if it can. */
 const missingIn = (folder: PlainFolder, own: readonly PatchFile[]): MissingPart | undefined =>
   missingPatch(folder, own) ?? own.find(({ closed }) => closed)?.closed;
 
-/** While the nodes of a patch are a guess, no node is known to be in step. */
+/** While any patch's nodes are only guessed, no node is known to match the folder. */
 function guessIn({ assignments }: PlainFolder): MissingPart | null {
   const guess = assignments?.patches.find(isGuessed);
   if (!guess) return null;
@@ -120,25 +118,24 @@ interface Made {
   readonly refused: FolderMistake | null;
 }
 
-/** One node, with the patches for it. */
 interface Job {
   readonly own: readonly PatchFile[];
   readonly its: Pick<FolderConfiguration, 'file' | 'addresses' | 'placeOf'>;
   readonly role: 'controlplane' | 'worker';
-  /** What these patches say themselves. */
+  /** Builds a partial configuration from only the values in these patches. */
   inPart(some: readonly PatchFile[], missing: MissingPart, refused?: PatchFile): FolderConfiguration;
 }
 
-/** Whether no patch says it, so that each node keeps its own. */
+/** Returns true if no patch sets this, so each node keeps its own value. */
 const isLeft = (patches: readonly PatchFile[], what: 'installer' | 'disk'): boolean =>
   !patches.some(({ documents }) => says(documents, what));
 
 type OpenSecrets = Extract<Secrets, { readonly documents: unknown }> & {
-  /** They are not the folder's. */
+  /** If set, the secrets come from the running cluster rather than the folder. */
   readonly isOther?: true;
 };
 
-/** Has talosctl make one configuration; the same one only once. */
+/** Returns a function that generates a configuration with talosctl and caches the result. */
 function createRender(
   folder: PlainFolder,
   secrets: OpenSecrets,
@@ -148,7 +145,7 @@ function createRender(
 ) {
   const decrypted = folder.patches
     .flatMap(({ text, documents }) => (text === undefined ? [] : documents))
-    // An error names a document by these.
+    // `apiVersion` and `kind` are not hidden as secrets, because error messages name a document by them.
     .map(({ value: { apiVersion: _version, kind: _kind, ...rest } }) => rest);
   const hidden = secretsIn([...secrets.documents.map(({ value }) => value), ...decrypted]);
   const { path } = folder.secrets;
@@ -179,7 +176,7 @@ function createRender(
   };
 }
 
-/** What the nodes and `cluster.yaml` say together. */
+/** Combines the values that the nodes report with those in `cluster.yaml`. */
 async function askCluster(folder: PlainFolder, cluster: RunningCluster, signal: AbortSignal) {
   const answer: NodeAnswer | { readonly problem: string } = await cluster.ask(signal);
   const isKnown = 'documents' in answer;
@@ -191,8 +188,8 @@ async function askCluster(folder: PlainFolder, cluster: RunningCluster, signal: 
 }
 
 /**
- * The secrets of the running cluster, for a folder whose own are closed: talosctl makes no configuration without any. null: the cluster
- * does not tell them.
+ * talosctl needs secrets to generate a configuration, so the running cluster's are used if the folder's are
+ * unavailable. Returns null if the cluster does not provide them.
  */
 async function otherSecrets(
   documents: readonly ConfigurationDocument[],
@@ -211,7 +208,7 @@ async function otherSecrets(
   return read && 'documents' in read ? { documents: read.documents, text, isOther: true } : null;
 }
 
-/** Has talosctl make the configurations: once for all nodes that have the same patches. */
+/** Generates the configurations with talosctl, once for each group of nodes with the same patches. */
 export async function renderPlain(
   found: PlainFolder,
   cluster: RunningCluster,
@@ -227,11 +224,11 @@ export async function renderPlain(
   const used = 'documents' in secrets ? secrets : await otherSecrets(running, tools, signal);
   const render = used && !('missing' in given) ? createRender(folder, used, given, tools, signal) : null;
 
-  // Secrets that the folder never had are not missing.
+  // Secrets that the folder never had are not reported as missing.
   const locked = folder.secrets.isAbsent ? null : closed;
   const unsure = locked ?? guessIn(folder);
 
-  /** Where talosctl refuses a patch, the others are compared without it. */
+  /** If talosctl refuses a patch, the others are compared without it. */
   async function makeWhole({ own, its, role, inPart }: Job): Promise<Made> {
     const fail = (problem: string): Made => {
       const why = folder.secrets.isAbsent && render ? { reason: problem, next: correctIt } : closed;

@@ -10,28 +10,27 @@ import type { Answer } from '../talosctl/runner.ts';
 import { sanitizeLine, sanitizeText } from '../text/sanitize.ts';
 import { clip } from '../text/width.ts';
 
-/** What a program has printed: a configuration, or why there is none. */
+/** Holds the configuration that a program printed, or the reason why there is none. */
 export type Rendered =
   | { readonly documents: readonly ConfigurationDocument[] }
   | {
       readonly reason: string;
       readonly line: number | null;
-      /** The program ran to its end, and did not accept what it was given. */
+      /** This is true if the program ran to completion but rejected its input. */
       readonly isRefusal?: boolean;
-      /** The first field that talosctl does not know, e.g. "machine.sysctl". */
+      /** This is the first field that talosctl does not know, e.g. "machine.sysctl". */
       readonly unknownField?: string | null;
     };
 
 interface DecryptedFile {
-  /** Of the encrypted one. */
+  /** This is the path of the encrypted file. */
   readonly path: string;
   readonly text: string;
 }
 
 /**
- * Has these texts in a private folder, for programs that cannot read the encrypted files.
- *
- * @param use - gets the path to use for each file; any other stays as it is
+ * Writes the decrypted texts to a private folder, for programs that cannot read the encrypted files.
+ * @param use - receives a function that maps each encrypted file's path to its copy, and leaves other paths unchanged
  */
 export function withTexts<T>(
   files: readonly DecryptedFile[],
@@ -45,18 +44,18 @@ export function withTexts<T>(
   });
 }
 
-/** One start of a program that prints a configuration. */
+/** Describes one run of a program that prints a configuration. */
 interface Rendering {
   readonly program: Omit<LocalProgram, 'signal'>;
-  /** The state of all that it is made of: it is not started again while this is the same. */
+  /** This identifies the state of all inputs. The program is not run again while it stays the same. */
   readonly state: string;
-  /** Why the program failed; null if it did not. */
+  /** Returns the reason why the program failed, or null if it succeeded. */
   readonly whyFailed: (answer: Answer) => string | null;
-  /** For encrypted files among its arguments: it reads these texts instead, from a private folder. */
+  /** The program reads these texts from a private folder instead of the encrypted files in its arguments. */
   readonly decrypted?: readonly DecryptedFile[];
 }
 
-/** Something that programs make, once for each key. */
+/** The task runs once for each key. */
 interface Making<T> {
   readonly key: string;
   make(): Promise<T>;
@@ -64,20 +63,20 @@ interface Making<T> {
 }
 
 export interface Renderer {
-  /** The output is kept in memory for the next time. */
+  /** The output is cached in memory. */
   render(rendering: Rendering, signal: AbortSignal): Promise<Rendered>;
-  /** The same for what takes more than one program, or is made for all nodes at once. */
+  /** Caches a task that runs several programs or renders all nodes at once. */
   keep<T>(making: Making<T>, signal: AbortSignal): Promise<T>;
-  /** Whether this is made already, or is being made. */
+  /** Returns true if the task with this key has finished or is running. */
   knows(key: string): boolean;
-  /** Forgets what was not asked for since the last time. */
+  /** Drops the cached results that have not been requested since the last call. */
   tidy(): void;
-  /** Forgets what has failed. */
+  /** Drops the failed results from the cache. */
   retryFailures(): void;
   forget(): void;
 }
 
-/** At a time: each is a process of its own. */
+/** Each render runs in its own process. */
 const atOnce = 2;
 
 export function createRenderer(run: RunProgram): Renderer {
@@ -88,7 +87,7 @@ export function createRenderer(run: RunProgram): Renderer {
 
   function answerOf({ program, decrypted = [] }: Rendering, signal: AbortSignal): Promise<Answer> {
     return withTexts(decrypted, (pathOf) => {
-      // "@" stands before the path of a patch.
+      // The path of a patch is prefixed with "@".
       const words = program.arguments.map((word) =>
         word.startsWith('@') ? `@${pathOf(word.slice(1))}` : pathOf(word),
       );
@@ -116,7 +115,7 @@ export function createRenderer(run: RunProgram): Renderer {
     const before = known.get(key);
     if (before) return before as Promise<T>;
     const made = turn(make).then((result) => {
-      // A program that was stopped early proves nothing.
+      // The result of an aborted program is not cached.
       if (signal.aborted) known.delete(key);
       else if (hasFailed(result)) failed.add(key);
       return result;
@@ -151,13 +150,13 @@ export function createRenderer(run: RunProgram): Renderer {
 
 const longest = 300;
 
-/** Keys, hashes and the tokens of Talos and Kubernetes look like that; so does what Go quotes of a value that it cannot read. */
+/** Matches keys, hashes, Talos and Kubernetes tokens, and the value that Go quotes when it cannot parse one. */
 const secretWords = /[A-Za-z0-9+/_-]{32,}={0,2}|\b[a-z0-9]{6}\.[a-z0-9]{16}\b|(?<=!!\w{1,20} )`[^`]*`/g;
 
 /** talosctl prints this even when it uses the given secrets. */
 const noFault = /^generating PKI and tokens$/;
 
-/** "machine.sysctl" of the fields that talosctl lists below its message, in YAML: the first of them, without its value. */
+/** Returns the path (e.g. "machine.sysctl") of the first field that talosctl lists as YAML below its message. */
 function unknownField(stderr: string): string | null {
   const listed = /unknown keys? found during decoding:\n([\s\S]*)/.exec(stderr)?.[1] ?? '';
   const path: string[] = [];
@@ -172,9 +171,8 @@ function unknownField(stderr: string): string | null {
 }
 
 /**
- * The cause in the words of the program, without a secret: its first line, because the others follow from it.
- *
- * @param secrets - what must not be in it, whatever it looks like
+ * Returns the first line of the program's error, since the others follow from it, with secrets removed.
+ * @param secrets - strings to remove even if they do not look like secrets
  */
 function firstWords(stderr: string, secrets: readonly string[] = []): string | null {
   const text = sanitizeText(stderr);
@@ -194,17 +192,17 @@ function firstWords(stderr: string, secrets: readonly string[] = []): string | n
   return isSecretText(hidden) ? 'its message has a secret in it: run it yourself to read it' : clip(hidden, longest);
 }
 
-/** What age, GnuPG and others say without a terminal. */
+/** Matches the errors that age, GnuPG and similar programs print when they have no terminal. */
 const noTerminal = /\/dev\/tty|standard input is not a terminal|inappropriate ioctl for device/i;
 
 export const wantsPassphrase = ({ failure, exitCode, stderr }: Answer): boolean =>
   !failure && exitCode !== 0 && noTerminal.test(stderr);
 
-/** Programs get no terminal: talos-tui draws on it, and several may run at once. */
+/** Programs get no terminal, because talos-tui draws on it and several of them may run at once. */
 export const passphraseNeeded =
   'it asks for a passphrase, which it cannot read here: unlock the key first, e.g. with an agent';
 
-/** Why a program did not print a configuration; null if it succeeded. */
+/** Returns the reason why a program printed no configuration, or null if it succeeded. */
 export function whyRendererFailed(answer: Answer, secrets?: readonly string[]): string | null {
   const { failure, exitCode, stderr } = answer;
   if (failure) return failure.message;
@@ -213,6 +211,6 @@ export function whyRendererFailed(answer: Answer, secrets?: readonly string[]): 
   return firstWords(stderr, secrets) ?? `it exited with code ${exitCode}`;
 }
 
-/** The same for a pipe: part of a template may be missing although the last program succeeded. */
+/** Also checks stderr, because part of a pipeline may have failed even though its last program succeeded. */
 export const whyAnswerIncomplete = (answer: Answer): string | null =>
   whyRendererFailed(answer) ?? (/^error:/im.test(answer.stderr) ? firstWords(answer.stderr) : null);

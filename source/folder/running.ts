@@ -3,41 +3,40 @@ import { firstLabel } from '../domain/drift/match-nodes.ts';
 
 export interface RunningNode {
   readonly address: string;
-  /** null while it is unknown. */
+  /** This is null while the host name is unknown. */
   readonly hostname: string | null;
   readonly role: 'controlplane' | 'worker' | null;
-  /** All that it has. */
+  /** These are all of the node's addresses. */
   readonly addresses?: readonly string[];
 }
 
-/** What one node reports about its cluster. */
 export interface NodeAnswer {
   readonly documents: readonly ConfigurationDocument[];
-  /** The versions that it runs; null for what is unknown. */
+  /** These are the versions that the node runs. Each is null if unknown. */
   readonly talos: string | null;
   readonly kubernetes: string | null;
 }
 
-/** The cluster that a folder is compared with. */
+/** Represents the cluster that a folder is compared with. */
 export interface RunningCluster {
   readonly nodes: readonly RunningNode[];
-  /** Changes when the user wants everything to be read again. */
+  /** This value changes when the user asks for everything to be read again. */
   readonly refreshed: number;
-  /** The configuration of one of its nodes; or why there is none. */
+  /** Reads the configuration of one of the nodes, or returns the reason why that failed. */
   ask(signal: AbortSignal): Promise<NodeAnswer | { readonly problem: string }>;
-  /** The configurations of all nodes that respond, by address. */
+  /** Reads the configurations of all nodes that respond, keyed by address. */
   askAll?(signal: AbortSignal): Promise<ReadonlyMap<string, readonly ConfigurationDocument[]>>;
 }
 
-/** How patches and config.json name the node. */
+/** Returns the name by which patches and config.json refer to the node. */
 export const shortNameOf = ({ hostname, address }: RunningNode): string =>
   hostname === null ? address : firstLabel(hostname);
 
-/** Whether a file or a patch of this name is for the node. */
+/** Returns true if a file or patch with this name is for the node. */
 export const isRunningNodeCalled = ({ hostname, address }: RunningNode, name: string): boolean =>
   name === address || (hostname !== null && [firstLabel(hostname), hostname].includes(name.toLowerCase()));
 
-/** What `talosctl gen config` needs beside secrets and patches: its own defaults are for a new cluster. */
+/** `talosctl gen config` needs these besides secrets and patches, because its defaults are for a new cluster. */
 export interface Given {
   readonly clusterName: string;
   readonly endpoint: string;
@@ -46,5 +45,5 @@ export interface Given {
   readonly installImage: string;
 }
 
-/** Without the installer image, which is each node's own. */
+/** The installer image is omitted, because each node has its own. */
 export type WrittenValues = Partial<Omit<Given, 'installImage'>>;

@@ -10,17 +10,17 @@ type Documents = readonly ConfigurationDocument[];
 
 export const hasSignature = (documents: Documents): boolean => documents.some(({ value }) => 'sops' in value);
 
-/** The documents as they are without SOPS; their values may be encrypted. */
+/** The values in the returned documents may still be encrypted. */
 export const withoutSignature = (documents: Documents): Documents =>
   documents.map(({ value: { sops: _sops, ...value }, ...rest }) => ({ ...rest, value }));
 
-/** A key may be in a cloud. */
+/** The timeout is long because a key may be stored in a cloud service. */
 const timeoutMs = 60_000;
 
 interface SopsTools {
   readonly run: RunProgram;
   readonly signal: AbortSignal;
-  /** Where it is run, if not beside the file. */
+  /** SOPS runs in this folder. The default is the file's folder. */
   readonly folder?: string;
 }
 
@@ -29,7 +29,7 @@ const sops = (file: string, flags: readonly string[], tools: SopsTools) => {
   return run({ file: 'sops', arguments: [...flags, file], folder, timeoutMs, signal });
 };
 
-/** Encrypts a file in its place, if SOPS is set up for it (`.sops.yaml`). @returns whether it did; if not, the file is unchanged */
+/** Encrypts the file in place if there is a `.sops.yaml`. Returns false if the file was left unchanged. */
 export async function encryptIfSetUp(file: string, tools: SopsTools): Promise<boolean> {
   const folders = await upwards(path.dirname(file));
   if (!folders.some((one) => existsSync(path.join(one, '.sops.yaml')))) return false;
@@ -41,11 +41,11 @@ export const keyMissing = {
   next: 'Give SOPS the key, e.g. with SOPS_AGE_KEY_FILE, and start talos-tui again.',
 };
 
-/** SOPS, and programs that use it, then list at length what they have tried. */
+/** Without the key, SOPS and the programs that use it print a long list of what they tried. */
 export const lacksKey = (stderr: string): boolean =>
   /0 successful groups required|(?:error getting|failed to get) (?:the )?data key|no identity matched/i.test(stderr);
 
-/** @returns the text of the file, or why it stays encrypted */
+/** Returns the file's text, or the reason why it could not be decrypted. */
 export async function decrypt(
   file: string,
   tools: SopsTools,
@@ -57,7 +57,7 @@ export async function decrypt(
   return isKeyMissing ? keyMissing : { reason: `cannot be decrypted: ${why}` };
 }
 
-/** @throws AppError with the reason of SOPS */
+/** @throws AppError with the reason that SOPS gave */
 export async function decrypted(file: string, tools: SopsTools): Promise<string> {
   const found = await decrypt(file, tools);
   if ('text' in found) return found.text;

@@ -7,9 +7,8 @@ import { AppError } from '../text/errors.ts';
 import { decrypted } from './sops.ts';
 
 /**
- * The Talos CA with its key, from the secrets of the cluster or the configuration of a control plane. A new talosconfig needs nothing
- * else of them. Nothing is written to the disk.
- *
+ * Reads the Talos CA and its key, all that a new talosconfig needs, from the cluster's secrets or a control plane's
+ * configuration. Nothing is written to disk.
  * @throws AppError if the file cannot be read or decrypted, or has no such CA
  */
 export async function readTalosAuthority(

@@ -5,28 +5,28 @@ import type { FolderPlace, VersionEdit, VersionEdits } from '../domain/drift/dri
 import { variablesOf } from './forms/fill.ts';
 import { replaceTexts } from './write.ts';
 
-/** A version that the folder has, and the one that runs. */
+/** Pairs a version in the folder with the version that is running. */
 export interface NewVersion {
-  /** With the whole path of the file. */
+  /** The location has the file's full path. */
   readonly place: FolderPlace;
-  /** Versions without a "v", or the ids of schematics. */
+  /** `from` and `to` are versions without a "v", or schematic IDs. */
   readonly from: string;
   readonly to: string;
 }
 
-/** Files with variables that templates use. */
+/** These files define the variables that templates use. */
 const variableFiles = ['.env', 'talenv.yaml', 'talenv.yml'];
 
-/** The line with the new version; null if it does not have the old one, or is pinned to a digest. */
+/** Returns the line with the new version, or null if it lacks the old version or is pinned to a digest. */
 function changed(line: string, { from, to }: NewVersion): string | null {
   const old = new RegExp(`(?<![\\d.])${from.replaceAll('.', '\\.')}(?![\\d.-]*\\d)`);
   return old.test(line) && !line.includes('@sha256:') ? line.replace(old, to) : null;
 }
 
-/** In parentheses, so that `split` keeps the ends: each line is followed by its own. */
+/** The capture group makes `split` keep the line endings, so each line is followed by its own. */
 const lineEnd = /(\r\n|\n|\r)/;
 
-/** Reads each file once, with all its bytes. One that is no UTF-8 would lose some, so it has no lines. */
+/** Reads each file once. A file that is not UTF-8 is treated as empty, because editing it would lose bytes. */
 function createTexts(folder: string) {
   const known = new Map<string, string>();
   return {
@@ -41,7 +41,7 @@ function createTexts(folder: string) {
   };
 }
 
-/** The lines that need a newer version. Files signed by SOPS are not changed. */
+/** Finds the lines that need a newer version. Files signed by SOPS are left alone. */
 export async function findEdits(folder: string, versions: readonly NewVersion[]): Promise<VersionEdits> {
   const texts = createTexts(folder);
   const edits = new Map<string, VersionEdit>();
@@ -52,13 +52,13 @@ export async function findEdits(folder: string, versions: readonly NewVersion[])
     const file = path.relative(folder, place.file);
     const key = `${file}:${place.line}`;
     if (lines.some((line) => line.startsWith('sops:')) || changed(before, version) === null) return false;
-    // The line of an image may get both a version and a schematic.
+    // A line with an image may get both a new version and a new schematic.
     const soFar = edits.get(key)?.after ?? before;
     edits.set(key, { file, line: place.line, before, after: changed(soFar, version) ?? soFar });
     return true;
   }
 
-  /** A template names a variable instead of the version. */
+  /** Handles a template that uses a variable instead of the version itself. */
   async function tryVariables(version: NewVersion): Promise<void> {
     const lines = await texts.lines(version.place.file);
     const names = new Set((lines[version.place.line - 1] ?? '').match(/\w+/g));
@@ -83,10 +83,8 @@ export async function findEdits(folder: string, versions: readonly NewVersion[])
 }
 
 /**
- * Writes the lines that were shown; all else stays as it is.
- *
- * @returns the files that were written
- * @throws what the file system says, and an Error if a file has changed since: then nothing of it is written
+ * Writes only the lines that were shown to the user, and returns the files that were written.
+ * @throws a file system error, or an Error if a file has changed since it was read (nothing is written then)
  */
 export async function writeEdits({ folder, edits, texts }: VersionEdits): Promise<readonly string[]> {
   const changes = Object.entries(texts).map(([file, before]) => {

@@ -12,7 +12,6 @@ import { type BrokenFile, isGood, type ReadFile } from './read-files.ts';
 import { isRunningNodeCalled } from './running.ts';
 import { hasSignature, withoutSignature } from './sops.ts';
 
-/** The documents of a file, and how to find their lines. */
 type Text = Pick<GoodFile, 'documents' | 'lineOf'>;
 
 type Field = Pick<Difference, 'kind' | 'name'> & { readonly path: readonly (string | number)[] };
@@ -23,13 +22,13 @@ const document = (kind: string, ...steps: readonly string[]): Field => ({ kind, 
 const installer = [main('machine', 'install', 'image'), document('UnattendedInstallConfig', 'installer', 'image')];
 const kubelet = [main('machine', 'kubelet', 'image'), document('KubeletConfig', 'image')];
 
-/** A running version has no field of its own: the image decides it. */
+/** A running version has no field of its own, so the fields of the image that sets it are used. */
 function fieldsOf({ kind, name, path: steps }: Difference): readonly Field[] {
   if (kind === 'running') return steps[0] === 'Kubernetes' ? kubelet : installer;
   return [{ kind, name, path: steps.map((step) => (typeof step === 'string' ? step : (step.index ?? -1))) }];
 }
 
-/** Up to the first list, because an entry has another number in a patch. */
+/** A list entry has a different index in a patch, so the path is only usable up to the first list. */
 const withoutEntries = (steps: Field['path']): readonly string[] => {
   const names = steps.map((step) => (typeof step === 'string' ? step : null));
   const end = names.indexOf(null);
@@ -41,13 +40,13 @@ function hasField({ documents }: Text, { kind, name, path: steps }: Field): bool
   return same.some((one) => valueAt([one], kind, ...withoutEntries(steps)) !== undefined);
 }
 
-/** The line of a patch that sets the value; null if the patch does not have the field. */
+/** Returns the line of the patch that sets the value, or null if the patch does not have the field. */
 export function lineInPatch(patch: Text, difference: Difference): number | null {
   const field = fieldsOf(difference).find((one) => hasField(patch, one));
   return field ? patch.lineOf(field, withoutEntries(field.path)) : null;
 }
 
-/** The last patch with the field decides. */
+/** The last patch that has the field wins. */
 export function placeInPatches(
   patches: readonly (Text & Pick<GoodFile, 'file'>)[],
   difference: Difference,
@@ -59,7 +58,7 @@ export function placeInPatches(
   return null;
 }
 
-/** The line of a complete configuration that has the value, or the innermost field around it. */
+/** Returns the line of a complete configuration that has the value, or else of the innermost enclosing field. */
 function lineInWhole(file: Text, difference: Difference): number {
   const fields = fieldsOf(difference);
   const field = fields.find((one) => hasField(file, one)) ?? fields[0];
@@ -75,19 +74,18 @@ export interface Entries {
 export const mistakeText = ({ file, line, reason }: FolderMistake): string =>
   `${file}${line === null ? '' : `, line ${line}`}: ${reason}`;
 
-/** For a command, too, where no key works. */
+/** This names no key, because CLI commands print it too. */
 export const correctIt = 'Correct it there.';
 
-/** What to do once a cause outside the folder is gone, on the screen and for a command. */
+/** Says how to retry once a cause outside the folder is fixed. It suits both the UI and CLI commands. */
 export const thenAgain = (): string => `press ${userKey('refresh', 'r')}, or run the command again.`;
 
-/** The keys that lead to the question whether the folder's program may run. */
+/** Names the keys that lead to the prompt for allowing the folder's program. */
 export const allowKeys = (): string => `${userKey('compare', 'c')}, then ${userKey('allow', 't')}`;
 
 export const allowIt = (program: string): string =>
   `Allow ${program}: press ${allowKeys()}, or run ${talosTuiLine('trust', '--folder')}.`;
 
-/** What is missing because of a mistake in the folder. */
 export const missingBy = (mistake: FolderMistake): MissingPart => ({
   reason: mistakeText(mistake),
   next: mistake.next ?? correctIt,
@@ -102,7 +100,7 @@ const noFacts: ConfigurationFacts = {
   kubeletImage: null,
 };
 
-/** An entry without a configuration that can be used. */
+/** Creates an entry that has no usable configuration. */
 export const withoutDocuments = (
   entry: Pick<FolderConfiguration, 'file'> & Partial<FolderConfiguration>,
 ): FolderConfiguration => ({ ...noFacts, documents: [], ...entry });
@@ -118,16 +116,16 @@ function brokenEntry({ file, mistake }: BrokenFile): FolderConfiguration {
 
 const mainDocument = { kind: 'v1alpha1', name: null } as const;
 
-/** What the main document may have beside `machine`, also as a patch, and what SOPS adds. */
+/** Besides `machine`, the main document or a patch for it may have these keys. SOPS adds the last one. */
 const besideMachine = ['version', 'debug', 'persist', 'cluster', '$patch', 'sops'];
 
-/** Documents of Kubernetes have other versions. Values for Helm may have a `cluster`, too, but not alone. */
+/** Kubernetes documents have other API versions. Helm values may have a `cluster` key too, but among other keys. */
 export const isOfTalos = ({ value }: ConfigurationDocument): boolean =>
   value.apiVersion === 'v1alpha1' ||
   'machine' in value ||
   ('cluster' in value && Object.keys(value).every((name) => besideMachine.includes(name)));
 
-/** A complete configuration for a type of machine that does not exist is broken. Other files may have such a field, too. */
+/** Marks a complete configuration with an invalid machine type as broken. Unrelated files may have that field too. */
 function withType(file: ReadFile): ReadFile {
   if (!isGood(file) || factsOf(file.documents).role !== null) return file;
   const [type, version, cluster] = [['machine', 'type'], ['version'], ['cluster']].map((path) =>
@@ -139,7 +137,7 @@ function withType(file: ReadFile): ReadFile {
   return { file: file.file, path: file.path, mistake, isLikely: true };
 }
 
-/** Why a folder has no configuration at all, and what to do: it says what comes closest to one. */
+/** Explains why a folder has no configuration and what to do, naming an empty file if there is one. */
 export function whyNone(files: readonly ReadFile[]): readonly [message: string, hint: string] {
   const good = files.filter(isGood);
   const empty = good.find(({ file, documents }) => !/[\\/]/.test(file) && documents.length === 0);
@@ -156,19 +154,18 @@ const notice = 'secrets that are encrypted with SOPS';
 const hasCredentials = ({ documents }: GoodFile): boolean =>
   ['token', 'ca'].some((field) => valueAt(documents, mainDocument.kind, 'machine', field) !== undefined);
 
-/** The output of `gen config` with its secrets removed still has all of these. */
+/** The output of `gen config` has all of these fields, even with its secrets removed. */
 const isGenerated = ({ documents }: GoodFile): boolean =>
   [['version'], ['machine', 'kubelet', 'image'], ['machine', 'features'], ['cluster', 'controlPlane']].every(
     (steps) => valueAt(documents, mainDocument.kind, ...steps) !== undefined,
   );
 
-/** The complete machine configurations among these files. */
 export function wholeConfigurations(listed: readonly ReadFile[]): Entries {
   let isEncrypted = false;
   const files = listed.map(withType);
   const isPatch = ({ file }: ReadFile): boolean => patchTargetOf(file) !== undefined;
   const broken = files.filter((file): file is BrokenFile => !isGood(file) && (file.isLikely || isPatch(file)));
-  // Some folders have the credentials in one shared file, and the type in that of each machine.
+  // Some folders keep the credentials in one shared file, and the machine type in each machine's file.
   const hasBase = files.some((one) => isGood(one) && hasCredentials(one) && factsOf(one.documents).role === null);
   const entries = files.filter(isGood).flatMap((one): readonly FolderConfiguration[] => {
     const { file, documents } = one;
@@ -185,7 +182,7 @@ export function wholeConfigurations(listed: readonly ReadFile[]): Entries {
   };
 }
 
-/** Whether a patch may be for a machine with this file. Nobody knows whom patches with other names are for. */
+/** Returns true if a patch may be for the machine with this file. A patch with an unknown target always may. */
 function mayBeFor(target: PatchTarget | null, { file, hostname, role, addresses }: FolderConfiguration): boolean {
   if (typeof target !== 'object') return target === 'all' || target === role;
   const name = hostname ?? path.parse(file).name;
@@ -195,10 +192,9 @@ function mayBeFor(target: PatchTarget | null, { file, hostname, role, addresses 
 }
 
 /**
- * Patches beside complete configurations: somebody merges them, e.g. with `talosctl apply-config --config-patch`. Unless a file already
- * has what they say, it is only a part of what its node should have.
- *
- * @param isFor - whether a patch is for the node of an entry; undefined if that is unknown
+ * Patches next to complete configurations get merged, e.g. with `talosctl apply-config --config-patch`. So a file that
+ * lacks their values is only a part of its node's configuration.
+ * @param isFor - tests whether a patch is for an entry's node; returns undefined if that is unknown
  */
 export function withPatchesBeside(
   whole: Entries,

@@ -9,10 +9,10 @@ type Change = NonNullable<ConvertedFile['change']>;
 
 const timeoutMs = 10_000;
 
-/** Not read as a configuration by us, nor by talosctl for a folder. */
+/** Neither talos-tui nor talosctl reads a file with this suffix as a configuration. */
 const copyOf = (file: string): string => `${file}.before-convert`;
 
-/** The files whose text is not in the last commit: they are ignored, new or changed, or there is no repository. */
+/** Finds the files that differ from the last commit: they are ignored, new, changed or not in a repository. */
 export async function uncommitted(
   changes: readonly Change[],
   run: RunProgram,
@@ -20,7 +20,7 @@ export async function uncommitted(
 ): Promise<readonly string[]> {
   const found: string[] = [];
   for (const { path: file, before } of changes) {
-    // `git status` is silent about links elsewhere, other repositories, and whatever its settings hide.
+    // `git status` would miss links to elsewhere, other repositories, and whatever its settings hide.
     const words = ['cat-file', '--filters', `HEAD:./${path.basename(file)}`];
     const folder = path.dirname(file);
     const { exitCode, stdout } = await run({ file: 'git', arguments: words, folder, timeoutMs, signal });
@@ -30,18 +30,18 @@ export async function uncommitted(
 }
 
 async function put(file: string, text: string): Promise<void> {
-  // A link stays one.
+  // Writing to the link's target keeps a symbolic link intact.
   const real = await realpath(file);
   const { mode, uid, gid } = await stat(real);
   await replaceFile(real, async (handle) => {
     await handle.writeFile(text);
-    // With sudo, it still belongs to its user. Others may not be allowed to give it away.
+    // This keeps the file's owner under sudo. Other users may not be allowed to change it, so failure is ignored.
     await handle.chown(uid, gid).catch(() => {});
     await handle.chmod(mode & 0o777);
   });
 }
 
-/** Gives the files their new texts, all or none. @throws what the file system says */
+/** Replaces the contents of all the files or of none. File system errors are thrown. */
 export async function replaceTexts(changes: readonly Change[]): Promise<void> {
   const done: Change[] = [];
   try {
@@ -55,7 +55,6 @@ export async function replaceTexts(changes: readonly Change[]): Promise<void> {
   }
 }
 
-/** The first free name for a copy. */
 async function freeName(file: string): Promise<string> {
   const name = copyOf(file);
   for (let count = 1; ; count++) {
@@ -65,11 +64,9 @@ async function freeName(file: string): Promise<string> {
 }
 
 /**
- * Writes the files, all or none.
- *
- * @param copied - files that get a copy of their old text beside them
- * @returns the copies
- * @throws AppError if a file has changed since it was read, and what the file system says
+ * Writes all the files or none, and returns the paths of the backups.
+ * @param copied - the files whose old text is backed up next to them
+ * @throws AppError if a file has changed since it was read, or a file system error
  */
 export async function writeChanges(changes: readonly Change[], copied: readonly string[]): Promise<readonly string[]> {
   for (const { path: file, before } of changes) {

@@ -9,7 +9,7 @@ import type { PatchFile } from './patches.ts';
 import { isGood, type ReadFile } from './read-files.ts';
 import type { RunningNode, WrittenValues } from './running.ts';
 
-/** Beside secrets.yaml: values that talosctl needs, and that neither the secrets nor a patch can set. */
+/** This file, next to secrets.yaml, has the values that talosctl needs and that no secret or patch can set. */
 export const valuesFile = 'cluster.yaml';
 
 const version = /^v?\d+\.\d+(\.\d+(-[0-9A-Za-z.-]+)?)?$/;
@@ -24,13 +24,13 @@ const rules: Readonly<Record<keyof WrittenValues, { readonly pattern: RegExp; re
 const fields = Object.keys(rules) as readonly (keyof WrittenValues)[];
 
 interface ReadValues {
-  /** null if there is none, or it cannot be read. */
+  /** This is null if the file is missing or unreadable. */
   readonly file: GoodFile | null;
   readonly values: WrittenValues;
   readonly mistakes: readonly FolderMistake[];
 }
 
-/** The values of `cluster.yaml`, if the folder has it. */
+/** Reads the values from `cluster.yaml`, if the folder has that file. */
 export function readValues(files: readonly ReadFile[]): ReadValues {
   const file = files.find((one) => one.file === valuesFile);
   if (!file) return { file: null, values: {}, mistakes: [] };
@@ -47,7 +47,7 @@ export function readValues(files: readonly ReadFile[]): ReadValues {
   };
 }
 
-/** The text of that file. */
+/** Returns the text of `cluster.yaml`. */
 export function valuesText(given: WrittenValues): string {
   const values = Object.fromEntries(fields.flatMap((field) => (given[field] ? [[field, given[field]]] : [])));
   const head =
@@ -57,10 +57,8 @@ export function valuesText(given: WrittenValues): string {
 }
 
 /**
- * Writes the values into a new file of the folder.
- *
- * @returns its path
- * @throws the error of the file system, also if the file already exists
+ * Writes the values to a new `cluster.yaml` in the folder and returns its path.
+ * @throws a file system error, including when the file already exists
  */
 export async function writeValues(folder: string, given: WrittenValues): Promise<string> {
   const file = path.join(folder, valuesFile);
@@ -68,53 +66,52 @@ export async function writeValues(folder: string, given: WrittenValues): Promise
   return file;
 }
 
-/** Where a patch belongs, and how it is written there. */
+/** Says where a patch belongs and how it is written there. */
 export interface PatchHome {
-  /** Below the folder. */
+  /** The path is relative to the folder. */
   readonly file: string;
-  /** In words, e.g. "in the entry of ryzen"; null for a new file of its own. */
+  /** This describes the position, e.g. "in the entry of ryzen". It is null if the patch gets a new file. */
   readonly where: string | null;
   write(patch: string): string;
 }
 
-/** Where values are written in a folder, and where new ones belong. */
+/** Finds where values are defined in a folder, and where new ones belong. */
 export interface WrittenIn {
   /**
-   * The line that sets a value of any node, with the whole path of its file; null if unknown.
-   *
-   * @param file - that the node was compared with
+   * Returns the full path and line that set a value of a node, or null if they are unknown.
+   * @param file - the file that the node was compared with
    */
   place(address: string, file: string, difference: Difference): FolderPlace | null;
-  /** For a patch of one node, or of all. */
+  /** Returns the destination of a patch for one node, or for all nodes if `address` is null. */
   home(address: string | null, file: string): PatchHome;
 }
 
 const merged = { where: 'merged into what is there', write: (patch: string): string => patch };
 
 export interface SecretsFile extends GoodFile {
-  /** Why it cannot be read. */
+  /** This explains why the file cannot be read. */
   readonly problem?: string;
-  /** The folder has none: each node keeps its own. */
+  /** If set, the folder has no secrets file, and each node keeps its own secrets. */
   readonly isAbsent?: true;
 }
 
-/** A folder as `talosctl gen secrets` begins it: the secrets of a cluster, and patches. */
+/** Describes a folder that holds a cluster's secrets, as written by `talosctl gen secrets`, and patches. */
 export interface PlainFolder {
   readonly path: string;
   readonly secrets: SecretsFile;
   readonly patches: readonly PatchFile[];
-  /** Patches that cannot be read, or that may be for any node: without them, no configuration is whole. */
+  /** This is set if a patch cannot be read or has an unknown target, so that no configuration is complete. */
   readonly lost: FolderMistake | null;
   readonly mistakes: readonly FolderMistake[];
-  /** What the folder says of its cluster. */
+  /** These are the cluster values that the folder defines. */
   readonly written: WrittenValues;
-  /** The file that says so, if there is one. */
+  /** This is the file that defines those values, if there is one. */
   readonly valuesFile: GoodFile | null;
-  /** Who gets which patch, and why; not for the standard layout with secrets. */
+  /** This says which nodes get which patch, and why. It is absent for the standard layout with secrets. */
   readonly assignments?: Assignments;
 }
 
-/** For a folder of complete configurations, or of patches for talosctl. */
+/** Handles folders of complete configurations and folders of talosctl patches. */
 export function writtenInFiles(
   folder: string,
   plain: PlainFolder | null,

@@ -1,7 +1,6 @@
 /**
- * A step through the jump host, as a separate program: it replaces talosctl under the supervisor (run-step),
- * prints what talosctl prints, and exits like talosctl. Like the supervisor, it outlives talos-tui and loads
- * no code later.
+ * This separate program runs a step through the jump host. It stands in for talosctl under the supervisor (run-step),
+ * with the same output and exit code. Like the supervisor, it outlives talos-tui and loads no code after startup.
  */
 
 import { spawn } from 'node:child_process';
@@ -15,12 +14,11 @@ import { behindMark, createMarkFilter, fileLines } from './scripts.ts';
 import { runThere, talosconfigText } from './session.ts';
 import { beginLine, createFrameReader, endLine, followLine, forgetLine } from './step-scripts.ts';
 
-/** Between two tries, in ms: it tries for as long as there is something to learn. */
+/** Retries continue for as long as the step's result can still be retrieved. */
 const pauseMs = 3000;
 const mostForgets = 5;
-/** The supervisor hands it on. */
+/** The supervisor passes the step's input on this descriptor. */
 const inputDescriptor = 3;
-/** Of the output of ssh, in characters. */
 const kept = 8192;
 const pause = () => new Promise((resolve) => setTimeout(resolve, pauseMs));
 
@@ -29,20 +27,19 @@ const say = (text: string): void => void writeSync(2, `${text}\n`);
 type RemoteStep = Extract<Carried, { mode: 'remote' }>;
 
 /**
- * How to reach the jump host now: over the connection of a running talos-tui, else over a separate one. If
- * that is refused, it needs a password, and more tries could lock the account; then it waits for the
- * connection of a talos-tui.
+ * Uses the connection of a running talos-tui, or else a separate login. A refused login means that a password is
+ * needed, and more attempts could lock the account, so it then waits for a talos-tui connection.
  */
 function createAccess(wire: SshTarget) {
   let isRefused = false;
   return {
-    /** Null: there is none. */
+    /** Returns null if there is no usable connection. */
     wire(): SshTarget | null {
       const standing = standingControlPath(wire.controlPath);
       if (standing === null && isRefused) return null;
       return { ...wire, controlPath: standing ?? wire.controlPath, isOnlyShared: isRefused };
     },
-    /** ssh itself failed with this output. */
+    /** Records that ssh itself failed with this output. */
     failed(said: string): void {
       isRefused ||= !sshFailure(wire.host.destination, said).isWorthAnotherTry;
     },
@@ -51,7 +48,7 @@ function createAccess(wire: SshTarget) {
 
 type Access = ReturnType<typeof createAccess>;
 
-/** Retries until the step has surely started; it starts only once. @returns whether it could */
+/** Retries until the step has definitely started, which happens only once. Returns false if it cannot start. */
 async function begin(
   access: Access,
   { step, program, arguments: args, talosconfig, hasInput }: RemoteStep,
@@ -75,7 +72,7 @@ async function begin(
   }
 }
 
-/** Reads its output from the last position, until it ends or the connection is lost. */
+/** Streams the step's output from the last position until the step ends or the connection is lost. */
 function follow(access: Access, step: string, known: { out: number; err: number }): Promise<number | null> {
   const wire = access.wire();
   if (!wire) return Promise.resolve(null);
@@ -89,7 +86,7 @@ function follow(access: Access, step: string, known: { out: number; err: number 
       said = (said + piece).slice(-kept);
     });
     const read = createFrameReader((told) => {
-      // The result is unknown; the state of the cluster shows it, as after any killed talosctl.
+      // The result is unknown, so this is reported as a killed talosctl. The cluster's state shows what happened.
       if (told.kind === 'gone') code = 128 + constants.signals.SIGKILL;
       else if (told.kind === 'exit') code = told.code;
       else {
@@ -110,19 +107,19 @@ function follow(access: Access, step: string, known: { out: number; err: number 
 async function carryThere(carried: RemoteStep): Promise<number> {
   const { step } = carried;
   const access = createAccess(carried.wire);
-  /** @returns whether it was run there */
+  /** Returns true if the command reached the jump host. */
   const run = async (line: string): Promise<boolean> => {
     const wire = access.wire();
     return wire !== null && (await runThere(wire, line)).exitCode !== 255;
   };
-  // The user stops talosctl: it gets the signal, and this waits until it has ended.
+  // When the user stops the step, the signal is passed on to talosctl, and this program waits until it exits.
   process.on('SIGTERM', () => void run(endLine(step)));
   if (!(await begin(access, carried))) return 1;
   const known = { out: 0, err: 0 };
   for (;;) {
     const code = await follow(access, step, known);
     if (code !== null) {
-      // The connection may be lost just now; but how it has ended is not kept back for long.
+      // The connection may have just dropped. Cleanup is retried only a few times, so the exit code is not held up.
       for (let tries = 1; !(await run(forgetLine(step))) && tries < mostForgets; tries++) await pause();
       return code;
     }

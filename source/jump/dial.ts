@@ -5,19 +5,16 @@ import type { AddressInfo } from 'node:net';
 import { Duplex } from 'node:stream';
 import { type SshTarget, throughArguments } from './jump-host.ts';
 
-/** Of the output of ssh, in characters. */
 const kept = 1024;
 
 /**
- * A connection from the jump host to this address. It returns at once; if it cannot connect, it ends with an
- * error.
- *
+ * Returns a connection from the jump host to this address at once. If connecting fails, the stream emits an error.
  * @param to - "host:port", with an IPv6 address in brackets
  */
 export function dialThrough(wire: SshTarget, to: string): Duplex {
   const ssh = spawn('ssh', throughArguments(wire, to), { detached: true, stdio: ['pipe', 'pipe', 'pipe'] });
   let said = '';
-  // Not `Duplex.from`: it drops what was received when the other side closes first, as servers do.
+  // `Duplex.from` is not used, because it drops received data when the other side closes first, as servers do.
   const stream = new Duplex({
     read: () => void ssh.stdout.resume(),
     write: (piece: Buffer, _, done) => void ssh.stdin.write(piece, () => done()),
@@ -33,7 +30,7 @@ export function dialThrough(wire: SshTarget, to: string): Duplex {
   ssh.stderr.setEncoding('utf8').on('data', (piece: string) => {
     said = (said + piece).slice(-kept);
   });
-  // It breaks with the connection; its end reports that.
+  // stdin breaks when the connection is lost, which the `close` handler reports.
   ssh.stdin.on('error', () => {});
   const fail = (reason: string): void => {
     stream.destroy(new Error(`no connection from the jump host to ${to}: ${reason}`));
@@ -43,14 +40,14 @@ export function dialThrough(wire: SshTarget, to: string): Duplex {
     if (code === 0) stream.push(null);
     else fail(said.trim().split('\n').at(-1) || 'ssh has exited');
   });
-  // The user of the connection sees the error in its own request; without a user, it does not matter.
+  // Whoever uses the connection sees the error in its own request. If nobody does, the error does not matter.
   stream.on('error', () => {});
   return stream;
 }
 
-/** An HTTP CONNECT proxy for our programs on this machine; talosctl reads it from its environment. */
+/** This is a local HTTP CONNECT proxy for our child programs. talosctl finds it through its environment. */
 interface ConnectProxy {
-  /** For the program, with a password that keeps other users of this machine out. */
+  /** These variables point a program at the proxy. They include a password that keeps other local users out. */
   readonly environment: Readonly<Record<string, string>>;
   close(): void;
 }
@@ -58,11 +55,10 @@ interface ConnectProxy {
 const user = 'talos-tui';
 
 /**
- * talosctl asks the endpoint itself by its own name or address, so that the names in its certificate hold (grpc-go, and
- * pkg/machinery/client in the source of Talos, honour HTTPS_PROXY).
- *
- * @param dial - makes the connection to "host:port"
- * @throws the error of Node.js if it cannot listen on 127.0.0.1
+ * With a proxy, talosctl still addresses the endpoint by its real name or address, so its certificate stays valid
+ * (grpc-go and Talos's pkg/machinery/client honour HTTPS_PROXY).
+ * @param dial - opens the connection to "host:port"
+ * @throws the Node.js error if the proxy cannot listen on 127.0.0.1
  */
 export async function openConnectProxy(dial: (to: string) => Duplex): Promise<ConnectProxy> {
   const password = randomBytes(18).toString('hex');

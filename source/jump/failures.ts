@@ -1,29 +1,29 @@
 import type { Failure } from '../domain/failure.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 
-/** Why ssh could not connect, and whether to retry without the user. */
+/** Explains why ssh could not connect, and says whether to retry without the user. */
 export interface SshFailure extends Failure {
   readonly isWorthAnotherTry: boolean;
 }
 
-/** Why a connection has ended, if we know it without reading the output of ssh. */
+/** These causes of a closed connection are known without reading ssh's output. */
 export type SshCause = 'not-started' | 'no-commands' | 'no-space' | 'silent';
 
-/** The server refuses a session, e.g. with `MaxSessions 0` (channels.c of OpenSSH). */
+/** ssh prints this if the server refuses a session, e.g. with `MaxSessions 0` (OpenSSH, channels.c). */
 export const refusedSession = /open failed/;
 
 interface Rule {
   readonly cause?: SshCause;
   readonly pattern?: RegExp;
-  /** Without its subject, the jump host. */
+  /** The message follows the words "the jump host NAME". */
   readonly message: string;
-  /** @param wasUp - it was connected before in this run */
+  /** @param wasUp - true if the jump host was connected earlier in this run */
   readonly hint: (destination: string, wasUp: boolean) => string | null;
-  /** False if the user must act first; repeated refused logins may lock the account. */
+  /** This is false if the user must act first, because repeated refused logins may lock the account. */
   readonly isWorthAnotherTry: boolean;
 }
 
-/** The patterns are the words of OpenSSH 8 to 10 (ssh.c, sshconnect.c, sshconnect2.c), the most telling first. */
+/** The patterns match messages of OpenSSH 8 to 10 (ssh.c, sshconnect.c, sshconnect2.c), most specific first. */
 const rules: readonly Rule[] = [
   {
     cause: 'no-space',
@@ -96,8 +96,8 @@ const rules: readonly Rule[] = [
 ];
 
 /**
- * @param said - standard error of the ssh that has ended
- * @param wasUp - the jump host was connected before in this run
+ * @param stderr - the standard error of the ssh process that exited
+ * @param wasUp - true if the jump host was connected earlier in this run
  */
 export function sshFailure(
   destination: string,

@@ -3,26 +3,25 @@ import { createHash } from 'node:crypto';
 import { existsSync, lstatSync, mkdtempSync, readdirSync } from 'node:fs';
 import path from 'node:path';
 
-/** How all our ssh commands find the shared connection. */
+/** Tells all our ssh commands how to find the shared connection. */
 export interface SshTarget {
   readonly host: {
-    /** What ssh connects to: "user@host", or a Host of the user's ssh configuration. */
+    /** This is "user@host", or a Host from the user's ssh configuration. */
     readonly destination: string;
-    /** null: ssh's own setting. */
+    /** If this is null, ssh uses its own setting. */
     readonly port: number | null;
   };
-  /** The socket of the first ssh, which all others share. */
+  /** This is the socket of the first ssh process, which all others share. */
   readonly controlPath: string;
-  /** Only use the shared connection: a separate login was refused, and is not tried again. */
+  /** If true, only the shared connection is used, because a separate login was refused. */
   readonly isOnlyShared?: boolean;
   /** Options that undo the user's settings for a tunnel; see `findOverrides`. */
   readonly overrides?: readonly string[];
 }
 
 /**
- * Options of every connection: it must respond within 15 s, and parts of the user's configuration that would
- * disturb a single command are off. Whom to trust, keys, agents and ProxyJump remain the user's configuration
- * (ssh_config(5)).
+ * Every connection must respond within 15 s, and user settings that would disturb a single command are off. Host trust,
+ * keys, agents and ProxyJump still come from the user's configuration (ssh_config(5)).
  */
 const settings = [
   'ServerAliveInterval=5',
@@ -71,9 +70,8 @@ const withoutSession = (overrides: readonly string[]): readonly string[] =>
   overrides.filter((option) => !option.startsWith('SessionType='));
 
 /**
- * The arguments of the ssh that all others share; a command line follows.
- *
- * @param isAsking - it may ask on the terminal for a password, a passphrase or trust in a new host
+ * Returns the arguments for the ssh process that all others share. The caller appends a command line.
+ * @param isInteractive - ssh may prompt on the terminal for a password, a passphrase or trust in a new host
  */
 export function masterArguments(
   { host, controlPath, overrides = [] }: SshTarget,
@@ -93,25 +91,22 @@ export function masterArguments(
   ];
 }
 
-/** How long an unused connection without commands stays open, in seconds; it is checked more often. */
+/** An unused forwarding-only connection stays open this long. The health check runs more often than that. */
 const idleSeconds = 60;
 
-/** Like `masterArguments`, for a connection without commands. It goes into the background once connected. */
+/** Returns the master's arguments for a connection that runs no commands. It goes into the background once connected. */
 export function bareArguments({ host, controlPath, overrides = [] }: SshTarget, isAsking: boolean): readonly string[] {
   const own = isAsking ? [] : ['BatchMode=yes', 'LogLevel=ERROR'];
   const shared = ['ControlMaster=yes', `ControlPersist=${idleSeconds}`, `ControlPath=${controlPath}`];
   return [...asOptions([...settings, ...withoutSession(overrides), ...own, ...shared]), '-N', ...destinationOf(host)];
 }
 
-/** Ends the background connection: at once, or as soon as nobody uses it. */
+/** The order `exit` ends the background connection at once, and `stop` ends it when nobody uses it any more. */
 export function controlArguments({ host, controlPath }: SshTarget, order: 'exit' | 'stop'): readonly string[] {
   return [...asOptions([`ControlPath=${controlPath}`]), '-O', order, ...destinationOf(host)];
 }
 
-/**
- * The arguments of another session on it; a command line follows. Without the shared connection, it opens its
- * own.
- */
+/** The caller appends a command line. The session opens its own connection if the shared one is gone. */
 export function sessionArguments({
   host,
   controlPath,
@@ -123,23 +118,19 @@ export function sessionArguments({
   return [...asOptions([...settings, ...overrides, ...own, ...noOther]), ...destinationOf(host)];
 }
 
-/**
- * The arguments of a connection from there to this address, on standard input and output. @param to -
- * "host:port"
- */
+/** Returns the arguments that connect stdin and stdout to `to` ("host:port") through the jump host. */
 export function throughArguments({ host, controlPath, overrides = [] }: SshTarget, to: string): readonly string[] {
   const own = ['BatchMode=yes', 'LogLevel=ERROR', 'ControlMaster=no', `ControlPath=${controlPath}`];
-  // `-W` is a forwarding itself.
+  // `-W` is itself a forwarding, so ClearAllForwardings must be left out.
   const options = settings.filter((option) => !option.startsWith('ClearAllForwardings'));
   return [...asOptions([...options, ...withoutSession(overrides), ...own]), '-W', to, ...destinationOf(host)];
 }
 
-/** What mkdtemp adds, in characters. */
 const random = 6;
 
 /**
- * A private directory for the socket of a connection. Its name depends on the host, so that a step that
- * outlives one talos-tui finds the connection of the next. @throws what the file system says
+ * Creates a private directory for a connection's socket. Its name depends on the host, so that a step that outlives one
+ * talos-tui finds the next one's connection. File system errors are thrown.
  */
 export function makeControlFolder(parent: string, host: SshTarget['host']): string {
   const hash = createHash('sha256')
@@ -152,7 +143,7 @@ export const controlPathIn = (folder: string): string => path.join(folder, 's');
 
 const isOurs = (folder: string): boolean => lstatSync(folder).uid === process.getuid?.();
 
-/** This socket, or that of another talos-tui of ours to the same host; null when there is none. */
+/** Returns this socket, or else that of another talos-tui of this user to the same host, or null if neither exists. */
 export function standingControlPath(own: string): string | null {
   if (existsSync(own)) return own;
   const folder = path.dirname(own);
@@ -169,32 +160,32 @@ export function standingControlPath(own: string): string | null {
         .find((socket) => existsSync(socket)) ?? null
     );
   } catch {
-    // A directory has just disappeared with its talos-tui, or all of them with the user's last session.
+    // A directory vanished because its talos-tui exited, or all of them did because the user's last session ended.
     return null;
   }
 }
 
-/** A step that runs through the jump host (carry-step.ts). */
+/** Describes a step that runs through the jump host (carry-step.ts). */
 export type Carried =
-  /** talosctl runs there, and continues if the connection is lost. */
+  /** talosctl runs on the jump host, and continues if the connection is lost. */
   | {
       readonly mode: 'remote';
       readonly wire: SshTarget;
-      /** The name of the step: letters and digits. */
+      /** The step's name consists of letters and digits. */
       readonly step: string;
       readonly program: string;
       readonly arguments: readonly string[];
-      /** The path of the talosconfig here; null if it is there. */
+      /** This is the path of the local talosconfig, or null if the jump host has its own. */
       readonly talosconfig: string | null;
-      /** It reads a file that we have open as descriptor 3: `inputFileOf(step)` there. */
+      /** If true, talosctl reads the file that is open as descriptor 3, copied to `inputFileOf(step)` on the jump host. */
       readonly hasInput?: boolean;
     }
-  /** talosctl runs here, and its connections go through there. */
+  /** talosctl runs locally, and its connections go through the jump host. */
   | {
       readonly mode: 'forward';
       readonly wire: SshTarget;
       readonly program: string;
       readonly arguments: readonly string[];
-      /** It reads a file that we have open as descriptor 3. */
+      /** If true, talosctl reads the file that is open as descriptor 3. */
       readonly hasInput?: boolean;
     };

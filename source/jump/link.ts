@@ -7,36 +7,31 @@ import { type SshCause, sshFailure } from './failures.ts';
 import type { SshTarget } from './jump-host.ts';
 import { isBareOnly, type Master, type MasterEvents, startBareMaster, startMaster } from './master.ts';
 
-/** The state of the connection to the jump host. */
 export type LinkState = Jump['state'];
 
-/** The shared connection to the jump host. It reconnects automatically until it is closed. */
+/** This is the shared connection to the jump host. It reconnects automatically until it is closed. */
 export interface SshLink extends Pick<StoreApi<LinkState>, 'getState' | 'subscribe'> {
   readonly wire: SshTarget;
-  /** A private folder there, while the connection stands; always the same. */
+  /** This private folder exists on the jump host while the connection is up. Its path never changes. */
   readonly folder: string;
   /**
-   * Connects for the first time.
-   *
-   * @param isAsking - ssh may ask on the terminal, which nothing else uses until then
-   * @returns `up` or `lost`
+   * Connects for the first time, and resolves to `up` or `lost`.
+   * @param isInteractive - ssh may prompt on the terminal, which nothing else uses until then
    */
   open(isAsking: boolean): Promise<LinkState>;
-  /** Resolves once connected; with the failure if it needs the user, with null after the signal. */
+  /** Resolves to `up` once connected, to the failure if the user must act, or to null if the signal aborts. */
   whenUp(signal: AbortSignal): Promise<'up' | Failure | null>;
-  /** Asks now whether the connection still stands, and resolves once its state says so. */
+  /** Pings the jump host now, and resolves once the state reflects the result. */
   check(signal: AbortSignal): Promise<void>;
   /** Retries now instead of waiting. */
   retry(): void;
-  /** Writes this talosconfig into the directory there, now and after each reconnect. */
+  /** Writes this talosconfig to the folder on the jump host, now and after each reconnect. */
   sendTalosconfig(text: string): void;
-  /** Cleans up there; other users of the connection are not interrupted. */
+  /** Cleans up on the jump host without interrupting other users of the connection. */
   close(): Promise<void>;
 }
 
-/** Between two tries, in seconds. */
 const pauses = [1, 2, 4, 8, 15, 30] as const;
-/** How often to check that it still responds, and how long that may take. In ms. */
 const lookMs = 15_000;
 const answerMs = 10_000;
 
@@ -56,7 +51,7 @@ async function nextState(store: StoreApi<LinkState>, signal: AbortSignal): Promi
   await whenIs(store, (state) => state !== before, signal);
 }
 
-/** @param runsThere - commands must run there; otherwise forwarding is enough, until a talosconfig is sent */
+/** @param needsCommands - commands must run on the jump host; if false, forwarding suffices until a talosconfig is sent */
 export function createLink(wire: SshTarget, runsThere: boolean): SshLink {
   const store = createStore<LinkState>()(() => ({ kind: 'connecting' }));
   const { getState, subscribe } = store;
@@ -68,9 +63,9 @@ export function createLink(wire: SshTarget, runsThere: boolean): SshLink {
   let timer: NodeJS.Timeout | undefined;
   let tries = 0;
   let wasUp = false;
-  /** Nothing can run there, so the connection is kept without a command. */
+  /** This is true if the jump host runs no commands, so the connection is held open without one. */
   let isBare = false;
-  /** Asks the jump host for a sign of life; null while that question is open. */
+  /** This pings the jump host. It is null while a ping is waiting for its response. */
   let look: (() => void) | null = null;
 
   function later(ms: number, run: () => void): void {
@@ -96,7 +91,7 @@ export function createLink(wire: SshTarget, runsThere: boolean): SshLink {
   function connect(isAsking: boolean): void {
     clearTimeout(timer);
     set({ kind: 'connecting' });
-    // The first answer has no time limit: a person may type a password, and ssh has its own limits.
+    // The first response has no timeout, because the user may be typing a password and ssh has its own limits.
     let asked: number | null = null;
     const events: MasterEvents = {
       onAnswer() {

@@ -6,34 +6,30 @@ import { bareArguments, controlArguments, masterArguments, type SshTarget } from
 import { behindMark, fileLines, keeperLine, mark, noSpaceCode } from './scripts.ts';
 import { runThere } from './session.ts';
 
-/** The one ssh that holds the connection, with the keeper of our folder at its other end (scripts.ts). */
+/** This ssh process holds the shared connection, and runs the script that owns our remote folder (scripts.ts). */
 export interface Master {
-  /** Whether an answer takes as long as a round trip. */
+  /** This is true if the time until a response measures one round trip. */
   readonly isTimed: boolean;
-  /** Asks for an answer; the first one says that the connection stands. */
+  /** Pings the jump host. The first response shows that the connection is up. */
   ask(): void;
   sendTalosconfig(text: string): void;
   kill(): void;
-  /**
-   * Lets the keeper clean up and ends the connection once nobody else uses it; waits only a moment for that.
-   */
+  /** Lets the remote script clean up, and ends the connection once nobody else uses it. It waits only briefly. */
   leave(): Promise<void>;
 }
 
 export interface MasterEvents {
   readonly onAnswer: () => void;
-  /** Once. @param said - what ssh or the login shell printed */
+  /** This is called once, with the output of ssh or the login shell. */
   readonly onEnd: (said: string, cause: SshCause | null) => void;
 }
 
-/** How long the other end may take to tidy up, in ms. */
 const leaveMs = 1500;
-/** Of the output of ssh, in characters. */
 const kept = 8192;
 
 /**
- * @param folder - there
- * @param isAsking - it may use the terminal for questions and messages; nothing else uses it until then
+ * @param folder - our private folder on the jump host
+ * @param isInteractive - ssh may use the terminal for prompts and messages; nothing else uses it until then
  */
 export function startMaster(
   wire: SshTarget,
@@ -43,18 +39,18 @@ export function startMaster(
 ): Master {
   const ssh = spawn('ssh', [...masterArguments(wire, isAsking), keeperLine(folder)], {
     stdio: ['pipe', 'pipe', 'pipe'],
-    // In a session of its own it cannot ask, and no Ctrl+C reaches it.
+    // In its own session, ssh cannot prompt and does not receive Ctrl+C.
     detached: !isAsking,
   });
   let said = '';
   let line = '';
   let isConnected = false;
-  /** Whether our keeper runs there; until then, the last line is from another program. */
+  /** This is true once our remote script runs. Until then, the last line comes from another program. */
   let hasBegun = false;
   let last = '';
   ssh.stderr.setEncoding('utf8').on('data', (piece: string) => {
     said = (said + piece).slice(-kept);
-    // If it runs no commands, our own message says so, or it does not matter.
+    // A refused session is not printed, because either our own message reports it or it does not matter.
     if (isAsking && !isConnected && !refusedSession.test(piece)) process.stderr.write(piece);
   });
   ssh.stdout.setEncoding('utf8').on('data', (piece: string) => {
@@ -65,15 +61,15 @@ export function startMaster(
     last = lines.at(-1) ?? last;
     if (lines.includes('look')) onAnswer();
   });
-  // It breaks with the connection; its end reports that.
+  // stdin breaks when the connection is lost, which the `exit` handler reports.
   ssh.stdin.on('error', () => {});
   ssh.on('error', () => {
     if (ssh.pid === undefined) onEnd('', 'not-started');
   });
-  // Its output may arrive after its end.
+  // The output of ssh may arrive after its `exit` event.
   ssh.on('exit', (code) =>
     setImmediate(() => {
-      // ssh itself ends with 255, or by a signal.
+      // When ssh itself fails, it exits with 255 or is killed by a signal.
       const isRefused = !hasBegun && code !== null && code !== 255;
       if (isRefused) onEnd(line || last || said.trim(), 'no-commands');
       else onEnd(behindMark(said), code === noSpaceCode ? 'no-space' : null);
@@ -88,7 +84,7 @@ export function startMaster(
       const ended = new Promise<void>((resolve) => ssh.once('exit', () => resolve()));
       ssh.stdin.end();
       await Promise.race([ended, new Promise((resolve) => setTimeout(resolve, leaveMs).unref())]);
-      // A running step still uses the connection; ssh ends after it.
+      // A running step may still be using the connection, and ssh exits after that step.
       ssh.stdout.destroy();
       ssh.stderr.destroy();
       ssh.unref();
@@ -97,15 +93,15 @@ export function startMaster(
 }
 
 /**
- * Whether the login worked and only our command was refused: by an account without a shell, or by a server
- * with `MaxSessions 0`, which ssh may not report at all. @param said - the output of the ssh that has ended
+ * Returns true if the login worked and only our command was refused, either by an account without a shell or by a
+ * server with `MaxSessions 0`, which ssh may not report at all.
  */
 export const isBareOnly = (said: string, cause: SshCause | null): boolean =>
   cause === null ? said.trim() === '' || refusedSession.test(said) : cause === 'no-commands';
 
 /**
- * A connection that only forwards other connections and runs no commands. ssh goes into the background after
- * the login, and ends a minute after its last use, even if talos-tui is gone.
+ * Starts a connection that only forwards other connections and runs no commands. ssh goes into the background after the
+ * login, and exits a minute after its last use, even if talos-tui is gone.
  */
 export function startBareMaster(wire: SshTarget, isAsking: boolean, events: MasterEvents): Master {
   const ssh = spawn('ssh', bareArguments(wire, isAsking), {
@@ -124,7 +120,7 @@ export function startBareMaster(wire: SshTarget, isAsking: boolean, events: Mast
     finish();
     events.onEnd(output, cause);
   };
-  /** In the background, only its socket shows that it has ended. */
+  /** Once ssh is in the background, only the removal of its socket shows that it has exited. */
   const lookAtSocket = (): void => {
     if (!existsSync(wire.controlPath)) end('');
   };
@@ -148,7 +144,7 @@ export function startBareMaster(wire: SshTarget, isAsking: boolean, events: Mast
   return {
     isTimed: false,
     async ask() {
-      // Whether it is refused or not: the answer comes from the other end.
+      // Even a refusal of the command is a response from the jump host.
       await runThere({ ...wire, isOnlyShared: true }, 'true');
       if (!isOver) events.onAnswer();
     },
@@ -160,7 +156,7 @@ export function startBareMaster(wire: SshTarget, isAsking: boolean, events: Mast
     async leave() {
       finish();
       ssh.kill();
-      // Open connections continue; then it ends.
+      // Open connections continue, and ssh exits after the last one.
       await control('stop');
     },
   };

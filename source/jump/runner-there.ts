@@ -14,17 +14,13 @@ import {
 } from '../talosctl/runner.ts';
 import type { Worker, Workers } from './workers.ts';
 
-/** As ssh says that it has failed itself. */
 const sshFailed = 255;
-/** A program there has a second to end; this includes the time for its answer. In ms. */
+/** A remote program has one second to exit. This timeout also allows time for the response to arrive. */
 const endMs = 3000;
 
 const never: StreamEnd = { stderr: '', exitCode: null, durationMs: 0, failure: cancelled };
 
-/**
- * Decodes the text of an output from pieces of bytes. @param most - in characters; only the end of longer
- * text is kept
- */
+/** Decodes chunks of bytes into text, and keeps only the last `maxLength` characters. */
 function collector(most: number) {
   const decoder = new StringDecoder('utf8');
   let text = '';
@@ -40,9 +36,8 @@ function collector(most: number) {
 }
 
 /**
- * Talosctl on the jump host.
- *
- * @param argumentsOf - all words of a call, the program first; may throw for one that must not be made
+ * Runs talosctl on the jump host.
+ * @param buildArgs - returns a call's program and arguments; may throw for a call that is not allowed
  */
 export function createRunnerThere(
   workers: Workers,
@@ -50,7 +45,7 @@ export function createRunnerThere(
 ): Runner {
   const stopping = new AbortController();
 
-  /** A session; null if it is not wanted any more. */
+  /** Returns an ssh session, or null if the call was aborted in the meantime. */
   async function take(signal: AbortSignal): ReturnType<Workers['take']> {
     const worker = await workers.take(signal);
     if (!signal.aborted || worker === null || 'said' in worker) return worker;
@@ -58,7 +53,7 @@ export function createRunnerThere(
     return null;
   }
 
-  /** @param start - runs it; gets a function that ends it */
+  /** @param start - runs the program; receives a function that ends it early */
   async function own(
     call: Pick<Call, 'command' | 'endpoint' | 'nodes' | 'signal'>,
     timeoutMs: number,

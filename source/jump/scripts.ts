@@ -2,15 +2,15 @@ import { quoteLine } from '../domain/shell-quote.ts';
 import { asSent } from '../talosctl/early-child.ts';
 
 /**
- * All our commands on the jump host print this first, on both outputs (scripts.ts), because the login shell
- * may print something before it (an `echo` in .bashrc, a missing locale).
+ * Every command that we run on the jump host prints this first, on stdout and stderr, because the login shell may print
+ * something before it (an `echo` in .bashrc, a warning about a missing locale).
  */
 export const mark = 'talos-tui-begins';
 
 const line = Buffer.from(`${mark}\n`);
 const nothing = Buffer.alloc(0);
 
-/** For output that comes in pieces. @returns the part of each piece after the mark */
+/** Returns a filter for chunked output that lets through only what follows the marker. */
 export function createMarkFilter(): (piece: Buffer) => Buffer {
   let before: Buffer | null = nothing;
   return (piece) => {
@@ -22,37 +22,35 @@ export function createMarkFilter(): (piece: Buffer) => Buffer {
   };
 }
 
-/** Without a mark, our command did not run, and the whole output is the reason, from ssh or the shell. */
+/** Without the marker, our command did not run, and the whole output is the error from ssh or the shell. */
 export function behindMark(output: string): string {
   const at = output.indexOf(`${mark}\n`);
   return at < 0 ? output : output.slice(at + mark.length + 1);
 }
 
-/** The scripts for the jump host: POSIX sh and its standard tools, never stored in a file there. */
+/** The scripts for the jump host use only POSIX sh and its standard tools, and are never stored in a file there. */
 
-/** For csh, which allows no line breaks in a word; sh restores them. */
+/** csh allows no line breaks in a word, so they are escaped here and restored by sh. */
 const inOneLine = (script: string): string => script.replaceAll('\\', '\\\\').replaceAll('\n', '\\n');
 
 /**
- * `sh -c SCRIPT` with arguments, as a line for any login shell, which is replaced by it. The script is an
- * argument, too: as `$0` it would stand before all that sh complains of.
+ * Builds a command that replaces any login shell with `sh -c` running the script. The script is passed as `$1`, because
+ * as `$0` it would prefix every error message from sh.
  */
 export function scriptLine(script: string, words: readonly string[]): string {
   const whole = inOneLine(`shift\necho ${mark}\necho ${mark} >&2\n${script}`);
   return `exec ${quoteLine(['sh', '-c', 'eval "$(printf %b "$1")"', 'sh', whole, ...words])}`;
 }
 
-/** As for a talosctl here. */
+/** These lines set the same environment variables that a local talosctl gets. */
 export const asSentThere = Object.entries(asSent)
   .map(([name, value]) => `export ${name}=${value}`)
   .join('\n');
 
-/** Reads a file from standard input, as `fileLines` sends it. */
+/** This script reads a file from standard input, in the format of `encodeFileLines`. */
 export const readLinesScript = `while IFS= read -r l && [ "$l" != . ]; do printf '%s\\n' "\${l#?}"; done`;
 
-/**
- * A text in the format of `readLines`: each line after a space, then ".", so that a missing end is noticed.
- */
+/** Prefixes each line with a space and adds a final "." line, so that `readLinesScript` can detect truncation. */
 export const fileLines = (text: string): string =>
   [
     ...text
@@ -63,14 +61,14 @@ export const fileLines = (text: string): string =>
     '',
   ].join('\n');
 
-/** The keeper's exit code if it cannot write the talosconfig: EX_CANTCREAT of sysexits.h. */
+/** The keeper script exits with this code if it cannot write the talosconfig (EX_CANTCREAT in sysexits.h). */
 export const noSpaceCode = 73;
 
 /**
- * Holds our private folder there for as long as the connection stands, and answers each line with the same line. A line
- * `talosconfig` begins the file, whose lines follow behind a blank each; "." ends it. Without a talosconfig it does not matter
- * whether there can be a folder. Two keepers may have it for a while, as the end of a lost connection is noticed late there:
- * only the last one takes it away.
+ * This script owns our private folder on the jump host while the connection is up, and echoes each input line. The line
+ * `talosconfig` starts that file: its lines follow, each after a space, until ".". Failing to create the folder only
+ * matters if a talosconfig is sent. The jump host notices a lost connection late, so two of these scripts may share the
+ * folder for a while, and only the newer one removes it.
  */
 const keeper = `
 d=$1
@@ -90,16 +88,18 @@ while IFS= read -r l; do
 done
 tidy`;
 
-/** @param folder - there, with a name that nobody can guess */
+/** @param folder - a path on the jump host, with a name that cannot be guessed */
 export const keeperLine = (folder: string): string => scriptLine(keeper, [folder]);
 
 /**
- * Runs one program after another, so that the login shell there is waited for only once. A line has a mark of 32 letters and
- * digits, and the program with its arguments; both outputs have the mark before and behind what is the program's, at last with its
- * exit code. Any other line, and the end of standard input, ends the program with all that it has started: sshd leaves one without
- * a terminal to itself when we are gone. For that it leads a group, where there is a setsid.
- * "~/" is the home folder there. ssh says 255 where it has failed itself: a program that does so is told as 254.
- * What the shell says of its jobs is nobody's output. Whoever reads the next line has to have ended before that comes.
+ * This script runs programs one after another, so that the login shell only has to start once. A request line holds a
+ * marker of 32 letters and digits, then the program and its arguments. Both outputs get the marker before and after the
+ * program's output, the second time with its exit code. Any other line, or the end of stdin, kills the program and its
+ * children, because sshd leaves a process without a terminal running when we disconnect. For that, the program gets its
+ * own process group if setsid exists.
+ * "~/" means the remote home folder. Exit code 255 is reported as 254, because ssh uses 255 for its own failures. The
+ * shell's job messages are discarded. The subshell that waits for an interrupt must exit before the next request
+ * arrives.
  */
 const worker = `
 ${asSentThere}
@@ -132,18 +132,17 @@ done`;
 
 export const workerLine = scriptLine(worker, []);
 
-/** A line for it. @param words - the program and its arguments */
+/** Returns a request line for the worker script. `args` holds the program and its arguments. */
 export const requestLine = (mark: string, words: readonly string[]): string =>
   `${mark} ${inOneLine(quoteLine(words))}\n`;
 
-/** Writes a private file there, from lines as of `fileLines`. */
+/** The command writes a private remote file from input in the format of `encodeFileLines`. */
 export const storeLine = (file: string): string =>
   scriptLine(`umask 077\n${readLinesScript} >"$1"\n[ "$l" = . ]`, [file]);
 
-/** Takes a file away there. */
 export const removeLine = (file: string): string => scriptLine('rm -f "$1"', [file]);
 
-/** Prints a file there, and takes it away. */
+/** The command prints a remote file and then deletes it. */
 export const fetchLine = (file: string): string => scriptLine('cat "$1" && rm -f "$1"', [file]);
 
 const readFile = `
@@ -153,7 +152,7 @@ case $f in "~/"*) f=$HOME/\${f#"~/"} ;; /*) ;; *) f=$HOME/$f ;; esac
 printf '%s\\n' "$f"
 cat "$f"`;
 
-/** Prints the whole path of a file of the user's there, and then the file. */
+/** The command prints the full path of one of the user's remote files, followed by its content. */
 export const readFileLine = (file: string): string => scriptLine(readFile, [file]);
 
 const findProgram = `
@@ -161,5 +160,5 @@ t=$1
 case $t in "~/"*) t=$HOME/\${t#"~/"} ;; esac
 if [ -x "$(command -v "$t")" ]; then echo found; else echo missing; fi`;
 
-/** Prints `found` if the worker could start this program, otherwise `missing`. */
+/** The command prints `found` if the worker could start this program, and `missing` otherwise. */
 export const findProgramLine = (program: string): string => scriptLine(findProgram, [program]);

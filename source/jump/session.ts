@@ -5,22 +5,21 @@ import { decodeText } from '../text/decode.ts';
 import { type SshTarget, sessionArguments } from './jump-host.ts';
 import { behindMark, createMarkFilter } from './scripts.ts';
 
-/** The result of a short command there. */
 interface SessionEnd {
-  /** 255 where ssh itself has failed; null where it was ended, or where its output could not be written. */
+  /** This is 255 if ssh itself failed, and null if it was killed or its output could not be written. */
   readonly exitCode: number | null;
-  /** Empty where it went elsewhere. */
+  /** This is empty if the output went to a stream instead. */
   readonly stdout: string;
   readonly stderr: string;
 }
 
 interface SessionOptions {
-  /** Where its output goes; by default, it is part of the answer. */
+  /** If set, stdout goes to this stream instead of into the result. */
   readonly into?: Writable;
   readonly input?: string;
 }
 
-/** What comes behind the mark. @returns why it could not be written, null when it was */
+/** Pipes the output that follows the marker. Resolves to the write error's message, or null on success. */
 function write(output: Readable, into: Writable): Promise<string | null> {
   const filter = createMarkFilter();
   async function* behind(pieces: AsyncIterable<Buffer>) {
@@ -32,11 +31,11 @@ function write(output: Readable, into: Writable): Promise<string | null> {
   );
 }
 
-/** Starts a line there (scripts.ts). In a session of its own no Ctrl+C reaches it. */
+/** Starts a command line (scripts.ts) on the jump host. ssh is detached so that Ctrl+C does not reach it. */
 export const startThere = (wire: SshTarget, line: string): ChildProcessWithoutNullStreams =>
   spawn('ssh', [...sessionArguments(wire), line], { detached: true });
 
-/** Runs a short command there. Never rejects. */
+/** Runs a short command on the jump host. The promise never rejects. */
 export function runThere(wire: SshTarget, line: string, { into, input }: SessionOptions = {}): Promise<SessionEnd> {
   return new Promise((resolve) => {
     const ssh = startThere(wire, line);
@@ -56,13 +55,13 @@ export function runThere(wire: SshTarget, line: string, { into, input }: Session
       if (failure) resolve({ exitCode: null, stdout: '', stderr: failure });
       else resolve({ exitCode, stdout: behindMark(told.stdout), stderr: behindMark(told.stderr) });
     });
-    // If it ended before reading everything, its exit code shows that.
+    // If the command exits before reading all its input, its exit code shows that.
     ssh.stdin.on('error', () => {});
     ssh.stdin.end(input);
   });
 }
 
-/** A talosconfig of this machine, to be written on the jump host: there it is UTF-8. Empty where it is not text. */
+/** Decodes a local talosconfig so that it can be sent to the jump host as UTF-8. Returns "" if it is not text. */
 export function talosconfigText(path: string): string {
   const decoded = decodeText(readFileSync(path));
   return 'text' in decoded ? decoded.text : '';

@@ -1,16 +1,15 @@
 import { asSentThere, readLinesScript, scriptLine } from './scripts.ts';
 
 /**
- * A step that changes something, on a jump host that need not have a Node: in a session of its own, output and exit code
- * in a private folder, for whoever asks. The folder's name is that of the step, so that it is begun once however often it is
- * asked for.
+ * A mutating step runs on the jump host, which may not have Node.js, in its own session. Its output and exit code go to
+ * this private folder. The folder is named after the step, so repeated requests start it only once.
  */
 
 const folderOf = (step: string): string => `/tmp/talos-tui-step-${step}`;
 
 /**
- * What stays there: it writes down how the program ends, by a rename, and takes the talosconfig away. It knows nothing of the
- * terminal or of the connection. Stands between apostrophes.
+ * This script stays on the jump host, independent of the terminal and the connection. It records the exit code
+ * atomically and removes the talosconfig. It is embedded in single quotes, so it must not contain any.
  */
 const supervisor = `
 d=$1
@@ -26,8 +25,8 @@ rm -f "$d/talosconfig" "$d/input"
 mv "$d/new" "$d/exit"`;
 
 /**
- * Reads the talosconfig and the input of the program (lines behind a blank each, then "."), and begins. A connection that breaks in the middle has begun
- * nothing; one that breaks later finds the step begun.
+ * This script reads the talosconfig and the program's input (each line after a space, then "."), and starts the step.
+ * If the connection breaks during the transfer, nothing starts. If it breaks later, a retry finds the step started.
  */
 const begin = `
 s='${supervisor}'
@@ -52,18 +51,19 @@ else
   sh -c "$s" sh "$d" "$t" "$@" >/dev/null 2>&1 </dev/null &
 fi`;
 
-/** @param program - talosctl there; in its arguments the talosconfig is called `talosconfigOf(step)` */
+/** @param program - the remote talosctl; `args` must name the talosconfig as `talosconfigOf(step)` */
 export const beginLine = (step: string, program: string, args: readonly string[]): string =>
   scriptLine(begin, [folderOf(step), program, ...args]);
 
 export const talosconfigOf = (step: string): string => `${folderOf(step)}/talosconfig`;
 
-/** A secret file that the program reads. */
+/** This file holds the secret input that the program reads. */
 export const inputFileOf = (step: string): string => `${folderOf(step)}/input`;
 
 /**
- * Prints what comes in frames: "out N" or "err N", and N bytes; at last "exit CODE", or "gone" where nobody could write that
- * down; "." now and then, so that it ends with the connection. Begins behind the bytes that are known already.
+ * This script prints the output after the given offsets as frames: "out N" or "err N" followed by N bytes, and finally
+ * "exit CODE", or "gone" if no exit code was recorded. It prints "." periodically, so that it exits with the
+ * connection.
  */
 const follow = `
 d=$1
@@ -94,7 +94,7 @@ while :; do
   sleep 1
 done`;
 
-/** @param known - bytes of standard output and standard error that were read before */
+/** @param offsets - how many bytes of standard output and standard error have already been read */
 export const followLine = (step: string, known: { readonly out: number; readonly err: number }): string =>
   scriptLine(follow, [folderOf(step), String(known.out), String(known.err)]);
 
@@ -107,20 +107,18 @@ for i in 1 2 3 4 5; do
 done
 kill -KILL "$p"`;
 
-/** Ends the program with all that it has started, where it can lead a group; not its supervisor. */
+/** The command kills the program, and its children if it has its own process group, but not its supervisor. */
 export const endLine = (step: string): string => scriptLine(end, [folderOf(step)]);
 
-/** Removes its files. */
 export const forgetLine = (step: string): string => scriptLine('rm -rf "$1"', [folderOf(step)]);
 
-/** What a step on the jump host reports (step-scripts.ts). */
 export type StepReply =
   | { readonly kind: 'out' | 'err'; readonly bytes: Buffer }
   | { readonly kind: 'exit'; readonly code: number }
-  /** It ran, but its result was not recorded. */
+  /** The step ran, but its result was not recorded. */
   | { readonly kind: 'gone' };
 
-/** Parses frames from pieces of any length. @throws Error for anything else */
+/** Parses frames from chunks of any length. Throws an Error for anything that is not a frame. */
 export function createFrameReader(tell: (told: StepReply) => void): (piece: Buffer) => void {
   let head = '';
   let open: { readonly kind: 'out' | 'err'; readonly left: number } | null = null;
@@ -133,7 +131,7 @@ export function createFrameReader(tell: (told: StepReply) => void): (piece: Buff
     else if (line !== '.') throw new Error('unexpected response from the jump host');
   }
 
-  /** @returns how many bytes of it are the frame's */
+  /** Returns how many bytes of the chunk belong to the frame. */
   function takeBytes({ kind, left }: NonNullable<typeof open>, piece: Buffer): number {
     const bytes = piece.subarray(0, left);
     open = bytes.length === left ? null : { kind, left: left - bytes.length };
@@ -141,7 +139,7 @@ export function createFrameReader(tell: (told: StepReply) => void): (piece: Buff
     return bytes.length;
   }
 
-  /** @returns how many bytes of it are the head's, its line end included */
+  /** Returns how many bytes of the chunk belong to the header, including its line ending. */
   function takeHead(piece: Buffer): number {
     const end = piece.indexOf(10);
     head += piece.toString('latin1', 0, end === -1 ? piece.length : end);

@@ -11,15 +11,15 @@ import type { SshLink } from './link.ts';
 import { fetchLine, fileLines, removeLine, storeLine } from './scripts.ts';
 import { runThere } from './session.ts';
 
-/** ssh itself has failed; what runs there never ends with it (scripts.ts). */
+/** This code always means that ssh itself failed, because remote programs never exit with it (scripts.ts). */
 const sshFailed = 255;
 /**
- * An SSH server takes 10 sessions on one connection (MaxSessions): our keeper, so many questions and streams, and one for a step
- * or a file. Further streams have connections of their own.
+ * An SSH server allows 10 sessions per connection (MaxSessions): our keeper script, these calls and streams, and one
+ * for a step or a file. Further streams use their own connections.
  */
 const callsAtOnce = 4;
 const streamsAtOnce = 4;
-/** A connection that stands and takes no more sessions: a question is asked again so often. */
+/** The limit stops endless retries on a connection that is up but accepts no more sessions. */
 const mostTries = 3;
 
 const cancelled: Failure = { kind: 'cancelled', message: 'canceled before it finished', hint: null };
@@ -33,7 +33,7 @@ const full: Failure = {
   message: 'the jump host accepts no more sessions on this connection, and refuses another login',
   hint: 'close other logs; to allow more, add your key to the agent (`ssh-add`)',
 };
-/** What a shell says of a program that it cannot start. */
+/** A shell exits with these codes if it cannot start a program. */
 const notStarted = [126, 127];
 export const missingThere: Failure = {
   kind: 'talosctl-missing',
@@ -48,26 +48,26 @@ const notFetched = (why: string): Failure => {
   return { ...lost, message };
 };
 
-/** Copies a file from there to this machine, readable only by its user. */
+/** Copies a file from the jump host to a local file that only its owner can read. */
 async function fetchFile({ wire }: SshLink, from: string, to: string): Promise<Failure | null> {
   const into = createWriteStream(to, { mode: 0o600 });
   const { exitCode, stderr } = await runThere(wire, fetchLine(from), { into });
   return exitCode === 0 ? null : notFetched(stderr);
 }
 
-/** The same call with another file to write, there. */
+/** Replaces the local file in a call's arguments with a path on the jump host. */
 const writingTo = (call: Call, file: string, there: string): Call => ({
   ...call,
   command: call.command.map((word) => (word === file ? there : word)),
 });
 
-/** Streams that end quickly, e.g. the end of a log. */
+/** Returns true for a stream that ends quickly, e.g. the tail of a log. */
 const isShort = ([name, ...words]: readonly string[]): boolean =>
   name === 'version' || (name === 'logs' && !words.includes('-f'));
 
 /**
- * Streams over the one connection, as many as it takes; others over their own. If a login is refused because
- * it needs a password, it is not tried again, because that could lock the account.
+ * Streams use the shared connection up to its limit, and then their own. A login that is refused because it needs a
+ * password is not retried, because that could lock the account.
  */
 function createStreams(inner: Runner, apart: Runner, destination: string): Runner['follow'] {
   const open = new Set<StreamCall>();
@@ -76,7 +76,7 @@ function createStreams(inner: Runner, apart: Runner, destination: string): Runne
     if (open.size < streamsAtOnce) {
       const leave = (): void => void open.delete(call);
       open.add(call);
-      // The next one may begin before it has ended.
+      // The slot is freed on abort, because the next stream may start before this one has ended.
       call.signal.addEventListener('abort', leave);
       return inner.follow(call).finally(leave);
     }
@@ -90,11 +90,9 @@ function createStreams(inner: Runner, apart: Runner, destination: string): Runne
 }
 
 /**
- * Lets calls wait while the connection is lost, and repeats lost reads. Commands that change something never
- * run twice.
- *
- * @param inner - starts talosctl, there or here
- * @param apart - starts it there over a connection of its own; null where it is here
+ * Makes calls wait while the connection is lost, and repeats lost reads. Mutating commands never run twice.
+ * @param inner - starts talosctl, remotely or locally
+ * @param separate - starts talosctl remotely over its own connection; null if talosctl runs locally
  */
 export function heldByLink(inner: Runner, link: SshLink, apart: Runner | null): Runner {
   const limit = pLimit(callsAtOnce);
@@ -109,7 +107,7 @@ export function heldByLink(inner: Runner, link: SshLink, apart: Runner | null): 
     if (!isLost || answer.failure) return answer;
     if (isMutating(call.command) || call.onOutput !== undefined || tries >= mostTries)
       return { ...answer, exitCode: null, failure: lost };
-    // Else all tries may fail before the link has noticed that it is lost.
+    // Without this check, all attempts could fail before the link notices that it is lost.
     await link.check(signal);
     return ask(call, tries + 1);
   }
@@ -128,12 +126,9 @@ export function heldByLink(inner: Runner, link: SshLink, apart: Runner | null): 
   };
 }
 
-/**
- * For a talosctl that runs there: copies the file that it writes to this machine. @param held - as from
- * `heldByLink`
- */
+/** Copies the files that a remote talosctl reads or writes. `runner` comes from `withReconnectRetry`. */
 export function bringingFiles(held: Runner, link: SshLink): Runner {
-  /** @param file - here, as the command names it */
+  /** @param file - the local path, as the command names it */
   async function askForFile(call: Call, file: string): Promise<Answer> {
     const there = nameThere();
     const answer = await held.run(writingTo(call, file, there));
@@ -143,7 +138,7 @@ export function bringingFiles(held: Runner, link: SshLink): Runner {
     return failure ? { ...answer, stdout, exitCode: null, failure } : { ...answer, stdout };
   }
 
-  /** For what may stand in no file here: there it does for a moment, in the private folder. */
+  /** This handles output that must not be stored locally. It is briefly kept in the private remote folder. */
   async function askForText({ file: _, ...call }: Call): Promise<Answer> {
     const there = nameThere();
     const answer = await held.run(writingTo(call, fileArgument, there));
@@ -152,7 +147,7 @@ export function bringingFiles(held: Runner, link: SshLink): Runner {
     return exitCode === 0 ? { ...answer, file: stdout } : { ...answer, exitCode: null, failure: notFetched(stderr) };
   }
 
-  /** What the command reads stands there for a moment, in the private folder. */
+  /** The command's input is briefly kept in the private remote folder. */
   async function askWithInput({ input = '', ...call }: Call): Promise<Answer> {
     const there = nameThere();
     const { exitCode, stderr } = await runThere(link.wire, storeLine(there), { input: fileLines(input) });

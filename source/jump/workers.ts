@@ -2,32 +2,30 @@ import type { ChildProcessWithoutNullStreams } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { mark as beginning, behindMark, requestLine } from './scripts.ts';
 
-/** Events of one output of a program on the jump host (`workerLine` in scripts.ts). */
+/** Receives the stdout or the stderr of a program on the jump host (`workerLine` in scripts.ts). */
 interface MarkedListener {
   onBytes(piece: Buffer): void;
-  /** Nothing comes behind it. */
+  /** No output follows this call. */
   onEnd(exitCode: number): void;
 }
 
 const nothing = Buffer.alloc(0);
 const separator = 0x1e;
 
-/** How many bytes at the end may be the first ones of the mark. */
+/** Returns how many trailing bytes could be the start of the marker. */
 function begun(bytes: Buffer, mark: Buffer): number {
   const from = bytes.lastIndexOf(separator);
   const length = from < 0 ? 0 : bytes.length - from;
   return length < mark.length && bytes.subarray(from).equals(mark.subarray(0, length)) ? length : 0;
 }
 
-/**
- * Reads an output in pieces of any length, and passes on the text between the marks as soon as it arrives.
- */
+/** Reads output in chunks of any length, and passes on the text between the markers as soon as it arrives. */
 export function readMarked(name: string, { onBytes, onEnd }: MarkedListener): (piece: Buffer) => void {
   const mark = Buffer.from(`\x1e${name} `);
   let place: 'before' | 'between' | 'behind' | 'over' = 'before';
   let held: Buffer = nothing;
 
-  /** @returns the text after the mark; null if the mark has not arrived yet */
+  /** Returns the bytes after the marker, or null if the marker has not arrived yet. */
   function behindMark(bytes: Buffer): Buffer | null {
     const at = bytes.indexOf(mark);
     const end = at < 0 ? bytes.length - begun(bytes, mark) : at;
@@ -53,34 +51,27 @@ export function readMarked(name: string, { onBytes, onEnd }: MarkedListener): (p
   };
 }
 
-/**
- * A session on the jump host that runs one program after another, so that the login shell starts only once.
- */
+/** A worker is a remote session that runs programs one after another, so the login shell starts only once. */
 export interface Worker {
-  /**
-   * Only when nothing runs.
-   *
-   * @returns its exit code; null when the session has ended
-   */
+  /** Call this only while the worker is idle. It resolves to the exit code, or null if the session has ended. */
   run(words: readonly string[], onStdout: Hear, onStderr: Hear): Promise<number | null>;
   /** Stops the running program, with TERM and a second later with KILL. */
   interrupt(): void;
-  /** Ends the session, and what runs there. */
+  /** Ends the session and the program that is running in it. */
   close(): void;
-  /** At once, whatever becomes of what runs there. */
+  /** Kills the session at once, regardless of what happens to the remote program. */
   kill(): void;
 }
 
 type Hear = (piece: Buffer) => void;
 
 interface WorkerEvents {
-  /** It can run programs. */
+  /** This is called when the worker can run programs. */
   readonly onReady: () => void;
-  /** Once. @param said - standard error, as far as it is no program's */
+  /** This is called once, with the part of standard error that did not come from a program. */
   readonly onEnd: (said: string) => void;
 }
 
-/** Of the output of ssh, in characters. */
 const kept = 8192;
 const unheard: Hear = () => {};
 
@@ -106,7 +97,7 @@ function openWorker(session: ChildProcessWithoutNullStreams, { onReady, onEnd }:
     if (finish) hearStderr(piece);
     else said = (said + piece.toString()).slice(-kept);
   });
-  // It breaks with the connection; its end reports that.
+  // stdin breaks when the connection is lost, which the `close` handler reports.
   stdin.on('error', () => {});
   let isOver = false;
   const end = (why: string): void => {
@@ -145,29 +136,26 @@ function openWorker(session: ChildProcessWithoutNullStreams, { onReady, onEnd }:
   };
 }
 
-/** Reusable sessions on the jump host. */
 export interface Workers {
-  /** A free session, or the first to become free; null if the signal comes first. */
+  /** Resolves to a free session, or the first to become free, or null if the signal aborts first. */
   take(signal: AbortSignal): Promise<Worker | SessionFailure | null>;
-  /** Returns the session when the caller's program has ended. */
+  /** Returns the session to the pool once the caller's program has ended. */
   giveBack(worker: Worker): void;
-  /** Ends them all. */
   close(): void;
 }
 
-/** No session could be opened. */
+/** This result means that no session could be opened. */
 interface SessionFailure {
   readonly said: string;
 }
 
 type Waiting = (given: Worker | SessionFailure | null) => void;
 
-/** How long the login shell there may take, in ms. */
 const loginMs = 60_000;
 
 /**
  * @param open - starts a session that runs `workerLine`
- * @param mostKept - at most this many stay open; there are more only while all are in use
+ * @param maxOpenSessions - at most this many stay open; there are more only while all are in use
  */
 export function createWorkers(open: () => ChildProcessWithoutNullStreams, mostKept: number): Workers {
   const all = new Set<Worker>();

@@ -7,7 +7,7 @@ import { sanitizeLine } from '../text/sanitize.ts';
 import { conditions, list } from './schemas.ts';
 import { type ApiGroups, hasKind, problemOf } from './storage-systems.ts';
 
-/** What else is installed in the cluster and matters to a plan. */
+/** Lists the other software in the cluster that affects a plan. */
 interface AddOns {
   readonly drivers: readonly CsiDriver[];
   readonly instances: readonly MachineInstance[];
@@ -39,7 +39,7 @@ const metadata = z.object({
 
 const volume = z.object({ spec: z.object({ csi: z.object({ driver: text }).nullish() }).nullish() });
 
-/** A driver needs no CSIDriver object, so the volumes are read too. */
+/** A driver does not need a CSIDriver object, so the volumes are also read. */
 async function readDrivers(read: Read): Promise<readonly CsiDriver[]> {
   const [declared, volumes] = await Promise.all([
     read('storage.k8s.io/v1', 'csidrivers', z.object({ metadata })),
@@ -53,7 +53,7 @@ async function readDrivers(read: Read): Promise<readonly CsiDriver[]> {
   return [...names].map((name) => ({ name, volumes: used.get(name)?.length ?? 0 }));
 }
 
-/** The fields are those of KubeVirt, api/core/v1. */
+/** These fields come from KubeVirt's api/core/v1. */
 const withStrategy = z.object({ evictionStrategy: text }).nullish();
 const instance = z.object({
   metadata,
@@ -79,7 +79,7 @@ async function readInstances(read: Read): Promise<readonly MachineInstance[]> {
 
 const withVersion = z.object({ version: text }).nullish();
 
-/** The fields are those of tuppr, api/v1alpha1. */
+/** These fields come from tuppr's api/v1alpha1. */
 const tupprUpgrade = (product: Upgrader['product']) =>
   z
     .object({ metadata, spec: z.object({ talos: withVersion, kubernetes: withVersion }).nullish() })
@@ -94,7 +94,10 @@ const tupprUpgrade = (product: Upgrader['product']) =>
       },
     ]);
 
-/** A plan of system-upgrade-controller can run any container. It is about Talos if it names it, or uses the Talos Node Updater. */
+/**
+ * A system-upgrade-controller plan can run any container, so it only counts if it names Talos or the Talos Node
+ * Updater.
+ */
 const upgradePlan = z
   .object({
     metadata,
@@ -129,7 +132,7 @@ async function readUpgraders(read: Read): Promise<readonly Upgrader[]> {
   return found.flat(2);
 }
 
-/** null if the cluster does not serve the group. If it only serves other versions, the first of those is tried. */
+/** Returns null if the cluster does not serve the group. If it serves only other versions, the first is used. */
 function pathOf(api: string, groups: ApiGroups): string | null {
   const [group = '', version] = api.split('/');
   if (version === undefined) return `/api/${api}`;
@@ -138,13 +141,13 @@ function pathOf(api: string, groups: ApiGroups): string | null {
   return served.length === 0 ? null : `/apis/${group}/${served.includes(version) ? version : served[0]}`;
 }
 
-/** @throws AppError only if it is cancelled; a part that cannot be read is in `unread` */
+/** Throws an AppError only if cancelled. A part that cannot be read is listed in `unread`. */
 export async function readAddOns(groups: ApiGroups, readList: ReadList): Promise<AddOns> {
   const read: Read = async (api, resource, item) => {
     const path = pathOf(api, groups);
     if (path === null) return [];
     return readList({ path: `${path}/${resource}`, resource, fieldSelector: null, item }).catch((error: unknown) => {
-      // A kind without a CRD has no objects.
+      // A kind whose CRD is not installed has no objects.
       if (hasKind(error, 'unimplemented')) return [];
       throw error;
     });

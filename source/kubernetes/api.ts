@@ -8,67 +8,59 @@ import { isAdmissionDenial, jsonOrNothing, statusCause, statusMessage } from './
 
 export type { Dial, Limits } from './requests.ts';
 
-/** A connection to an API server. */
 export interface Api {
   readonly connection: ApiConnection;
-  /** The time of the server's last response by its own clock, in ms since the epoch. Ours if it has sent none. */
+  /** Returns the server's clock at its last response, in ms since the epoch, or local time if it has sent none. */
   readonly now: () => number;
   /**
-   * One GET.
-   *
-   * @param path - with its query, as in "/api/v1/pods?limit=250".
-   * @param resource - for the messages, as in "pods".
-   * @returns what the JSON of the answer says; null when the answer is 410: a page of a list that is too old.
-   * @throws AppError, also when the signal ends it.
+   * Sends a GET and returns the parsed JSON, or null for status 410 (an expired page of a list).
+   * @param path - includes the query, e.g. "/api/v1/pods?limit=250"
+   * @param resource - the name used in error messages, e.g. "pods"
+   * @throws AppError, including when the signal aborts
    */
   readonly get: (path: string, resource: string) => Promise<unknown>;
   /**
-   * One GET of what is no list, e.g. of "/metrics".
-   *
-   * @returns the text of the answer; null if there is no such path
-   * @throws AppError, also when the signal ends it.
+   * Sends a GET for plain text such as "/metrics". Returns null if the path does not exist.
+   * @throws AppError, including when the signal aborts
    */
   readonly text: (path: string, resource: string) => Promise<string | null>;
   /**
-   * One PATCH, as a strategic merge: other fields stay unchanged.
-   *
-   * @param resource - for the messages, as in "the node intel".
-   * @throws AppError, also when the signal ends it; the server may have accepted it then.
+   * Sends a strategic merge PATCH, which leaves other fields unchanged.
+   * @param resource - the name used in error messages, e.g. "the node intel"
+   * @throws AppError, including when the signal aborts; the server may still have accepted the change
    */
   readonly patch: (path: string, resource: string, change: object) => Promise<void>;
   /**
-   * One DELETE of one object. A missing object (404) counts as deleted.
-   *
-   * @param resource - for the messages, as in "the node intel".
-   * @throws AppError, also when the signal ends it; the server may have accepted it then.
+   * Deletes one object. A missing object (404) counts as deleted.
+   * @param resource - the name used in error messages, e.g. "the node intel"
+   * @throws AppError, including when the signal aborts; the server may still have accepted the request
    */
   readonly remove: (path: string, resource: string) => Promise<void>;
   /**
-   * One POST of an eviction. A missing pod (404) counts as evicted.
-   *
-   * @param resource - for the messages, as in "the pod default/web".
-   * @returns the server's words if the pod may not go now (see `evictionRefusal`); null if it goes.
-   * @throws AppError, also when the signal ends it; the server may have accepted it then.
+   * Requests an eviction. A missing pod (404) counts as evicted.
+   * @param resource - the name used in error messages, e.g. "the pod default/web"
+   * @returns the server's message if the pod cannot be evicted yet (see `getEvictionRefusal`), or else null
+   * @throws AppError, including when the signal aborts; the server may still have accepted the request
    */
   readonly evict: (path: string, resource: string, eviction: object) => Promise<string | null>;
 }
 
-/** Of an answer to a DELETE: done; begun, as something has to be tidied up first; gone already. */
+/** The object was deleted (200), is being deleted after some cleanup (202), or was already gone (404). */
 const deleted = [200, 202, 404];
 
-/** Of an answer to an eviction: done, or gone already. */
+/** The pod was evicted, or was already gone (404). */
 const evicted = [200, 201, 202, 404];
 
 /**
- * Why a pod may not go now, if a later try can succeed; otherwise null. The API server answers 429 for a disruption
- * budget and 500 for two of them (pkg/registry/core/pod/storage/eviction.go), and 403 in a namespace that is being
- * deleted, whose controller removes the pod soon. A denial by admission may have any code. kubectl gives up on it, but
- * operators such as Strimzi deny an eviction in order to move the pod themselves, so a drain waits.
+ * Returns why a pod cannot be evicted yet if a later attempt may succeed, or else null. The API server responds with
+ * 429 for a disruption budget, 500 for two budgets (pkg/registry/core/pod/storage/eviction.go), and 403 in a namespace
+ * that is being deleted, whose controller soon removes the pod. An admission denial may have any code. kubectl gives up
+ * on it, but operators such as Strimzi deny an eviction in order to move the pod themselves, so our drain waits.
  */
 function evictionRefusal({ status, text }: ApiAnswer): string | null {
   const isTerminating = status === 403 && statusCause(text, 'NamespaceTerminating') !== null;
   if (status !== 429 && status !== 500 && !isTerminating && !isAdmissionDenial(text)) return null;
-  // Only the cause names the budget.
+  // Only the status cause names the disruption budget.
   const cause = statusCause(text, isTerminating ? 'NamespaceTerminating' : 'DisruptionBudget');
   return sanitizeMessage(cause || statusMessage(text)) || `returned ${status}`;
 }
@@ -82,7 +74,7 @@ function understood(connection: ApiConnection, resource: string, { status, heade
   throw unreadable(connection, resource, isPage);
 }
 
-/** @param signal - ends all requests; an AppError as its reason is what they fail with. */
+/** @param signal - aborts all requests; if its reason is an AppError, they fail with that error */
 function openApi(connection: ApiConnection, { request }: Requests, signal: AbortSignal): Api {
   let serverTime: number | null = null;
   const ask: Requests['request'] = async (...args) => {
@@ -127,10 +119,9 @@ function reasonOf({ reason }: AbortSignal): AppError {
 }
 
 /**
- * Runs some work with the API server of a kubeconfig.
- *
- * @param kubeconfig - from `talosctl kubeconfig`; it is neither kept nor written anywhere.
- * @throws AppError with a remedy; never contains a secret.
+ * Runs a callback with a client for the kubeconfig's API server.
+ * @param kubeconfig - the output of `talosctl kubeconfig`, which is never stored
+ * @throws AppError with a remedy and without secrets
  */
 export async function withApi<T>(kubeconfig: string, limits: Limits, work: (api: Api) => Promise<T>): Promise<T> {
   const connection = readKubeconfig(kubeconfig);
@@ -146,7 +137,7 @@ export async function withApi<T>(kubeconfig: string, limits: Limits, work: (api:
     return await work(openApi(connection, requests, signal));
   } finally {
     clearTimeout(timer);
-    // The first request that fails ends the others.
+    // If one request has failed, this aborts the others.
     over.abort();
     requests.close();
   }

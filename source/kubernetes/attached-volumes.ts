@@ -7,7 +7,7 @@ import { list } from './schemas.ts';
 const metadata = z.object({ name: z.string() });
 const namespaced = z.object({ namespace: z.string(), name: z.string() });
 
-/** The API has no field selector for their node. */
+/** The API has no field selector for an attachment's node. */
 const attachments = {
   path: '/apis/storage.k8s.io/v1/volumeattachments',
   resource: 'volumeattachments',
@@ -34,7 +34,7 @@ const podVolume = z.object({
   ephemeral: z.object({}).nullish(),
 });
 
-/** NAMESPACE/NAME of a pod's claims. Kubernetes names the claim of an ephemeral volume POD-VOLUME. */
+/** Parses a pod into the NAMESPACE/NAME of its claims. Kubernetes names an ephemeral volume's claim POD-VOLUME. */
 const claimsOfPod = z
   .object({ metadata: namespaced, spec: z.object({ volumes: list(podVolume) }) })
   .transform(({ metadata: pod, spec }) =>
@@ -45,13 +45,12 @@ const claimsOfPod = z
   );
 
 /**
- * The volumes that are still attached to a node although no pod there uses them. Those of pods that a drain leaves in
- * place, e.g. of a DaemonSet, never detach. Changes nothing.
- *
- * @param kubeconfig - from `talosctl kubeconfig`; it is neither kept nor written anywhere.
- * @param node - the node's name in Kubernetes.
- * @returns NAMESPACE/NAME of each claim, or the name of a volume that has none.
- * @throws AppError with a remedy; never contains a secret.
+ * Lists the volumes that are still attached to a node although no pod there uses them. Volumes of pods that a drain
+ * leaves in place, e.g. DaemonSet pods, never detach and are not listed.
+ * @param kubeconfig - the output of `talosctl kubeconfig`, which is never stored
+ * @param node - the node's name in Kubernetes
+ * @returns the NAMESPACE/NAME of each claim, or the volume's name if it has no claim
+ * @throws AppError with a remedy and without secrets
  */
 export function listDetaching(kubeconfig: string, node: string, limits: Limits): Promise<readonly string[]> {
   return withApi(kubeconfig, limits, async (api) => {

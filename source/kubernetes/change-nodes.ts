@@ -7,10 +7,9 @@ import { nodesList, podsList, readList } from './read-kubernetes.ts';
 
 /**
  * Cordons or uncordons a node, as `kubectl cordon` does.
- *
- * @param kubeconfig - from `talosctl kubeconfig`; it is neither kept nor written anywhere.
- * @param name - the node's name in Kubernetes.
- * @throws AppError if the API server refused it or did not answer; never contains a secret.
+ * @param kubeconfig - the output of `talosctl kubeconfig`, which is never stored
+ * @param name - the node's name in Kubernetes
+ * @throws AppError without secrets if the API server refuses or does not respond
  */
 export async function cordonNode(kubeconfig: string, name: string, cordoned: boolean, limits: Limits): Promise<void> {
   await withApi(kubeconfig, limits, (api) =>
@@ -18,47 +17,40 @@ export async function cordonNode(kubeconfig: string, name: string, cordoned: boo
   );
 }
 
-/**
- * All Node objects. Changes nothing.
- *
- * @param kubeconfig - from `talosctl kubeconfig`; it is neither kept nor written anywhere.
- * @throws AppError with a remedy; never contains a secret.
- */
+/** Lists all Node objects. The kubeconfig is never stored. Throws an AppError with a remedy and without secrets. */
 export function listNodes(kubeconfig: string, limits: Limits): Promise<KubernetesReport['nodes']> {
   return withApi(kubeconfig, limits, (api) => readList(api, nodesList));
 }
 
-/** As Kubernetes has them (RFC 1123). Of an empty one, or of dots, the path would be that of all Nodes. */
+/** Node names follow RFC 1123. With an empty name or only dots, the path would refer to all Nodes. */
 const nodeNames = /^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$/;
 
 /**
  * Deletes a Node object, as `kubectl delete node` does.
- *
- * @param name - the node's name in Kubernetes.
- * @throws AppError when the API server did not take it, or did not answer: then it may be deleted all the same.
+ * @param name - the node's name in Kubernetes
+ * @throws AppError if the API server refuses, or does not respond (the Node may then still have been deleted)
  */
 export async function deleteNode(kubeconfig: string, name: string, limits: Limits): Promise<void> {
   if (!nodeNames.test(name)) throw new AppError('other', `${JSON.stringify(name)} is not a valid Node name`);
   await withApi(kubeconfig, limits, (api) => api.remove(`/api/v1/nodes/${name}`, `the node ${name}`));
 }
 
-/** A pod that is still on a node that is drained. */
+/** Describes a pod that is still on a node being drained. */
 interface LeftPod {
-  /** `NAMESPACE/NAME`. */
+  /** The format is `NAMESPACE/NAME`. */
   readonly pod: string;
-  /** Why it may not go now, in the words of the API server; null if it is being stopped. */
+  /** This is the API server's reason for refusing the eviction, or null if the pod is being stopped. */
   readonly refusal: string | null;
 }
 
 /**
- * One round of a drain: evicts every pod on the node that is not being stopped already, as `kubectl drain` does.
- *
- * @param kubeconfig - from `talosctl kubeconfig`; it is neither kept nor written anywhere.
- * @param node - the node's name in Kubernetes.
- * @param before - called with the path of each eviction before it is sent; what it throws prevents that.
- * @param keepsUnmanaged - leaves pods without a controller in place, as the drain of Talos does.
- * @returns the pods that were there; none once the node is drained.
- * @throws AppError if the API server did not answer or does not allow it; never contains a secret.
+ * Runs one round of a drain: evicts every pod on the node that is not already stopping, as `kubectl drain` does.
+ * @param kubeconfig - the output of `talosctl kubeconfig`, which is never stored
+ * @param node - the node's name in Kubernetes
+ * @param beforeEviction - is called with each eviction's path before it is sent, and can prevent it by throwing
+ * @param keepsUnmanaged - leaves pods without a controller in place, as the Talos drain does
+ * @returns the pods that were still there, which is none once the node is drained
+ * @throws AppError without secrets if the API server refuses or does not respond
  */
 export function evictPods(
   kubeconfig: string,

@@ -4,19 +4,15 @@ import { AppError } from '../text/errors.ts';
 import { sanitizeLine, sanitizeMessage } from '../text/sanitize.ts';
 import type { ApiConnection } from './kubeconfig.ts';
 
-/** The longest part of a server's message that is shown, in characters. */
 const longest = 200;
 
-/**
- * Harmless text without the token: a server can repeat what it was sent, also with invisible characters in between,
- * so that it is looked for after the cleaning.
- */
+/** A server may echo the token, even with invisible characters inside it, so it is redacted after sanitising. */
 function clean({ token }: ApiConnection, text: string): string {
   const line = sanitizeLine(text);
   return sanitizeMessage(token === null ? line : line.replaceAll(token, '…'));
 }
 
-/** A failure of the API server, with its address; the message contains nothing that was sent. */
+/** The message names the API server's address, and contains nothing that was sent to the server. */
 export function apiFailure(connection: ApiConnection, kind: FailureKind, what: string, hint: string): AppError {
   return new AppError(kind, clean(connection, `the Kubernetes API at ${connection.url.host} ${what}`), hint);
 }
@@ -32,7 +28,7 @@ const reach = (): string =>
   `check that this machine reaches it, e.g. with \`${kubectlLine('version')}\`; a jump host often reaches port 50000 but not 6443`;
 const wrongServer = 'check the cluster endpoint in the machine configuration, and any proxy in between';
 
-/** By the codes of Node.js and OpenSSL, in the order in which they are tried. */
+/** The rules match the error codes of Node.js and OpenSSL, and are tried in order. */
 const rules = (): readonly Rule[] => [
   { pattern: /^ECONNREFUSED$/, kind: 'refused', what: 'refused the connection', hint: reach() },
   {
@@ -96,7 +92,6 @@ function hasExpired({ certificateNotAfter }: ApiConnection): boolean {
   return certificateNotAfter !== null && certificateNotAfter <= Date.now();
 }
 
-/** What went wrong with a connection, by the code of its error. */
 export function connectionFailure(connection: ApiConnection, error: unknown): AppError {
   if (error instanceof AppError) return error;
   const code = String((error as { code?: unknown } | null)?.code ?? '');
@@ -122,13 +117,13 @@ const broken = {
   hint: 'try again, because the API server may be restarting; otherwise check for a proxy in between',
 } as const;
 
-/** The server's message after a colon; empty if there is none. */
+/** Returns a colon followed by the server's message, or "" if there is no message. */
 function saidBy(connection: ApiConnection, words: string): string {
   const theirs = [...clean(connection, words)].slice(0, longest).join('');
   return theirs === '' ? '' : `: ${theirs}`;
 }
 
-/** What an answer other than 200 to a change means. @param resource - as in "the node intel". */
+/** Explains a status other than 200 for a request that changes `resource`, e.g. "the node intel". */
 export function changeFailure(connection: ApiConnection, resource: string, status: number, words: string): AppError {
   const said = saidBy(connection, words);
   if (status === 403) {
@@ -143,12 +138,7 @@ export function changeFailure(connection: ApiConnection, resource: string, statu
   return answerFailure(connection, resource, status, words);
 }
 
-/**
- * What an answer other than 200 means.
- *
- * @param resource - as in "pods".
- * @param words - the server's own; empty for none.
- */
+/** Explains a status other than 200 for `resource`, e.g. "pods". `serverMessage` may be empty. */
 export function answerFailure(connection: ApiConnection, resource: string, status: number, words: string): AppError {
   const said = saidBy(connection, words);
   const failure = (kind: FailureKind, what: string, hint: string) => apiFailure(connection, kind, what, hint);
@@ -172,7 +162,6 @@ export function answerFailure(connection: ApiConnection, resource: string, statu
   return failure('other', `returned ${status} for ${resource}${said}`, wrongServer);
 }
 
-/** The failure for an unreadable response. @param isPage - a web page. */
 export function unreadable(connection: ApiConnection, resource: string, isPage: boolean): AppError {
   const what = isPage
     ? 'returned a web page: something else responds at this address, such as a login or a proxy'
@@ -180,7 +169,6 @@ export function unreadable(connection: ApiConnection, resource: string, isPage: 
   return apiFailure(connection, 'parse', what, wrongServer);
 }
 
-/** An answer beyond all limits. */
 export function tooMuch(connection: ApiConnection): AppError {
   return apiFailure(
     connection,

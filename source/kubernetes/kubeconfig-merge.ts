@@ -13,7 +13,7 @@ import {
 
 const lists = { cluster: 'clusters', user: 'users', context: 'contexts' } as const;
 
-/** Fields with the same meaning: next to those of the cluster, they would conflict or take precedence. */
+/** If left in an entry, these fields would conflict with the cluster's new values or take precedence over them. */
 const rivals: Readonly<Record<EntryPlan['kind'], readonly string[]>> = {
   cluster: ['certificate-authority', 'certificate-authority-data', 'insecure-skip-tls-verify', 'server'],
   user: [
@@ -33,10 +33,10 @@ const rivals: Readonly<Record<EntryPlan['kind'], readonly string[]>> = {
 
 const ofOurOwn = 'apiVersion: v1\nkind: Config\nclusters: []\nusers: []\ncontexts: []\n';
 
-/** How the file is written: the library writes its lists one way, and people and programs write them in two. */
+/** Preserves the file's style. The library has one default for indenting lists, but two styles are common. */
 function layoutOf(text: string): ToStringOptions {
   if (text.trimStart().startsWith('{')) {
-    // It stays JSON.
+    // A JSON file stays JSON.
     return { defaultKeyType: 'QUOTE_DOUBLE', defaultStringType: 'QUOTE_DOUBLE' };
   }
   const inList = /^(?:clusters|users|contexts):[ \t]*\n(?:[ \t]*(?:#.*)?\n)*( *)-/m.exec(text);
@@ -50,13 +50,12 @@ function rootOf(document: Document): YAMLMap {
   return document.contents;
 }
 
-/** The list of this kind; made where there is none. */
 function listIn(document: Document, kind: EntryPlan['kind']): YAMLSeq {
   const root = rootOf(document);
   const found = root.get(lists[kind], true);
   if (isAlias(found)) throw unusableFile('has YAML aliases where entries must be written');
   if (isSeq(found)) {
-    // `[]` would make one long line of what is added.
+    // In flow style (`[]`), the added entries would end up on one long line.
     if (found.items.length === 0) found.flow = false;
     return found;
   }
@@ -65,7 +64,7 @@ function listIn(document: Document, kind: EntryPlan['kind']): YAMLSeq {
   return made;
 }
 
-/** An entry as Talos has it: its name first. */
+/** The name comes first, as in the entries that Talos writes. */
 function newEntry(document: Document, { kind, name }: EntryPlan, values: KubeconfigFields): YAMLMap {
   const entry = document.createNode({}) as YAMLMap;
   entry.items.push(new Pair(document.createNode('name'), document.createNode(name)));
@@ -73,7 +72,7 @@ function newEntry(document: Document, { kind, name }: EntryPlan, values: Kubecon
   return entry;
 }
 
-/** The user's own fields (a proxy, a namespace) stay. */
+/** The user's own fields, such as a proxy or a namespace, are kept. */
 function renew(content: YAMLMap, kind: EntryPlan['kind'], values: KubeconfigFields): void {
   for (const field of rivals[kind]) if (!Object.hasOwn(values, field)) content.delete(field);
   for (const [field, value] of Object.entries(values)) {
@@ -91,18 +90,18 @@ function write(document: Document, entry: EntryPlan, values: KubeconfigFields): 
     return;
   }
   const content = there.get(kind, true);
-  // Settings of another cluster do not apply to this one.
+  // Any other entry is replaced entirely, because another cluster's settings do not apply to this one.
   if (change === 'renewed' && isMap(content)) renew(content, kind, values);
   else there.set(kind, document.createNode(values));
 }
 
-/** Everything that must not change. */
+/** Returns everything that the merge must not change. */
 function restOf(content: ReturnType<typeof readFileContent>, { entries }: KubeconfigPlan): unknown {
   const without = (list: readonly { readonly name: string }[], entry: EntryPlan) =>
     list.filter(({ name }) => name !== entry.name || entry.change === 'unchanged');
   return {
     ...content,
-    // Those of an empty file are new.
+    // These fields are ignored because an empty file gains them.
     apiVersion: undefined,
     kind: undefined,
     'current-context': undefined,
@@ -113,12 +112,10 @@ function restOf(content: ReturnType<typeof readFileContent>, { entries }: Kubeco
 }
 
 /**
- * A kubeconfig with what the plan says written into it: comments and unknown fields stay, and so does
- * everything that is none of these entries. This is verified against the old file; if anything else differs,
- * nothing is written.
- *
- * @param before - the file as it is; null for a new one.
- * @throws AppError `configuration` where it cannot be done without harm. No secret gets into its message.
+ * Returns the kubeconfig with the planned entries written into it. Comments, unknown fields and all other entries are
+ * preserved. The result is verified against the old file, and rejected if anything else differs.
+ * @param before - the file's current text; null for a new file
+ * @throws AppError `configuration`, without secrets, if the merge cannot be done safely
  */
 function mergedKubeconfig(before: string | null, offer: Offer, plan: KubeconfigPlan): string {
   const hasReturns = before?.includes('\r\n') ?? false;
@@ -144,15 +141,14 @@ function stringified(document: Document, text: string): string {
   try {
     return document.toString({ lineWidth: 0, ...layoutOf(text) });
   } catch {
-    // An alias whose anchor was in what is replaced.
+    // An alias refers to an anchor in the entry that was replaced.
     throw unusableFile('has aliases to the entry that would be replaced');
   }
 }
 
 /**
- * Parses the kubeconfig of a cluster. The result contains its secrets, but never prints them.
- *
- * @throws AppError `configuration`; the message never contains any of its content.
+ * Parses a cluster's kubeconfig. The result holds its secrets but never prints them.
+ * @throws AppError `configuration`, whose message never includes the kubeconfig's content
  */
 export function openOffer(text: string): KubeconfigOffer {
   const offer = readOffer(text);

@@ -6,7 +6,7 @@ import { yamlMistake } from '../text/decode.ts';
 import { AppError } from '../text/errors.ts';
 import { readKubeconfig } from './kubeconfig.ts';
 
-/** The kubeconfig of a cluster: the parts that may be shown, and the entries, which contain secrets. */
+/** Only `offered` may be shown to the user. The entries contain secrets. */
 export interface Offer {
   readonly offered: Offered;
   readonly cluster: KubeconfigFields;
@@ -14,7 +14,7 @@ export interface Offer {
   readonly context: KubeconfigFields;
 }
 
-/** The content of an entry besides its name. */
+/** These are the fields of a kubeconfig entry, apart from its name. */
 export type KubeconfigFields = Readonly<Record<string, unknown>>;
 
 const fields = z.record(z.string(), z.unknown());
@@ -40,7 +40,7 @@ const fileSchema = z
   })
   .nullable();
 
-/** In characters: hundreds of clusters. */
+/** The limit is in characters, and is enough for hundreds of clusters. */
 const mostCharacters = 4 * 1024 * 1024;
 
 export function unusableFile(why: string): AppError {
@@ -51,10 +51,7 @@ export function unusableFile(why: string): AppError {
   );
 }
 
-/**
- * What the API server's own kubeconfig says. @throws AppError `configuration`; the message never contains any
- * of its content.
- */
+/** Reads the kubeconfig that the cluster issued. Throws an AppError `configuration` that never quotes its content. */
 export function readOffer(text: string): Offer {
   const { certificateNotAfter } = readKubeconfig(text);
   const file = offerSchema.parse(parseDocument(text, { prettyErrors: false, logLevel: 'silent' }).toJS());
@@ -77,14 +74,13 @@ export function readOffer(text: string): Offer {
 }
 
 /**
- * The document, with everything in it that is no part of its meaning. The library's errors quote the text, so
- * only the line number is used.
- *
+ * Parses the text, keeping comments and formatting. The library's errors quote the text, so only their line number is
+ * reported.
  * @throws AppError `configuration`
  */
 export function parseFile(text: string): Document {
   if (text.length > mostCharacters) throw unusableFile('is larger than 4 MiB');
-  // At `silent` the library passes over all but the first of several documents.
+  // At log level `silent`, the library would ignore every document but the first.
   const document = parseDocument(text, { prettyErrors: false, logLevel: 'error' });
   const [error] = document.errors;
   if (!error) return document;
@@ -92,13 +88,13 @@ export function parseFile(text: string): Document {
   throw unusableFile(yamlMistake(text, error));
 }
 
-/** What the document means. @throws AppError `configuration` where that is no kubeconfig. */
+/** Returns the document's data. Throws an AppError `configuration` if it is not a kubeconfig. */
 export function readFileContent(document: Document): z.output<typeof fileSchema> {
   let value: unknown;
   try {
     value = document.toJS();
   } catch {
-    // Aliases of aliases, or one that leads nowhere.
+    // The document has excessively nested aliases, or an alias without an anchor.
     throw unusableFile('has aliases that cannot be resolved');
   }
   const result = fileSchema.safeParse(value ?? null);
@@ -116,7 +112,7 @@ export function readFileContent(document: Document): z.output<typeof fileSchema>
 
 const textOr = (value: unknown): string => (typeof value === 'string' ? value : '');
 
-/** The content of an existing kubeconfig. @throws AppError `configuration` if it is unreadable. */
+/** Summarises an existing kubeconfig. Throws an AppError `configuration` if it is unreadable. */
 export function summarise(text: string, { cluster, user }: Offer): FileSummary {
   const file = readFileContent(parseFile(text));
   const server = (value: unknown): string | null => {

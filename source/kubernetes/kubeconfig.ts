@@ -5,27 +5,27 @@ import * as z from 'zod';
 import { AppError } from '../text/errors.ts';
 import { parseProxy } from './proxy.ts';
 
-/** Address and credentials of the API server. Kept in memory only. */
+/** Holds the API server's address and credentials, which are kept only in memory. */
 export interface ApiConnection {
-  /** Of the server; a path in it comes before every request's. */
+  /** This is the server's URL. Its path, if any, is prepended to the path of every request. */
   readonly url: URL;
-  /** null for `http:`, which is taken for this machine alone. */
+  /** This is null for `http:`, which is only accepted for loopback addresses. */
   readonly tls: Tls | null;
   readonly token: string | null;
-  /** `proxy-url`, which comes before HTTPS_PROXY and NO_PROXY; null for none. */
+  /** This is the kubeconfig's `proxy-url`, if any. It takes precedence over HTTPS_PROXY and NO_PROXY. */
   readonly proxy: URL | null;
-  /** When the client certificate ends, in ms since the epoch; null for none. */
+  /** This is when the client certificate expires, in ms since the epoch, or null if there is none. */
   readonly certificateNotAfter: number | null;
 }
 
 interface Tls {
-  /** With the cluster's authority, and the client certificate with its key. */
+  /** The context holds the cluster's CA, and the client certificate with its key. */
   readonly context: SecureContext;
-  /** The name that the server's certificate must have instead of the one in the address; null for none. */
+  /** If set, the server's certificate must have this name instead of the one in the URL. */
   readonly serverName: string | null;
 }
 
-/** A kubeconfig comes from a node, never from the user's files. So no file is read and no program is run that it names. */
+/** The kubeconfig comes from a node, not from the user, so files and programs that it names are never read or run. */
 const clusterSchema = z.object({
   server: z.string(),
   'certificate-authority-data': z.base64().nullish(),
@@ -36,7 +36,7 @@ const userSchema = z.object({
   'client-certificate-data': z.base64().nullish(),
   'client-key-data': z.base64().nullish(),
   token: z.string().nullish(),
-  // Only to explain why they are not used.
+  // These fields are only read to explain why they are not supported.
   exec: z.unknown().optional(),
   'auth-provider': z.unknown().optional(),
 });
@@ -50,14 +50,13 @@ const fileSchema = z.object({
 type User = z.output<typeof userSchema>;
 type Cluster = z.output<typeof clusterSchema>;
 
-/** Far more than any kubeconfig of one cluster. */
+/** This limit is far above the size of any single-cluster kubeconfig. */
 const mostCharacters = 1024 * 1024;
 
 /**
- * Reads the current context of a kubeconfig as `talosctl kubeconfig` gives it.
- *
- * @throws AppError `configuration` when it is none, or names a server that credentials may not be sent to. Nothing of
- *   its content gets into the message.
+ * Reads the current context of a kubeconfig from `talosctl kubeconfig`.
+ * @throws AppError `configuration` if the text is not a kubeconfig, or names a server that must not receive
+ * credentials. The message never includes the kubeconfig's content.
  */
 export function readKubeconfig(text: string): ApiConnection {
   const { cluster, user } = currentContext(parse(text));
@@ -103,13 +102,13 @@ function parse(text: string): z.output<typeof fileSchema> {
   return result.data;
 }
 
-/** The yaml library's own messages quote the text. */
+/** The yaml library's own error messages quote the text, so they are not passed on. */
 function fromYaml(text: string): unknown {
   try {
     const document = parseDocument(text, { prettyErrors: false, logLevel: 'silent' });
     if (document.errors.length === 0) return document.toJS();
   } catch {
-    // Too many aliases: no YAML of ours either.
+    // A document with too many aliases is also reported as invalid.
   }
   throw unusable('is not valid YAML');
 }
@@ -122,7 +121,7 @@ function currentContext(file: z.output<typeof fileSchema>): { cluster: Cluster; 
   return { cluster, user };
 }
 
-/** An address literal of this machine: a name could lead anywhere. */
+/** Only literal loopback addresses match, because a host name could resolve to anywhere. */
 const loopback = /^(127\.\d+\.\d+\.\d+|\[::1\])$/;
 
 function serverOf({ server }: Cluster): URL {
@@ -144,7 +143,7 @@ function proxyOf({ 'proxy-url': text }: Cluster): URL | null {
   return proxy;
 }
 
-/** What may stand in a header: printable characters. */
+/** The token goes into an HTTP header, so it may only have printable characters. */
 function tokenOf({ token }: User): string | null {
   if (!token) return null;
   if (!/^[\x21-\x7e]+$/.test(token)) throw unusable('has an invalid token');
@@ -163,7 +162,7 @@ function contextOf(cluster: Cluster, certificate: string | null, key: string | n
       ...(certificate === null || key === null ? {} : { cert: certificate, key }),
     });
   } catch {
-    // OpenSSL's messages do not help.
+    // OpenSSL's own error messages are not helpful.
     throw unusable('has certificates or a key that cannot be read');
   }
 }

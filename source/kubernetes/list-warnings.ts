@@ -19,7 +19,7 @@ const messageText = z
 
 const moment = z.string().nullish().transform(momentOf);
 
-/** One item of `GET /api/v1/events`. New clients only set `eventTime` and the series. */
+/** Parses one item of `GET /api/v1/events`. Newer clients set only `eventTime` and `series`. */
 const eventSchema = z
   .object({
     involvedObject: z.object({ kind: word, namespace: word, name: word }),
@@ -66,7 +66,7 @@ const containers = list(
   }),
 );
 
-/** Containers that wait, are not ready or have restarted. Events say why a pod waits only in the first hour. */
+/** Reports containers that are waiting, not ready or restarted. Events only explain a waiting pod for the first hour. */
 export const podWarningsSchema = z
   .object({
     metadata: z.object({ namespace: word, name: word, deletionTimestamp: moment, ownerReferences: owners }),
@@ -114,12 +114,10 @@ export const podWarningsSchema = z
   });
 
 /**
- * What keeps pods from starting: the warnings of the last hour, the pods that wait, and those of kube-system that fail.
- * Changes nothing.
- *
- * @param kubeconfig - from `talosctl kubeconfig`; it is neither kept nor written anywhere.
- * @param isSmall - also reads the running pods of all namespaces, of which a large cluster has thousands.
- * @throws AppError with a remedy; never contains a secret.
+ * Lists what keeps pods from starting: the last hour's warnings, pending pods, and failing pods in kube-system.
+ * @param kubeconfig - the output of `talosctl kubeconfig`, which is never stored
+ * @param isSmall - also reads the running pods of all namespaces, of which a large cluster has thousands
+ * @throws AppError with a remedy and without secrets
  */
 export function listWarnings(kubeconfig: string, limits: Limits, isSmall = false): Promise<readonly PodWarning[]> {
   return withApi(kubeconfig, limits, async (api) => {

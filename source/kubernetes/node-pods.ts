@@ -19,7 +19,7 @@ const units: Readonly<Record<string, number>> = {
   Ti: 2 ** 40,
 };
 
-/** "500m", "2Gi" or "129e6"; null if it is missing or has another form. */
+/** Parses a quantity such as "500m", "2Gi" or "129e6". The result is null if it is missing or in another form. */
 const quantity = z
   .string()
   .nullish()
@@ -33,7 +33,7 @@ const state = z.object({ waiting: why, terminated: why }).nullish();
 const statuses = list(z.object({ name: word, restartCount: z.number().default(0), state, lastState: state }));
 const limits = z.object({ cpu: quantity, memory: quantity }).nullish();
 
-/** One item of `GET /api/v1/pods`. */
+/** Parses one item of `GET /api/v1/pods`. */
 export const podReportSchema = z
   .object({
     metadata: z.object({ namespace: word, name: word }),
@@ -44,7 +44,7 @@ export const podReportSchema = z
     status: z.object({ phase: word, initContainerStatuses: statuses, containerStatuses: statuses }),
   })
   .transform(({ metadata, spec, status }): PodReport => {
-    // While an init container fails, the others only say that the pod is initializing.
+    // While an init container is failing, the other containers only report that the pod is initialising.
     const init = status.initContainerStatuses.find((one) => one.state?.waiting)?.state?.waiting;
     const waits = init ?? status.containerStatuses.find((one) => one.state?.waiting)?.state?.waiting;
     return {
@@ -67,10 +67,9 @@ export const podReportSchema = z
   });
 
 /**
- * The pods of a node that have not ended. Changes nothing.
- *
- * @param node - its name in Kubernetes; null for all nodes
- * @throws AppError with a remedy; never contains a secret.
+ * Lists a node's pods that have not finished.
+ * @param node - the node's name in Kubernetes; null for all nodes
+ * @throws AppError with a remedy and without secrets
  */
 export function listNodePods(kubeconfig: string, node: string | null, limits: Limits): Promise<readonly PodReport[]> {
   const fieldSelector = `${node === null ? '' : `spec.nodeName=${node},`}${podsList.fieldSelector}`;

@@ -22,13 +22,13 @@ const podSchema = z.object({
 
 type Pod = z.output<typeof podSchema>;
 
-/** While an init container fails, the others only say that the pod is initializing, so it comes first. */
+/** Init containers come first, because while one is failing, the others only report that the pod is initialising. */
 const containersOf = ({ status }: Pod) => [
   ...(status?.initContainerStatuses ?? []),
   ...(status?.containerStatuses ?? []),
 ];
 
-/** E.g. "CrashLoopBackOff, exit code 1"; null if the pod is ready. */
+/** Returns text such as "CrashLoopBackOff, exit code 1", or null if the pod is ready. */
 function problemOf(pod: Pod): string | null {
   const ready = pod.status?.conditions.find(({ type }) => type === 'Ready');
   if (ready?.status === 'True') return null;
@@ -39,7 +39,7 @@ function problemOf(pod: Pod): string | null {
   return details.filter(Boolean).join(', ') || ready?.message || '';
 }
 
-/** Other pods may start on any node, so they say nothing about this one. */
+/** Only DaemonSet and static pods count. Other pods may start on any node, so they say nothing about this one. */
 function workloadOf(pod: Pod, node: string): readonly Workload[] {
   const { namespace, name, ownerReferences, deletionTimestamp } = pod.metadata;
   const owner = ownerReferences.find(({ controller }) => controller);
@@ -67,11 +67,10 @@ const daemonSets = {
 } as const;
 
 /**
- * The DaemonSet pods and static pods of a node. Changes nothing.
- *
- * @param node - its name in Kubernetes
- * @param expected - NAMESPACE/NAME of DaemonSets; if one has no pod there, it may have been deleted
- * @throws AppError with a remedy; never contains a secret.
+ * Lists the DaemonSet pods and static pods of a node.
+ * @param node - the node's name in Kubernetes
+ * @param expected - the NAMESPACE/NAME of DaemonSets; one with no pod on the node may have been deleted
+ * @throws AppError with a remedy and without secrets
  */
 export function listWorkloads(
   kubeconfig: string,

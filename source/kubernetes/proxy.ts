@@ -3,7 +3,7 @@ import { AppError } from '../text/errors.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
-/** The proxies that kubectl can use, with their default ports. */
+/** kubectl supports proxies with these protocols. */
 const proxyPorts: Readonly<Record<string, number>> = {
   'http:': 80,
   'https:': 443,
@@ -11,18 +11,18 @@ const proxyPorts: Readonly<Record<string, number>> = {
   'socks5h:': 1080,
 };
 
-/** Without the brackets of an IPv6 address. */
+/** Returns the host name without the brackets of an IPv6 address. */
 export const bareHost = ({ hostname }: URL): string => hostname.replace(/^\[|\]$/g, '');
 
 export const urlPort = ({ port, protocol }: URL): number => Number(port || proxyPorts[protocol]);
 
-/** null if it is not the URL of a proxy that kubectl can use. */
+/** Returns null if the text is not the URL of a proxy that kubectl can use. */
 export function parseProxy(text: string): URL | null {
   const url = URL.parse(text);
   return url && Object.hasOwn(proxyPorts, url.protocol) && url.hostname !== '' ? url : null;
 }
 
-/** @param network - an address, or one with a prefix length */
+/** @param network - an address, optionally with a prefix length */
 function isInNetwork(address: string, network: string): boolean {
   const version = isIP(address);
   const all = version === 4 ? 32 : 128;
@@ -34,7 +34,7 @@ function isInNetwork(address: string, network: string): boolean {
   return list.check(address, family);
 }
 
-/** Whether one entry of NO_PROXY names the server. "example.com" includes its subdomains; ".example.com" means only those. */
+/** "example.com" matches that domain and its subdomains, while ".example.com" matches only the subdomains. */
 function excludes(entry: string, server: URL): boolean {
   if (entry === '*') return true;
   const [, name = entry, port] = /^\[(.+)\]:(\d+)$/.exec(entry) ?? /^([^:]+):(\d+)$/.exec(entry) ?? [];
@@ -49,9 +49,9 @@ const isThisComputer = (host: string): boolean =>
   host === 'localhost' || isInNetwork(host, '127.0.0.0/8') || isInNetwork(host, '::1');
 
 /**
- * The proxy for an HTTPS server, by the rules of kubectl and talosctl (golang.org/x/net/http/httpproxy); null for none.
- *
- * @throws AppError if HTTPS_PROXY applies but is not valid. The message does not quote it, because it may have a password.
+ * Returns the proxy for an HTTPS server, if any, by the rules of kubectl and talosctl
+ * (golang.org/x/net/http/httpproxy).
+ * @throws AppError if HTTPS_PROXY applies but is invalid. The message omits the value, which may contain a password.
  */
 export function proxyFromEnvironment(server: URL, environment: Environment): URL | null {
   const text = environment.HTTPS_PROXY || environment.https_proxy;

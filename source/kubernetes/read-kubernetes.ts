@@ -12,29 +12,28 @@ import { tooMuch, unreadable } from './failures.ts';
 import { budgetSchema, machineSchema, nodeSchema, podSchema } from './schemas.ts';
 import { findGroups, readSystems, undiscovered } from './storage-systems.ts';
 
-/** What is read of one kind of resource. */
+/** Describes how to list one kind of resource. */
 interface List<T extends z.ZodType> {
-  /** As in "/api/v1/pods". */
+  /** The path has the form "/api/v1/pods". */
   readonly path: string;
-  /** For the messages, as in "pods". */
+  /** Error messages use this name, e.g. "pods". */
   readonly resource: string;
-  /** As in "status.phase!=Failed"; null for all there are. */
+  /** The selector has the form "status.phase!=Failed". If it is null, all items are listed. */
   readonly fieldSelector: string | null;
-  /** As in "app=web". */
+  /** The selector has the form "app=web". */
   readonly labelSelector?: string;
   readonly item: T;
 }
 
-/** Items a page: a pod takes up to 20 kB, and a page is parsed in one go. */
+/** A pod takes up to 20 kB, and a page is parsed in one go. */
 const pageSize = 250;
 
-/** 250 000 items: more than any cluster has, less than a server that never comes to an end. */
+/** This allows 250,000 items, which is more than any cluster has, and stops a server whose list never ends. */
 const mostPages = 1000;
 
 /**
- * All items of a list, page by page. A list that expires halfway is read once more from the start.
- *
- * @throws AppError for what the server answers otherwise, and when the list is too old again.
+ * Reads all items of a list, page by page. A list that expires halfway is read once more from the start.
+ * @throws AppError if the server responds with an error or the list expires again
  */
 export async function readList<T extends z.ZodType>(api: Api, list: List<T>): Promise<readonly z.output<T>[]> {
   const items = (await readPages(api, list)) ?? (await readPages(api, list));
@@ -42,7 +41,7 @@ export async function readList<T extends z.ZodType>(api: Api, list: List<T>): Pr
   return items;
 }
 
-/** null if a page has expired (410). */
+/** Returns null if a page has expired (410). */
 async function readPages<T extends z.ZodType>(api: Api, list: List<T>): Promise<readonly z.output<T>[] | null> {
   const { path, resource, item } = list;
   const schema = z.object({
@@ -82,7 +81,7 @@ export const nodesList = {
 export const podsList = {
   path: '/api/v1/pods',
   resource: 'pods',
-  // Ended pods of jobs can be by far the most, and no drain waits for them.
+  // Finished job pods can far outnumber the others, and no drain waits for them.
   fieldSelector: 'status.phase!=Succeeded,status.phase!=Failed',
   item: podSchema,
 } as const;
@@ -95,10 +94,9 @@ const budgets = {
 } as const;
 
 /**
- * Reads what a drain needs to know, with three lists from the API server, and then the storage systems and other add-ons. Changes nothing.
- *
- * @param kubeconfig - from `talosctl kubeconfig`; it is neither kept nor written anywhere.
- * @throws AppError with a remedy; never contains a secret.
+ * Reads the nodes, pods and disruption budgets that a drain depends on, then the storage systems and other add-ons.
+ * @param kubeconfig - the output of `talosctl kubeconfig`, which is never stored
+ * @throws AppError with a remedy and without secrets
  */
 export function readKubernetes(kubeconfig: string, limits: Limits): Promise<KubernetesReport> {
   return withApi(kubeconfig, limits, async (api) => {
@@ -106,7 +104,7 @@ export function readKubernetes(kubeconfig: string, limits: Limits): Promise<Kube
       readList(api, nodesList),
       readList(api, podsList),
       readList(api, budgets),
-      // The API server responds if the lists arrive, so a failure here only makes the storage unknown.
+      // If the lists arrive, the API server is responding, so a failure here only makes the storage unknown.
       findGroups(api).catch(undiscovered),
     ]);
     const core = { nodes: listed, pods: running, budgets: budgeted, now: api.now() };
@@ -130,10 +128,9 @@ export function readKubernetes(kubeconfig: string, limits: Limits): Promise<Kube
 }
 
 /**
- * Reads only the storage systems and database operators. A cluster without any costs one request. Changes nothing.
- *
- * @param kubeconfig - from `talosctl kubeconfig`; it is neither kept nor written anywhere.
- * @throws AppError if the API server does not respond; a system that cannot be read has a `problem` instead.
+ * Reads only the storage systems and database operators. For a cluster without any, this takes one request.
+ * @param kubeconfig - the output of `talosctl kubeconfig`, which is never stored
+ * @throws AppError if the API server does not respond; a system that cannot be read has a `problem` instead
  */
 export function readStorage(kubeconfig: string, limits: Limits): Promise<readonly StorageReading[]> {
   return withApi(kubeconfig, limits, async (api) => {
@@ -155,10 +152,8 @@ export function readStorage(kubeconfig: string, limits: Limits): Promise<readonl
 }
 
 /**
- * The machines that have a Node object. Changes nothing.
- *
- * @param kubeconfig - from `talosctl kubeconfig`; it is neither kept nor written anywhere.
- * @throws AppError with a remedy; never contains a secret.
+ * Lists the machines that have a Node object. The kubeconfig is never stored.
+ * @throws AppError with a remedy and without secrets
  */
 export function listMachines(kubeconfig: string, limits: Limits): Promise<readonly KubernetesMachine[]> {
   return withApi(kubeconfig, limits, (api) => readList(api, { ...nodesList, item: machineSchema }));

@@ -9,18 +9,18 @@ import { type ApiConnection, readKubeconfig } from './kubeconfig.ts';
 import { bareHost, urlPort } from './proxy.ts';
 import { detourTo } from './requests.ts';
 
-/** In the certificate of every API server of Talos, whatever address it is reached at (secrets/kubernetes_cert_sans.go). */
+/** Every Talos API server's certificate has this name, whatever its address (secrets/kubernetes_cert_sans.go). */
 const servername = 'kubernetes';
 
-/** The list of all checks has some 2,000. */
+/** The list of all checks is about 2,000 characters long. */
 const mostCharacters = 64 * 1024;
 
 interface ReadyzLimits extends Limits {
-  /** A shorter limit for the connection alone, in ms. */
+  /** This is a shorter timeout for establishing the connection. */
   readonly connectMs?: number;
 }
 
-/** Not `openApi`: that asks the cluster endpoint, which answers as long as any API server does. */
+/** `openApi` is not used, because it goes to the cluster endpoint, which responds as long as any API server does. */
 function request(connection: ApiConnection, own: URL, { signal, dial }: Limits): http.ClientRequest {
   const { url, tls, token } = connection;
   const headers = {
@@ -29,7 +29,7 @@ function request(connection: ApiConnection, own: URL, { signal, dial }: Limits):
     ...(token && { authorization: `Bearer ${token}` }),
   };
   const options = { path: '/readyz', headers, signal };
-  // Only the practice cluster has no TLS. Its machines have no real addresses: one local server answers for the named host.
+  // Only the practice cluster has no TLS. Its machines have no real addresses, so one local server responds for all.
   if (!tls) return http.request(url, { ...options, agent: false });
   const detour = detourTo({ ...connection, url: own }, dial);
   const createConnection = () =>
@@ -55,7 +55,7 @@ async function answerOf(sent: http.ClientRequest): Promise<{ readonly status: nu
   return { status: response.statusCode ?? 0, text };
 }
 
-/** E.g. "etcd" of "[-]etcd failed: reason withheld" (k8s.io/apiserver, pkg/server/healthz). */
+/** Extracts "etcd" from a line such as "[-]etcd failed: reason withheld" (k8s.io/apiserver, pkg/server/healthz). */
 const failedChecks = (text: string): readonly string[] =>
   [...text.matchAll(/^\[-\]([\w./-]{1,100}) failed/gm)].flatMap(([, name]) => name ?? []);
 
@@ -86,9 +86,8 @@ async function ask(connection: ApiConnection, own: URL, limits: ReadyzLimits): P
 }
 
 /**
- * Asks the API server of one control plane whether it serves. Never rejects for a fault of the cluster or the network.
- *
- * @param kubeconfig - from `talosctl kubeconfig`, because Talos allows no anonymous requests; it is neither kept nor written anywhere
+ * Checks whether one control plane's API server is serving. Cluster and network faults never cause a rejection.
+ * @param kubeconfig - from `talosctl kubeconfig`, because Talos allows no anonymous requests; it is never stored
  * @param server - the machine's own address, and the local port of its API server
  */
 export async function askReadyz(

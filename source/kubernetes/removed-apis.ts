@@ -5,7 +5,7 @@ import { sanitizeLine } from '../text/sanitize.ts';
 import { type Api, type Limits, withApi } from './api.ts';
 import { unreadable } from './failures.ts';
 
-/** The text of a list with at most one item in it. */
+/** Parses the JSON text of a list that has at most one item. */
 const countSchema = z
   .string()
   .transform((text, context): unknown => {
@@ -23,7 +23,7 @@ const countSchema = z
     }),
   );
 
-/** How many objects there are; 0 for a resource that this Kubernetes does not have. */
+/** Returns 0 for a resource that this Kubernetes version does not have. */
 async function countOf(api: Api, resource: string): Promise<number> {
   const text = await api.text(`/apis/${resource}?limit=1`, resource);
   if (text === null) return 0;
@@ -32,10 +32,13 @@ async function countOf(api: Api, resource: string): Promise<number> {
   return (data.items?.length ?? 0) + (data.metadata?.remainingItemCount ?? 0);
 }
 
-/** The API server notes who was asked for, and when it goes: `NAME{group="…",removed_release="1.32",resource="…",…} 1`. */
+/**
+ * The API server records each deprecated API that is requested: `NAME{group="…",removed_release="1.32",resource="…",…}
+ * 1`.
+ */
 const requested = /^apiserver_requested_deprecated_apis\{(.*)\}/gm;
 
-/** The requested resources that these minors no longer have, e.g. "flowschemas of flowcontrol.apiserver.k8s.io/v1beta3". */
+/** Lists the requested resources that the upgrade removes, e.g. "flowschemas of flowcontrol.apiserver.k8s.io/v1beta3". */
 export function requestedApis(metrics: string, from: string, to: string): readonly string[] {
   const found = [...metrics.matchAll(requested)].flatMap(([, labels = '']) => {
     const {
@@ -52,20 +55,19 @@ export function requestedApis(metrics: string, from: string, to: string): readon
   return [...new Set(found)];
 }
 
-/** What the cluster still uses, and Kubernetes loses on its way from one minor to the other. */
+/** Lists the APIs that the cluster still uses and that an upgrade between two Kubernetes minors removes. */
 export interface ApisInUse {
-  /** Something has asked this API server for it since that has started. */
+  /** Some client has requested these APIs since this API server started. */
   readonly requested: readonly string[];
-  /** With the number of objects, which are lost. */
+  /** These resources would be lost. Each entry includes the number of objects. */
   readonly lost: readonly string[];
 }
 
 /**
- * Reads which removed APIs are in use. Changes nothing.
- *
- * @param kubeconfig - from `talosctl kubeconfig`; it is neither kept nor written anywhere.
- * @param resources - of which the objects are counted
- * @throws AppError with a remedy; never contains a secret.
+ * Reads which removed APIs are still in use.
+ * @param kubeconfig - the output of `talosctl kubeconfig`, which is never stored
+ * @param resources - the resources whose objects are counted
+ * @throws AppError with a remedy and without secrets
  */
 export function readApisInUse(
   kubeconfig: string,
@@ -75,7 +77,7 @@ export function readApisInUse(
 ): Promise<ApisInUse> {
   return withApi(kubeconfig, limits, async (api) => {
     const metrics = await api.text('/metrics', 'metrics');
-    // Every API server has metrics of its own; without any, this is some other answer.
+    // Every API server has `apiserver_` metrics, so a response without them comes from something else.
     if (metrics === null || !/^apiserver_/m.test(metrics)) throw unreadable(api.connection, 'metrics', false);
     const counts = await Promise.all(resources.map((one) => countOf(api, one)));
     return {

@@ -8,21 +8,20 @@ import { proxyFromEnvironment, urlPort } from './proxy.ts';
 import { isBudgetRefusal } from './status.ts';
 import { openTunnel } from './tunnel.ts';
 
-/** Connects to "host:port" in another way than this machine would. */
+/** Opens a connection to "host:port" by some other route than this computer's own network. */
 export type Dial = (to: string) => Duplex;
 
-/** Until when the API server is asked; `timeoutMs` is for all of it. */
+/** `timeoutMs` covers all requests together, not each one. */
 export interface Limits {
   readonly signal: AbortSignal;
   readonly timeoutMs: number;
-  /** Without, the server is asked from this machine: directly, or through its proxy. */
+  /** Without a dialer, this computer connects to the server directly or through its proxy. */
   readonly dial?: Dial;
 }
 
 /**
- * Makes connections through the jump host or a proxy; null if they are direct. A jump host comes first, because this
- * machine's proxy is of no use from there.
- *
+ * Returns a function that connects through the jump host or a proxy, or null for direct connections. The jump host
+ * takes precedence, because this computer's proxy is of no use from there.
  * @throws AppError if the proxy's URL is not valid
  */
 export function detourTo(connection: ApiConnection, dial: Dial | undefined): (() => Duplex) | null {
@@ -33,7 +32,7 @@ export function detourTo(connection: ApiConnection, dial: Dial | undefined): (()
   return proxy && (() => openTunnel(connection, proxy));
 }
 
-/** Further requests wait for one of them. */
+/** Further requests wait for a free connection. */
 const connections = 3;
 
 function agentFor(connection: ApiConnection, { dial, signal }: Limits): http.Agent {
@@ -48,7 +47,7 @@ function agentFor(connection: ApiConnection, { dial, signal }: Limits): http.Age
         rejectUnauthorized: true,
         ...(tls.serverName === null ? {} : { servername: tls.serverName }),
       })
-    : // Only sockets of this machine can be kept open.
+    : // Only real local sockets can be kept alive, not tunnelled streams.
       new http.Agent({ ...pool, keepAlive: detour === null });
   if (detour === null) return agent;
   const connect = agent.createConnection.bind(agent);
@@ -58,14 +57,14 @@ function agentFor(connection: ApiConnection, { dial, signal }: Limits): http.Age
       (callback as (error: unknown) => void)(signal.reason);
       return null;
     }
-    // Over a stream that is there already Node speaks TLS, or nothing more.
+    // Given an existing stream, Node only adds TLS. Plain HTTP uses the stream as it is.
     const socket = detour();
     return tls ? connect({ ...options, socket } as typeof options, callback) : socket;
   };
   return agent;
 }
 
-/** A machine that is off does not refuse a connection; it never answers. In ms. */
+/** A timeout is needed because a machine that is off never responds, instead of refusing the connection. */
 const connectMs = 5000;
 
 function send(url: URL, options: http.RequestOptions, body?: string): Promise<http.IncomingMessage> {
@@ -77,13 +76,13 @@ function send(url: URL, options: http.RequestOptions, body?: string): Promise<ht
       const timer = setTimeout(() => request.destroy(late), connectMs);
       socket.once('connect', () => clearTimeout(timer)).once('close', () => clearTimeout(timer));
     });
-    // Also after the answer has begun: an error that nobody listens to would end the program.
+    // The listener stays after the response has started, because an unhandled error would crash the program.
     request.on('error', reject);
     request.end(body);
   });
 }
 
-/** For one answer. A page of a list is a few MB at most. */
+/** A page of a list is a few MB at most. */
 const mostBytes = 32 * 1024 * 1024;
 
 async function textOf(connection: ApiConnection, response: http.IncomingMessage): Promise<string> {
@@ -103,12 +102,12 @@ export interface ApiAnswer {
   readonly text: string;
 }
 
-/** As in kubectl (k8s.io/client-go, rest/with_retry.go). */
+/** kubectl uses the same limit (k8s.io/client-go, rest/with_retry.go). */
 const mostRetries = 10;
 
 /**
- * How long the server wants us to wait before we ask again, in ms; null if the answer is final. A disruption budget's
- * refusal is final here: the drain shows it, and has its own rounds.
+ * Returns the server's Retry-After delay, or null if the response is final. A disruption budget's refusal counts as
+ * final, because the drain displays it and retries on its own.
  */
 function retryAfterMs({ status, headers, text }: ApiAnswer): number | null {
   const seconds = headers['retry-after'] ?? '';
@@ -116,7 +115,6 @@ function retryAfterMs({ status, headers, text }: ApiAnswer): number | null {
   return Number(seconds) * 1000;
 }
 
-/** JSON with its content type. */
 interface Body {
   readonly type: string;
   readonly value: object;
@@ -124,13 +122,12 @@ interface Body {
 
 export interface Requests {
   /**
-   * Sends a request, and reads the whole answer. It repeats the request after a Retry-After, if that fits into the time
-   * limit; all our requests can be repeated without harm.
-   *
-   * @throws the errors of Node.js, and AppError
+   * Sends a request and reads the whole response. It honours Retry-After if that fits within the timeout, since all our
+   * requests are safe to repeat.
+   * @throws AppError or a Node.js error
    */
   readonly request: (method: string, path: string, body?: Body) => Promise<ApiAnswer>;
-  /** Ends the connections that are left. */
+  /** Closes the remaining connections. */
   readonly close: () => void;
 }
 

@@ -6,10 +6,10 @@ import type { LabelSelector } from '../domain/label-selector.ts';
 import type { DisruptionBudget, LabelledNode, NodeTerm, Pod, Toleration } from '../domain/preflight/disruptions.ts';
 import { sanitizeLine, sanitizeMessage } from '../text/sanitize.ts';
 
-/** A name or another word that is shown. */
+/** Names and other short strings are sanitised because they are displayed. */
 const word = z.string().transform(sanitizeLine);
 
-/** Go leaves out what is empty, or writes null. */
+/** Go omits an empty list or writes it as null. */
 export const list = <T extends z.ZodType>(item: T) =>
   z
     .array(item)
@@ -34,7 +34,7 @@ function isReady(all: z.output<typeof conditions>): boolean {
   return all.some(({ type, status }) => type === 'Ready' && status === 'True');
 }
 
-/** Since when it is ready, or is not, in ms since the epoch; null if not reported. */
+/** Returns when the Ready condition last changed, in ms since the epoch, or null if that is not reported. */
 export const readyChangedAt = (all: z.output<typeof conditions>): number | null =>
   momentOf(all.find(({ type }) => type === 'Ready')?.lastTransitionTime);
 
@@ -60,7 +60,7 @@ const internalAddresses = list(z.object({ type: text, address: word })).transfor
   addresses.flatMap(({ type, address }) => (type === 'InternalIP' && isAddress(address) ? [address] : [])),
 );
 
-/** One item of `GET /api/v1/nodes`. */
+/** Parses one item of `GET /api/v1/nodes`. */
 export const nodeSchema = z
   .object({
     metadata: z.object({ name: word, labels: record }),
@@ -79,12 +79,12 @@ export const nodeSchema = z
     }),
   );
 
-/** Those of the kubelet, the CNI and node-problem-detector. Other conditions may be good news. */
+/** The kubelet, the CNI and node-problem-detector set these conditions. Others may be good when true. */
 const badCondition = /^(?:(?:Disk|Memory|PID)Pressure|NetworkUnavailable|KernelDeadlock|ReadonlyFilesystem)$/;
 
 const controlPlaneLabel = 'node-role.kubernetes.io/control-plane';
 
-/** The same item, for what it says of the machine. */
+/** Parses the same item as `nodeSchema`, but extracts the facts about the machine. */
 export const machineSchema = z
   .object({
     metadata: z.object({ name: word, labels: record }),
@@ -111,10 +111,10 @@ export const machineSchema = z
 
 export const owners = list(z.object({ kind: word, controller: z.boolean().nullish() }));
 
-/** The kubelet marks the picture of a static pod with it (`kubetypes.ConfigMirrorAnnotationKey`). */
+/** The kubelet marks the mirror pod of a static pod with this (`kubetypes.ConfigMirrorAnnotationKey`). */
 const mirror = 'kubernetes.io/config.mirror';
 
-/** How long a pod may take to stop unless it says otherwise, in seconds. */
+/** A pod may take this long to stop unless it specifies otherwise. */
 const defaultGrace = 30;
 
 const requirements = list(z.object({ key: z.string(), operator: z.string(), values: list(z.string()) }));
@@ -132,7 +132,7 @@ const placement = z.object({
     .nullish(),
 });
 
-/** Gt and Lt are rare and count as met, so that they raise no false warning. */
+/** The Gt and Lt operators are rare and are treated as satisfied, so that they raise no false warning. */
 function nodeTermsOf({ nodeSelector, affinity }: z.output<typeof placement>): readonly NodeTerm[] {
   const required = affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms;
   const withoutAffinity = Object.keys(nodeSelector).length > 0 ? [{ matchExpressions: [], matchFields: [] }] : [];
@@ -145,7 +145,7 @@ function nodeTermsOf({ nodeSelector, affinity }: z.output<typeof placement>): re
   }));
 }
 
-/** One item of `GET /api/v1/pods`. */
+/** Parses one item of `GET /api/v1/pods`. */
 export const podSchema = z
   .object({
     metadata: z.object({
@@ -193,7 +193,7 @@ const count = z
   .nullish()
   .transform((value) => value ?? 0);
 
-/** One item of `GET /apis/policy/v1/poddisruptionbudgets`. */
+/** Parses one item of `GET /apis/policy/v1/poddisruptionbudgets`. */
 export const budgetSchema = z
   .object({
     metadata: z.object({ namespace: word, name: word }),

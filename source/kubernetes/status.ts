@@ -1,6 +1,5 @@
 import * as z from 'zod';
 
-/** undefined for what is not JSON. */
 export function jsonOrNothing(text: string): unknown {
   try {
     return JSON.parse(text) as unknown;
@@ -11,7 +10,7 @@ export function jsonOrNothing(text: string): unknown {
 
 const words = z.string().nullish();
 
-/** A `metav1.Status`, with which the API server explains a failure. */
+/** The API server explains a failure with this object (`metav1.Status`). */
 const statusSchema = z.object({
   message: words,
   details: z.object({ causes: z.array(z.object({ reason: words, message: words })).nullish() }).nullish(),
@@ -19,17 +18,17 @@ const statusSchema = z.object({
 
 const statusIn = (text: string) => statusSchema.safeParse(jsonOrNothing(text)).data;
 
-/** The server's own words in the text of an answer; empty for none. Not sanitised. */
+/** Returns the server's message from a response body, or "" if there is none. It is not sanitised. */
 export const statusMessage = (text: string): string => statusIn(text)?.message ?? '';
 
-/** The words for one kind of cause; null if the answer does not have it. Not sanitised. */
+/** Returns the message for one kind of cause, or null if the response lacks that cause. It is not sanitised. */
 export function statusCause(text: string, reason: 'DisruptionBudget' | 'NamespaceTerminating'): string | null {
   const cause = statusIn(text)?.details?.causes?.find((one) => one.reason === reason);
   return cause ? (cause.message ?? '') : null;
 }
 
 /**
- * Whether an admission webhook or policy denied the request. Only the message shows that: they choose the code and the
+ * Only the message shows that an admission webhook or policy denied the request, because they choose the code and
  * reason themselves (k8s.io/apiserver, pkg/admission/plugin).
  */
 export const isAdmissionDenial = (text: string): boolean =>

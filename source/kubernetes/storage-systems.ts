@@ -11,10 +11,9 @@ import type { Api } from './api.ts';
 import { unreadable } from './failures.ts';
 import { list } from './schemas.ts';
 
-/** The versions that the cluster serves, by API group; null if it does not list its groups. */
+/** This is null if the cluster does not list its API groups. */
 export type ApiGroups = ReadonlyMap<string, readonly string[]> | null;
 
-/** The API groups, or why they are unknown. */
 type Discovery = { readonly groups: ApiGroups } | { readonly problem: string };
 
 interface Sources {
@@ -35,7 +34,7 @@ const groupsSchema = z.object({
 export const hasKind = (error: unknown, ...kinds: readonly FailureKind[]): error is AppError =>
   error instanceof AppError && kinds.includes(error.kind);
 
-/** @throws what is no failure of the cluster: a cancellation or a bug */
+/** Rethrows anything that is not a failure of the cluster, i.e. a cancellation or a bug. */
 export function problemOf(error: unknown): string {
   if (error instanceof AppError && error.kind !== 'cancelled') return error.message;
   throw error;
@@ -43,11 +42,7 @@ export function problemOf(error: unknown): string {
 
 export const undiscovered = (error: unknown): Discovery => ({ problem: problemOf(error) });
 
-/**
- * Lists the API groups, with one request.
- *
- * @throws AppError if the API server does not respond
- */
+/** Lists the API groups in one request. Throws an AppError if the API server does not respond. */
 export async function findGroups(api: Api): Promise<Discovery> {
   try {
     const { data } = groupsSchema.safeParse(await api.get('/apis', 'API groups'));
@@ -57,7 +52,7 @@ export async function findGroups(api: Api): Promise<Discovery> {
     );
     return { groups: new Map(groups) };
   } catch (error) {
-    // A proxy may pass on only some paths. The lists themselves then show what is installed.
+    // A proxy may forward only some paths. The lists themselves then show what is installed.
     if (hasKind(error, 'unimplemented')) return { groups: null };
     if (hasKind(error, 'permission', 'parse', 'other', 'output-limit')) return undiscovered(error);
     throw error;
@@ -78,7 +73,7 @@ async function readObjects(
       item: z.looseObject({}).transform((object) => parse(new ObjectField(object))),
     });
   } catch (error) {
-    // A kind without a CRD has no objects.
+    // A kind whose CRD is not installed has no objects.
     if (hasKind(error, 'unimplemented')) return [];
     const failure =
       error instanceof ShapeError
@@ -89,7 +84,7 @@ async function readObjects(
   }
 }
 
-/** null if only its CRDs are left. */
+/** Returns null if only the system's CRDs are left. */
 async function readSystem(system: StorageSystem, sources: Sources): Promise<StorageReading | null> {
   const read = (wanted: boolean) =>
     Promise.all(
@@ -103,16 +98,16 @@ async function readSystem(system: StorageSystem, sources: Sources): Promise<Stor
   return judgeSystem(system, Object.fromEntries([...first, ...rest]), core);
 }
 
-/** Every text of a reading is sanitised here, so that no declaration can forget one. */
+/** Every string in a reading is sanitised here, so that no storage system declaration can forget one. */
 function sanitized(value: unknown): unknown {
-  // A name has no space, and must stay exact.
+  // A string without spaces may be a name, which must stay exact.
   if (typeof value === 'string') return value.includes(' ') ? sanitizeMessage(value) : sanitizeLine(value);
   if (Array.isArray(value)) return value.map(sanitized);
   if (!isFields(value)) return value;
   return Object.fromEntries(Object.entries(value).map(([name, part]) => [name, sanitized(part)]));
 }
 
-/** @throws AppError only if it is cancelled */
+/** Throws an AppError only if cancelled. */
 export async function readSystems(found: Discovery, sources: Sources): Promise<readonly StorageReading[]> {
   if ('problem' in found) return [{ id: 'storage', title: 'Storage', problem: found.problem }];
   const readings = await Promise.all(

@@ -8,16 +8,16 @@ import { apiFailure } from './failures.ts';
 import type { ApiConnection } from './kubeconfig.ts';
 import { bareHost, urlPort } from './proxy.ts';
 
-/** Reads exactly this many bytes. Nothing follows the proxy's answer, because in TLS the client speaks first. */
+/** Reads exactly this many bytes. Nothing follows the proxy's response, because in TLS the client speaks first. */
 type Read = (count: number) => Promise<Buffer>;
 
-/** Asks the proxy for a connection to the server. Returns why it has made none, or null. */
+/** Requests a connection to the server from the proxy. Returns the reason for a failure, or null on success. */
 type Handshake = (socket: Socket, read: Read, proxy: URL, server: URL) => Promise<string | null>;
 
 const wantsLogin = 'needs a valid user name and password';
 const mostHeadBytes = 16 * 1024;
 
-/** RFC 9110, section 9.3.6. */
+/** This follows RFC 9110, section 9.3.6. */
 const httpConnect: Handshake = async (socket, read, { username, password }, server) => {
   const target = `${server.hostname}:${urlPort(server)}`;
   const login = Buffer.from(`${decoded(username)}:${decoded(password)}`).toString('base64');
@@ -33,7 +33,7 @@ const httpConnect: Handshake = async (socket, read, { username, password }, serv
 
 const withLength = (text: string): readonly number[] => [Buffer.byteLength(text), ...Buffer.from(text)];
 
-/** RFC 1928, and RFC 1929 for the login. The proxy resolves the name, as it does for kubectl. */
+/** This follows RFC 1928, and RFC 1929 for the login. The proxy resolves the name, as it does for kubectl. */
 const socks5: Handshake = async (socket, read, { username, password }, server) => {
   const [noLogin, login, ipv4, name] = [0, 2, 1, 3];
   socket.write(Buffer.from(username === '' ? [5, 1, noLogin] : [5, 2, noLogin, login]));
@@ -49,7 +49,7 @@ const socks5: Handshake = async (socket, read, { username, password }, server) =
   socket.write(Buffer.from([5, 1, 0, ...address, port >> 8, port & 255]));
   const [, code, , type, length = 0] = await read(5);
   if (code !== 0) return `could not connect (SOCKS5 error ${code})`;
-  // The rest of the proxy's own address, and its port.
+  // Skip the rest of the proxy's own address, and its port.
   await read((type === name ? length : type === ipv4 ? 3 : 15) + 2);
   return null;
 };
@@ -78,7 +78,7 @@ function connectToProxy(proxy: URL): Socket {
   });
 }
 
-/** Always `no-route`: it says nothing about the API server. The proxy's password is not in it. */
+/** The kind is always `no-route`, as this says nothing about the API server. The proxy's password is omitted. */
 function proxyFailure(connection: ApiConnection, proxy: URL, what: string): AppError {
   const hint =
     connection.proxy === null
@@ -94,10 +94,10 @@ const socketProblems: Readonly<Record<string, string>> = {
   ETIMEDOUT: 'is not responding',
 };
 
-/** For the proxy's own connection and the one that it makes. */
+/** This timeout covers both the connection to the proxy and the proxy's connection to the server. */
 const tunnelMs = 10_000;
 
-/** Returns why the proxy has made no connection, or null. */
+/** Returns the reason why the proxy made no connection, or null on success. */
 async function negotiate(socket: Socket, proxy: URL, server: URL): Promise<string | null> {
   const late = Object.assign(new Error('timed out'), { code: 'ETIMEDOUT' });
   const timer = setTimeout(() => socket.destroy(late), tunnelMs);
@@ -114,19 +114,18 @@ async function negotiate(socket: Socket, proxy: URL, server: URL): Promise<strin
   }
 }
 
-/** A connection to the API server through a proxy. If it cannot connect, it ends with an AppError. */
+/** Connects to the API server through a proxy. If that fails, the stream ends with an AppError. */
 export const openTunnel = (connection: ApiConnection, proxy: URL): Duplex =>
   tunnelThrough(proxy, connection.url, (what) => proxyFailure(connection, proxy, what));
 
 /**
- * A connection to a server through a proxy. TLS with the server runs inside it, so the proxy sees no credentials. It
- * returns at once, because an agent limits only the connections that it has.
- *
- * @param failure - makes the error that it ends with if it cannot connect, e.g. from "refused the connection"
+ * Connects to a server through a proxy. TLS with the server runs inside the tunnel, so the proxy sees no credentials.
+ * The stream is returned at once, because an HTTP agent only counts the connections that it already holds.
+ * @param failure - creates the stream's error from a reason such as "refused the connection"
  */
 export function tunnelThrough(proxy: URL, server: URL, failure: (what: string) => Error): Duplex {
   const socket = connectToProxy(proxy);
-  // Its end is reported by the negotiation, or by the end of the stream.
+  // A socket error is reported by the negotiation or by the end of the stream.
   socket.on('error', () => {});
   const isOpen = negotiate(socket, proxy, server).then((problem) => {
     if (problem !== null) {
@@ -146,6 +145,6 @@ export function tunnelThrough(proxy: URL, server: URL, failure: (what: string) =
       done(error);
     },
   });
-  // The request sees the error; once that has ended, it does not matter.
+  // The request sees the error itself. Once the request has ended, the error does not matter.
   return tunnel.on('error', () => {});
 }

@@ -12,12 +12,12 @@ import {
 } from 'node:fs';
 import path from 'node:path';
 
-/** Small files, most of them JSON, that only their user can read (0600) and that are there whole or not at all, also after a power cut. */
+/** Writes small private files (0600), mostly JSON, that are complete or absent even after a power cut. */
 
-/** What such a file takes on the disk before its content is known, in bytes. */
+/** This much disk space is reserved for a file before its content is known. */
 const reservedBytes = 1024;
 
-/** Has what was created or renamed in the folder survive a power cut. @throws what the file system says */
+/** Makes new and renamed entries in the folder survive a power cut. @throws any file system error */
 export function syncFolder(folder: string): void {
   const descriptor = openSync(folder, constants.O_RDONLY);
   try {
@@ -27,17 +27,17 @@ export function syncFolder(folder: string): void {
   }
 }
 
-/** Makes the folder, with those above it; only its user sees into it (0700). @throws what the file system says */
+/** Creates the folder and its parents with mode 0700. @throws any file system error */
 export function makePrivateFolderSync(folder: string): void {
   mkdirSync(folder, { recursive: true, mode: 0o700 });
 }
 
-/** Whether anything has this name, including a broken symbolic link. @throws what the file system says */
+/** A broken symbolic link counts as existing. @throws any file system error */
 export function isThereSync(file: string): boolean {
   return lstatSync(file, { throwIfNoEntry: false }) !== undefined;
 }
 
-/** Writes all of it: one call may take less. @throws what the file system says */
+/** Loops because a single write may be partial. @throws any file system error */
 export function writeAll(descriptor: number, content: Uint8Array, position: number | null = null): void {
   let written = 0;
   while (written < content.length) {
@@ -47,14 +47,13 @@ export function writeAll(descriptor: number, content: Uint8Array, position: numb
 }
 
 /**
- * Takes the room for a small file now, so that it can be written when the disk is full.
- *
- * @returns writes the value and puts the file in its place, to be called once
- * @throws what the file system says
+ * Reserves space for a small file now, so that it can be written even if the disk fills up. Returns a function, to be
+ * called once, that writes the value and moves the file into place.
+ * @throws any file system error
  */
 export function reserveJson(file: string): (value: unknown) => void {
   const temporary = `${file}.new`;
-  // A second one that wants to write the same file fails here.
+  // A second writer of the same file fails here.
   const descriptor = openSync(temporary, 'wx', 0o600);
   try {
     writeAll(descriptor, Buffer.alloc(reservedBytes, ' '), 0);
@@ -66,7 +65,7 @@ export function reserveJson(file: string): (value: unknown) => void {
   }
   return (value) => {
     try {
-      // Blanks behind a JSON value are part of JSON.
+      // The remaining padding is harmless, because JSON allows trailing spaces.
       writeAll(descriptor, Buffer.from(JSON.stringify(value)), 0);
       fsyncSync(descriptor);
     } finally {
@@ -77,15 +76,15 @@ export function reserveJson(file: string): (value: unknown) => void {
   };
 }
 
-/** @throws what the file system says */
+/** @throws any file system error */
 export function writeJson(file: string, value: unknown): void {
   reserveJson(file)(value);
 }
 
-/** Writes a text that may be of any length, in the place of what is there. @throws what the file system says */
+/** Replaces the file with text of any length. @throws any file system error */
 export function writeText(file: string, text: string): void {
   const temporary = `${file}.new`;
-  // Left behind by one that was killed, or a link that somebody has put there.
+  // The path may hold a leftover of a killed process, or a link that someone planted.
   rmSync(temporary, { force: true });
   const descriptor = openSync(temporary, 'wx', 0o600);
   try {
@@ -101,7 +100,7 @@ export function writeText(file: string, text: string): void {
   syncFolder(path.dirname(file));
 }
 
-/** What the file holds, not yet looked at; null where there is no such file or it is no JSON. */
+/** Returns the unvalidated content, or null if the file is missing or is not JSON. */
 export function readJson(file: string): unknown {
   try {
     return JSON.parse(readFileSync(file, 'utf8'));
@@ -110,7 +109,7 @@ export function readJson(file: string): unknown {
   }
 }
 
-/** @returns false when there is no such file: somebody else was first. @throws what else the file system says */
+/** Returns false if the file is gone because another process moved it first. @throws other file system errors */
 export function moveFile(from: string, to: string): boolean {
   try {
     renameSync(from, to);

@@ -2,25 +2,22 @@ import { closeSync, existsSync, openSync, readSync } from 'node:fs';
 import { StringDecoder } from 'node:string_decoder';
 import { type StepState, stateOfStep, stepFiles } from './step-state.ts';
 
-/** How often to read new output, in ms. */
 const readMs = 100;
-/** After how many reads to check that the process still exists: without /proc, that starts `ps`. */
+/** The process is checked less often than its output, because without /proc each check starts `ps`. */
 const looksEvery = 10;
-/** The most that is read from a file at once, in bytes. */
 const pieceBytes = 256 * 1024;
 
-/** Where a piece of talosctl's output came from. */
 export type StepOutput = 'stdout' | 'stderr';
 
 export interface StepListener {
-  /** The next piece of the file; characters are never cut. Its content is not trusted. */
+  /** Receives the next chunk of untrusted output. A chunk never splits a character. */
   readonly onOutput: (output: StepOutput, text: string) => void;
-  /** Called once, after the last piece: `ended` or `not started`. */
+  /** This is called once, after the last chunk, with `ended` or `not started`. */
   readonly onExit: (state: StepState) => void;
 }
 
 interface Reader {
-  /** The next piece; empty when there is nothing new. */
+  /** Returns the next chunk, or an empty string if there is nothing new. */
   readonly next: () => string;
   readonly close: () => void;
 }
@@ -38,7 +35,7 @@ function openReader(file: string): Reader {
         position += length;
         return decoder.write(bytes.subarray(0, length));
       } catch {
-        // The file does not exist yet, or the disk fails; the next read may work.
+        // The file does not exist yet, or the disk is failing. The next read may work.
         return '';
       }
     },
@@ -50,10 +47,8 @@ function openReader(file: string): Reader {
 }
 
 /**
- * Reads the whole output of talosctl as it comes, and reports its end. A later process can read the same
- * output. This does not affect the step.
- *
- * @returns a function that stops following, not the step
+ * Streams talosctl's output from the beginning and reports its exit. This does not affect the step, and a later process
+ * can read the same output. Returns a function that stops following.
  */
 export function followStep(folder: string, { onOutput, onExit }: StepListener): () => void {
   const files = stepFiles(folder);
@@ -62,7 +57,7 @@ export function followStep(folder: string, { onOutput, onExit }: StepListener): 
     ['stderr', openReader(files.stderr)],
   ] as const;
   let times = 0;
-  /** True when there was anything. */
+  /** Returns whether there was any new output. */
   const readOn = (): boolean => {
     let isSome = false;
     for (const [output, reader] of readers) {
@@ -83,7 +78,7 @@ export function followStep(folder: string, { onOutput, onExit }: StepListener): 
     if (!isQuiet || !isTime) return;
     const state = stateOfStep(folder);
     if (state.kind !== 'ended' && state.kind !== 'not started') return;
-    // Output from between the last read and the end.
+    // More output may have arrived between the last read and the exit.
     while (readOn());
     stop();
     onExit(state);

@@ -6,19 +6,19 @@ import { hostname } from 'node:os';
 /** Identifies a process, even if another one gets its pid later. */
 export interface ProcessIdentity {
   readonly pid: number;
-  /** When it started: boot id and clock ticks since that boot (Linux), or the second in `ps` (elsewhere). */
+  /** On Linux this is the boot ID and the clock ticks since boot. Elsewhere it is the start time from `ps`. */
   readonly startedAt: string;
-  /** The machine it runs on, as in "laptop/1f0c2a7e": a home folder may be shared by several, all of one name. */
+  /** This looks like "laptop/1f0c2a7e", because machines that share a home folder may also share a name. */
   readonly host: string;
 }
 
-/** `elsewhere`: on another machine, where it cannot be checked. */
+/** `elsewhere` means that the process is on another machine and cannot be checked. */
 export type Presence = 'alive' | 'gone' | 'elsewhere';
 
-/** A zombie: it has ended, but its parent has not collected it; in a container, perhaps never. */
+/** A zombie has exited but has not been reaped by its parent, which in a container may never happen. */
 const isEnded = (state: string): boolean => /^[ZXx]/.test(state);
 
-/** From /proc; null where there is no /proc, `gone` where there is no such process. */
+/** Returns null if there is no /proc, and `gone` if there is no such process. */
 function startFromProc(pid: number): string | 'gone' | null {
   let boot: string;
   try {
@@ -28,8 +28,7 @@ function startFromProc(pid: number): string | 'gone' | null {
   }
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
-    // The program's name is in parentheses and may contain spaces and parentheses; after the last one comes
-    // the state, …
+    // The program name is in parentheses and may itself contain spaces and parentheses. The state follows it.
     const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
     return isEnded(fields[0] ?? 'X') ? 'gone' : `${boot}:${fields[19]}`;
   } catch {
@@ -37,13 +36,13 @@ function startFromProc(pid: number): string | 'gone' | null {
   }
 }
 
-/** What `ps -o stat= -o lstart=` has printed, as start time. */
+/** Parses the output of `ps -o stat= -o lstart=`. */
 export function readPs(output: string): string | 'gone' {
   const [state, ...start] = output.trim().split(/\s+/);
   return !state || isEnded(state) || start.length === 0 ? 'gone' : start.join(' ');
 }
 
-/** On systems without /proc. */
+/** This is the fallback for systems without /proc. */
 export function askPs(pid: number): string | 'gone' {
   try {
     // The user's language and time zone would change the output.
@@ -60,10 +59,7 @@ export function askPs(pid: number): string | 'gone' {
   }
 }
 
-/**
- * Based on systemd's machine id, because many machines are called "localhost". The id itself is never written
- * to a file.
- */
+/** Adds a hash of systemd's machine ID, as many machines are called "localhost". The ID itself is never saved. */
 function thisMachine(): string {
   try {
     const id = readFileSync('/etc/machine-id', 'utf8').trim();
@@ -75,7 +71,7 @@ function thisMachine(): string {
 
 const startOf = (pid: number): string | 'gone' => startFromProc(pid) ?? askPs(pid);
 
-/** @returns null when it has ended already, or was never there */
+/** Returns null if the process has exited or never existed. */
 export function processIdentityOf(pid: number): ProcessIdentity | null {
   const startedAt = startOf(pid);
   return startedAt === 'gone' ? null : { pid, startedAt, host: thisMachine() };
@@ -86,7 +82,7 @@ export function presenceOf(identity: ProcessIdentity): Presence {
   return startOf(identity.pid) === identity.startedAt ? 'alive' : 'gone';
 }
 
-/** The identity in the content of a file; null if it has none. */
+/** Validates a value read from a file. Returns null if it is not a process identity. */
 export function toIdentity(value: unknown): ProcessIdentity | null {
   const { pid, startedAt, host } = (value ?? {}) as Partial<Record<keyof ProcessIdentity, unknown>>;
   if (!Number.isSafeInteger(pid) || (pid as number) <= 1) return null;

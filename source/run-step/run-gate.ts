@@ -1,15 +1,15 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import type { Readable } from 'node:stream';
 
-/** The result of one try of the gate command. */
+/** Describes one attempt of the gate command. */
 export type GateEnd =
   | {
       readonly kind: 'code';
-      /** 0 lets the run continue; 128 + n is not used: see `signal`. */
+      /** 0 lets the run continue. A signal is reported in `signal`, never as 128 + n. */
       readonly code: number | null;
-      /** What ended it, where that was a signal. */
+      /** This is the signal that ended the command, if any. */
       readonly signal: string | null;
-      /** The end of its output: limited, but not yet sanitised. */
+      /** This is the tail of the output. It is not yet sanitised. */
       readonly lastOutput: string;
     }
   | { readonly kind: 'not started'; readonly reason: string }
@@ -17,18 +17,15 @@ export type GateEnd =
   | { readonly kind: 'aborted' };
 
 export interface GateOptions {
-  /** Added to our own. */
+  /** These variables are added to our own environment. */
   readonly environment: Readonly<Record<string, string>>;
   readonly signal: AbortSignal;
   readonly timeoutMs: number;
 }
 
-/** Of its output, in characters. */
+/** Only this many characters at the end of the output are retained. */
 const kept = 4096;
-/**
- * How long it may take to end after SIGTERM, and its pipes to close after that, as another process may hold
- * them. In ms.
- */
+/** The command gets time to exit after SIGTERM, then time to close pipes that another process may hold. */
 const killDelayMs = 2000;
 const closeDelayMs = 500;
 
@@ -36,11 +33,10 @@ function signalGroup({ pid }: ChildProcess, signal: 'SIGTERM' | 'SIGKILL'): void
   try {
     if (pid !== undefined) process.kill(-pid, signal);
   } catch {
-    // It has ended by itself.
+    // The process has already exited.
   }
 }
 
-/** Keeps the end of what comes. */
 function keepEnd(...streams: readonly Readable[]): () => string {
   let text = '';
   for (const stream of streams) {
@@ -51,7 +47,7 @@ function keepEnd(...streams: readonly Readable[]): () => string {
   return () => text;
 }
 
-/** Resolves once it has ended and its output was read, or its pipes stay open for too long. */
+/** Resolves once the child has exited and its output was read, or its pipes have stayed open too long. */
 function whenEnded(child: ChildProcess): Promise<{ code: number | null; signal: string | null }> {
   return new Promise((resolve) => {
     child.once('close', (code, signal) => resolve({ code, signal }));
@@ -65,7 +61,7 @@ function whenEnded(child: ChildProcess): Promise<{ code: number | null; signal: 
   });
 }
 
-/** Ends it and all that it has started, for this reason. */
+/** `end` stops the child and all its descendants, and records the first reason given. */
 function createEnding(child: ChildProcess): {
   readonly end: (why: 'too long' | 'aborted') => void;
   readonly reason: () => 'too long' | 'aborted' | null;
@@ -87,10 +83,9 @@ function createEnding(child: ChildProcess): {
 }
 
 /**
- * Runs the gate command once: an argument array, never a line for a shell; without standard input, and as the leader of
- * a group of its own, which is ended whole. It ends with us, too.
- *
- * @param command - the program and its arguments.
+ * Runs the gate command once, without a shell or standard input. It leads its own process group, which is stopped as a
+ * whole, and also when talos-tui exits.
+ * @param command - the program and its arguments
  */
 export async function runGate(command: readonly string[], options: GateOptions): Promise<GateEnd> {
   const { environment, signal, timeoutMs } = options;
@@ -116,7 +111,7 @@ export async function runGate(command: readonly string[], options: GateOptions):
   return { kind: 'code', ...end, lastOutput: lastOutput() };
 }
 
-/** A child that has a pid; or why there is none. */
+/** Resolves to the child once it has a PID, or to the reason that it could not start. */
 function start(file: string, rest: readonly string[], environment: GateOptions['environment']) {
   try {
     const child = spawn(file, rest, {
@@ -124,7 +119,7 @@ function start(file: string, rest: readonly string[], environment: GateOptions['
       stdio: ['ignore', 'pipe', 'pipe'],
       env: { ...process.env, ...environment },
     });
-    // Without a listener, a late error would end the program, too.
+    // Without a listener, a late error would crash talos-tui.
     return new Promise<typeof child | { readonly reason: string }>((resolve) => {
       child.on('error', ({ message }) => resolve({ reason: message }));
       child.on('spawn', () => resolve(child));

@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { makePrivateFolderSync, moveFile, syncFolder, writeJson } from './durable.ts';
 import { type StepCommand, type StepFiles, type StepState, stateOfStep, stepFiles } from './step-state.ts';
 
-/** How often to check the directory until the supervisor has started, in ms. */
+/** The step's directory is polled until the supervisor has started. */
 const lookMs = 20;
 
 /** The supervisor is next to this bundle, or in the source of a checkout without a build. */
@@ -25,7 +25,7 @@ function layDown(folder: string, command: StepCommand): StepFiles {
   return files;
 }
 
-/** Why the supervisor ended. Node.js prints an error above its stack, and its own version at the end. */
+/** Node.js prints an error above its stack trace and its own version last, so the error line is searched for. */
 function complaintIn(files: StepFiles): string | null {
   try {
     const text = readFileSync(files.complaints, 'utf8').trim();
@@ -39,7 +39,7 @@ function complaintIn(files: StepFiles): string | null {
   }
 }
 
-/** Calls `ended` with the reason when the supervisor could not be started or is gone again. */
+/** Calls `onEnd` with the reason if the supervisor fails to start or exits. */
 function startSupervisor(
   folder: string,
   files: StepFiles,
@@ -63,20 +63,17 @@ function startSupervisor(
   }
 }
 
-/** Whether the wait is over: talosctl has a pid, has ended, or was never started. */
+/** Returns true once talosctl has a PID, has exited, or has failed to start. */
 function hasBegun(files: StepFiles): boolean {
   return existsSync(files.child) || existsSync(files.exit);
 }
 
 /**
- * Hands the command over to a supervisor of its own, which outlives us, and waits until talosctl runs.
- *
- * The folder is made here and must not be there yet, so that a step is never started twice: two steps are two
- * folders. Once this was called, an interrupted talos-tui learns by `settleStep` what has become of it.
- *
- * @param input - an open file for a command with `hasInput`; the supervisor has it open itself afterwards
- * @returns the state of the step then: `running`, `ended` already, or surely `not started`
- * @throws file system errors; then nothing was started, and nothing will be
+ * Hands the command to a supervisor that outlives us, and waits until talosctl runs. The folder must not exist yet, so
+ * that a step is never started twice. If talos-tui is interrupted, `settleStep` later finds the outcome.
+ * @param input - an open file for a command with `hasInput`; the supervisor gets its own descriptor for it
+ * @returns the resulting state: `running`, already `ended`, or definitely `not started`
+ * @throws file system errors, in which case nothing was or will be started
  */
 export async function startStep(folder: string, command: StepCommand, input: number | null = null): Promise<StepState> {
   const files = layDown(folder, command);

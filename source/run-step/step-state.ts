@@ -4,41 +4,41 @@ import type { StepEnd } from '../domain/run/types.ts';
 import { moveFile, readJson } from './durable.ts';
 import { type ProcessIdentity, presenceOf, toIdentity } from './process-identity.ts';
 
-/** What is started: an argument array, never a line for a shell. */
+/** The command is an argument array and is never passed to a shell. */
 export interface StepCommand {
   readonly file: string;
   readonly arguments: readonly string[];
-  /** Added to our environment for the supervisor. Our environment itself is never stored. */
+  /** The supervisor adds these variables to our environment, which is itself never stored. */
   readonly environment: Readonly<Record<string, string>>;
-  /** It reads a file without a name, its descriptor 3, whose text may stand in no folder. */
+  /** If true, the command reads an unnamed file on descriptor 3, whose content must not be saved in a folder. */
   readonly hasInput?: boolean;
-  /** It represents a program on another machine, which would continue unseen if this one were killed. */
+  /** If true, the command relays a program on another machine, which would continue unseen if it were killed. */
   readonly isElsewhere?: boolean;
 }
 
-/** The result, written by the supervisor at the end. */
+/** The supervisor writes this result when talosctl ends. */
 export type StepExit =
   | { readonly kind: 'code'; readonly code: number }
   /** talosctl could not be started at all. */
   | { readonly kind: 'not started'; readonly reason: string };
 
-/** The files of a step, in a folder of its own. */
+/** Each step has its own folder with these files. */
 export interface StepFiles {
   /**
-   * The command before its start. The supervisor renames it to `begun`; whoever cancels it renames it to
-   * `withdrawn`. Only one of them can succeed.
+   * Holds the command until it starts. The supervisor renames it to `begun`, and a cancellation renames it to
+   * `withdrawn`. Only one of the two can succeed.
    */
   readonly step: string;
   readonly begun: string;
   readonly withdrawn: string;
-  /** The supervisor's identity; exists before `begun`. */
+  /** Holds the supervisor's process identity, and is written before `begun`. */
   readonly supervisor: string;
-  /** talosctl's identity. */
+  /** Holds talosctl's process identity. */
   readonly child: string;
   readonly exit: string;
   readonly stdout: string;
   readonly stderr: string;
-  /** What went wrong with the supervisor itself. */
+  /** Holds errors of the supervisor itself. */
   readonly complaints: string;
 }
 
@@ -57,18 +57,18 @@ export function stepFiles(folder: string): StepFiles {
   };
 }
 
-/** The state of a step, from its directory and the processes of the machine. */
+/** The state is derived from the step's directory and the running processes. */
 export type StepState =
-  /** Not started yet. It may still start unless it is withdrawn. */
+  /** The step has not started yet, and may still start unless it is withdrawn. */
   | { readonly kind: 'waiting' }
-  /** `child` is null if its pid was not recorded yet, or never can be. */
+  /** `child` is null if its PID has not been recorded yet, or never will be. */
   | { readonly kind: 'running'; readonly child: ProcessIdentity | null }
-  /** `unknown`: talosctl is gone or never started, and there is no record. The cluster shows the result. */
+  /** An `unknown` end means that talosctl is not running and left no record. Only the cluster shows the result. */
   | { readonly kind: 'ended'; readonly end: StepEnd }
-  /** It has surely never run, and never will. */
+  /** The step has definitely never run, and never will. */
   | { readonly kind: 'not started'; readonly reason: string };
 
-/** The supervisor's record; null if it is missing or invalid. */
+/** Returns null if the supervisor's record is missing or invalid. */
 function readExit(files: StepFiles): StepState | null {
   const exit = readJson(files.exit) as Partial<StepExit> | null;
   if (exit?.kind === 'code' && Number.isInteger(exit.code)) {
@@ -78,12 +78,12 @@ function readExit(files: StepFiles): StepState | null {
   return null;
 }
 
-/** When the supervisor recorded the end of talosctl, in ms since 1970; null if it did not. */
+/** Returns when the supervisor recorded talosctl's exit, in ms since the epoch, or null if it has not. */
 export function endOfStep(folder: string): number | null {
   return statSync(stepFiles(folder).exit, { throwIfNoEntry: false })?.mtimeMs ?? null;
 }
 
-/** The processes with this file as standard output; known only on Linux. */
+/** Finds the processes whose standard output is this file. This works only on Linux. */
 export function writersOf(file: string): readonly number[] {
   try {
     const target = realpathSync(file);
@@ -91,7 +91,7 @@ export function writersOf(file: string): readonly number[] {
       try {
         return readlinkSync(`/proc/${pid}/fd/1`) === target;
       } catch {
-        // It has ended, or belongs to another user.
+        // The process has exited, or belongs to another user.
         return false;
       }
     };
@@ -107,12 +107,11 @@ const mayRun = (identity: ProcessIdentity | null): boolean => identity !== null 
 
 function isRunning(files: StepFiles, child: ProcessIdentity | null): boolean {
   if (mayRun(child) || mayRun(toIdentity(readJson(files.supervisor)))) return true;
-  // The supervisor was killed before it could record talosctl's pid, or talosctl continues without its
-  // wrapper.
+  // The supervisor may have been killed before recording the PID, or talosctl may have outlived its wrapper.
   return writersOf(files.stdout).length > 0;
 }
 
-/** Only reads. A process on another machine counts as running, because it cannot be checked from here. */
+/** This changes nothing. A process on another machine counts as running, because it cannot be checked. */
 export function stateOfStep(folder: string): StepState {
   const files = stepFiles(folder);
   const exit = readExit(files);
@@ -123,15 +122,13 @@ export function stateOfStep(folder: string): StepState {
   }
   const child = toIdentity(readJson(files.child));
   if (isRunning(files, child)) return { kind: 'running', child };
-  // It may have ended since the first check.
+  // The step may have ended since the first check.
   return readExit(files) ?? { kind: 'ended', end: { kind: 'unknown' } };
 }
 
 /**
- * For a step of an earlier talos-tui: makes sure that it never starts if it has not yet, and returns its
- * state; never `waiting`. Only for the one talos-tui that has the cluster's lock.
- *
- * @throws what the file system says
+ * Ensures that an earlier process's unstarted step never starts, and returns its state, which is never `waiting`. The
+ * caller must hold the cluster's lock. @throws any file system error
  */
 export function settleStep(folder: string): StepState {
   const files = stepFiles(folder);

@@ -6,30 +6,30 @@ import { processIdentityOf } from './process-identity.ts';
 import { type StepCommand, type StepExit, stepFiles } from './step-state.ts';
 
 /**
- * The supervisor is a separate program: `supervise FOLDER` starts the one talosctl of the directory and stays
- * until it has ended, even without the terminal or talos-tui. It loads only small modules of Node.js, and
- * none later, because talos-tui may be updated in between.
+ * The supervisor is a separate program. `supervise FOLDER` starts the folder's talosctl and waits for it, even after
+ * the terminal or talos-tui is gone. It imports only small Node.js modules, all up front, because talos-tui may be
+ * updated meanwhile.
  */
 
-/** Where we have the input of the step open, and where it expects it. */
+/** The step's input is open on this descriptor here, and talosctl expects it on the same one. */
 const inputDescriptor = 3;
 
 type Write = (value: unknown) => void;
 
-/** Signals for the terminal or talos-tui must not stop it. */
+/** Signals meant for the terminal or talos-tui must not stop the supervisor. */
 function ignoreSignals(): void {
   for (const signal of ['SIGHUP', 'SIGINT', 'SIGTERM', 'SIGQUIT', 'SIGPIPE'] as const) {
     process.on(signal, () => {});
   }
 }
 
-/** Its standard error is a file of the step; if that cannot be written either, talosctl still continues. */
+/** Standard error is a file in the step's folder. If it cannot be written either, talosctl still continues. */
 function complain(error: unknown): void {
   try {
-    // Not through the stream, because a failed write would end the process.
+    // This bypasses process.stderr, where a failed write would end the process.
     writeSync(2, `${error instanceof Error ? error.message : String(error)}\n`);
   } catch {
-    // See above.
+    // There is nowhere left to report the error.
   }
 }
 
@@ -41,22 +41,22 @@ function attempt(write: () => void): void {
   }
 }
 
-/** 128 + n for signal n, as a shell says it. */
+/** Signal n is reported as exit code 128 + n, as in a shell. */
 function exitOf(code: number | null, signal: NodeJS.Signals | null): StepExit {
   return { kind: 'code', code: code ?? 128 + (signal === null ? 0 : constants.signals[signal]) };
 }
 
 function start(command: StepCommand, stdout: number, stderr: number): ChildProcess {
   return spawn(command.file, command.arguments, {
-    // In its own session, so that signals to the supervisor's group do not reach talosctl.
+    // talosctl gets its own session, so that signals to the supervisor's group do not reach it.
     detached: true,
-    // No input. Output goes to files, because a closed pipe would kill talosctl.
+    // There is no standard input. Output goes to files, because a closed pipe would kill talosctl.
     stdio: ['ignore', stdout, stderr, ...(command.hasInput ? [inputDescriptor] : [])],
     env: { ...process.env, ...command.environment },
   });
 }
 
-/** From here on, talosctl may run, whatever happens to us. */
+/** From here on talosctl may be running, whatever happens to the supervisor. */
 function run(command: StepCommand, outputs: readonly [number, number], write: { child: Write; exit: Write }) {
   const end = (exit: StepExit): void => attempt(() => write.exit(exit));
   let child: ChildProcess;
@@ -66,7 +66,7 @@ function run(command: StepCommand, outputs: readonly [number, number], write: { 
     end({ kind: 'not started', reason: (error as Error).message });
     return;
   }
-  // Right after the start: without this record, talosctl would be hard to find if the supervisor is killed.
+  // This is recorded at once, because talosctl would be hard to find if the supervisor were killed.
   const identity = child.pid === undefined ? null : processIdentityOf(child.pid);
   if (identity !== null) attempt(() => write.child(identity));
   child.on('error', (error) => {
@@ -80,7 +80,7 @@ function supervise(folder: string): void {
   const files = stepFiles(folder);
   const command = readJson(files.step) as StepCommand | null;
   if (command === null || existsSync(files.begun)) throw new Error(`${folder} has no step to begin`);
-  // Before the start, because the disk may be full when talosctl ends.
+  // Space is reserved before the start, because the disk may be full when talosctl ends.
   const write = { child: reserveJson(files.child), exit: reserveJson(files.exit) };
   const outputs = [openSync(files.stdout, 'ax', 0o600), openSync(files.stderr, 'ax', 0o600)] as const;
   writeJson(files.supervisor, processIdentityOf(process.pid));

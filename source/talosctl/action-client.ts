@@ -3,43 +3,42 @@ import { readErrors } from './failures.ts';
 import type { Via } from './reading.ts';
 import type { Answer, Runner } from './runner.ts';
 
-/** The result of a short command that changes something. */
 export type ActionEnd =
   | { readonly kind: 'taken' }
   | { readonly kind: 'refused'; readonly failure: Failure }
-  /** The connection broke, or it timed out; the change may have been made. */
+  /** The connection broke or timed out, so the change may or may not have been made. */
   | { readonly kind: 'lost'; readonly failure: Failure };
 
-/** Short commands that change something; part of the client. */
+/** This part of the client runs short commands that change something. */
 export interface ActionClient {
-  /** Runs one on one node, and waits until it ends. The runner refuses unsafe commands. */
+  /** Runs a command on one node and waits until it ends. The runner refuses unsafe commands. */
   act(node: string, command: readonly string[], via: Via): Promise<ActionEnd>;
-  /** The same for a command that tells what it changes. */
+  /** Works like `act`, for a command that prints what it changes. */
   actTold(node: string, command: readonly string[], via: Via): Promise<ToldEnd>;
 }
 
 export interface ToldEnd {
   readonly end: ActionEnd;
-  /** Its standard output, as it came. */
+  /** This is the command's raw standard output. */
   readonly printed: string;
 }
 
 export interface ActionClientOptions {
   readonly runner: Runner;
-  /** The answer to a call that was refused before it started. */
+  /** Builds the response for a call that was refused before it started. */
   refusal(error: unknown): Answer;
 }
 
 /** After these failures, it is unknown whether the change was made. */
 const lostKinds: readonly FailureKind[] = ['timeout', 'unavailable', 'cancelled', 'output-limit'];
 
-/** `"192.168.1.101": rpc error: code = PermissionDenied desc = …`: which node it is, everybody knows. */
+/** This matches a redundant prefix like `"192.168.1.101": rpc error: code = PermissionDenied desc = `. */
 const nodeBefore = /^"[^"]*": (?:rpc error: code = \w+ desc = )?/;
 
-/** Talos itself says that it has ended: with another code than those of a connection. */
+/** An error code other than those of a connection means that Talos itself rejected the request. */
 const answered = /rpc error: code = (?!Unavailable|DeadlineExceeded|Canceled)\w+ desc/;
 
-/** How a control plane refuses `bootstrap` (machined's v1alpha1_server.go). */
+/** A control plane refuses `bootstrap` with these messages (machined's v1alpha1_server.go). */
 const ofBootstrap: readonly (readonly [RegExp, FailureKind])[] = [
   [/bootstrap is not available yet|time is not in sync yet|not ready for recovery yet/, 'too-early'],
   [/etcd data directory is not empty/, 'bootstrapped'],
@@ -47,12 +46,12 @@ const ofBootstrap: readonly (readonly [RegExp, FailureKind])[] = [
 
 const wordless: Failure = { kind: 'other', message: 'talosctl failed without an error message', hint: null };
 
-/** The problem, which is about the only node of the call; null if it worked. */
+/** Returns the failure of the call's only node, or null on success. */
 function failureOf({ exitCode, stderr, failure }: Answer): Failure | null {
   if (failure !== null) return failure;
   const { byNode, unnamed } = readErrors(stderr);
   const [named] = byNode.values();
-  // Some commands exit 0 although their node has failed, and warn of it.
+  // Some commands exit 0 although their node has failed, and only print a warning.
   const said = exitCode === 0 ? named : (named ?? unnamed[0] ?? wordless);
   if (said === undefined) return null;
   const { message, hint } = said;
@@ -60,7 +59,6 @@ function failureOf({ exitCode, stderr, failure }: Answer): Failure | null {
   return { kind, message: message.replace(nodeBefore, ''), hint };
 }
 
-/** How the command has ended, by its answer. */
 export function actionEndOf(answer: Answer): ActionEnd {
   const failure = failureOf(answer);
   if (failure === null) return { kind: 'taken' };

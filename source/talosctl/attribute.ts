@@ -12,9 +12,8 @@ interface ReaderKind<T> {
 }
 
 /**
- * Whether the failure is the endpoint's rather than a node's: nothing was read, and what could not be
- * reached is the endpoint (or the handshake with it failed: then no address is named). Where both are host
- * names, the address in the text may be either's.
+ * The endpoint is to blame if nothing was read, and either it could not be reached or the handshake failed, in which
+ * case no address is named. If endpoint and node are both host names, the address may be either's.
  */
 function endpointFailureOf(
   failures: readonly ClassifiedFailure[],
@@ -28,7 +27,7 @@ function endpointFailureOf(
     const isUnnamed = failure.dialled === null;
     const isOfName = failure.kind === 'name' && isUnnamed;
     if (isOfName && isAddress(host)) continue;
-    // The endpoint passes both on without a node: a handshake with one that boots or was reset, and a name that it can't resolve.
+    // The endpoint relays two node errors unnamed: a failed handshake (booting or reset), and an unknown name.
     const mayBePassedOn = [...nodes].some(
       (node) => node !== host && (failure.handshake || (isOfName && !isAddress(node))),
     );
@@ -39,7 +38,7 @@ function endpointFailureOf(
   return null;
 }
 
-/** Which of the asked nodes the answer cannot speak for, because they failed or were never asked. */
+/** Returns the nodes that the response does not cover, because they failed or were never reached. */
 function unanswered(
   report: ErrorReport,
   answer: Answer,
@@ -49,7 +48,7 @@ function unanswered(
   if (answer.failure || report.isNotBegun) return new Set(asked);
   const named = new Set(report.byNode.keys());
   if (answer.exitCode === 0) return named;
-  // It failed without a message, so any node may be missing.
+  // talosctl failed without a message, so any node may be missing.
   if (named.size === 0 && report.unnamed.length === 0) return new Set(asked);
   for (const failure of report.unnamed) {
     const node = asked.find((name) => hostOf(name) === failure.dialled);
@@ -70,7 +69,7 @@ function parseFailure(message: string): NodeFailure {
   };
 }
 
-/** A timeout is not an answer, even if a server reported it. */
+/** A timeout does not count as a response, even if a server reported it. */
 function ofNode(failure: ClassifiedFailure): NodeFailure {
   const answered = failure.remote && !failure.connection && failure.kind !== 'timeout';
   return { ...plain(failure), connection: failure.connection, answered };
@@ -102,16 +101,15 @@ function errorOfNode(node: string, report: ErrorReport, answer: Answer, parsed: 
   );
 }
 
-/** The values of an answer, and the nodes that are still missing. */
 export interface Attributed<T> {
   readonly reading: Reading<T>;
-  /** Something was read that names no node. */
+  /** This is true if the output contains data that names no node. */
   readonly unnamed: boolean;
-  /** Nodes that were not asked, because another one failed before. */
+  /** talosctl never tried these nodes, because another one failed first. */
   readonly skipped: readonly string[];
 }
 
-/** `get` gives up where its first node cannot be reached; 1.14 where any cannot. */
+/** `get` gives up if its first node cannot be reached, and talosctl 1.14 if any node cannot. */
 function skippedBy<T>(
   { byNode, isNotBegun }: ErrorReport,
   { failure }: Answer,
@@ -125,11 +123,7 @@ function skippedBy<T>(
   return fan === 'sequential' && errors.get(first)?.connection ? rest : [];
 }
 
-/**
- * Gives every asked node its value or its error.
- *
- * @param now - when the answer came, in ms since the epoch.
- */
+/** Assigns every requested node its value or its error. `now` is the response time, in ms since the epoch. */
 export function attribute<T>(
   answer: Answer,
   asked: readonly string[],
@@ -141,7 +135,7 @@ export function attribute<T>(
   const silent = unanswered(report, answer, asked, reader.fan);
   const parsed = reader.parse(answer.stdout, asked, (node) => !silent.has(node), now);
   const missing = asked.filter((node) => !parsed.values.has(node));
-  // Errors that the endpoint passed on, and those of a part of the nodes, are not its own.
+  // The endpoint is not to blame for errors that it relayed, or that affect only some of the nodes.
   const passedOn = report.byNode.size + report.unnamed.length - report.ofEndpoint.length;
   const isOfAll = report.unnamed.length > 0 || report.byNode.size === asked.length;
   const failedWhole = parsed.values.size === 0 && passedOn === 0 && isOfAll && answer.exitCode !== 0;

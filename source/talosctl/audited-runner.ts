@@ -2,13 +2,13 @@ import { outcomes } from '../domain/history.ts';
 import { isMutating } from './commands.ts';
 import type { Answer, Call, Runner } from './runner.ts';
 
-/** One line about a command that may change something: before it is run, and after. */
+/** A command that may change something gets one audit log entry before it runs, and one after. */
 export interface AuditedCall {
-  /** null for a command that talks to no node. */
+  /** This is null for a command that contacts no node. */
   readonly node: string | null;
-  /** The words, talosctl first; without talosconfig and context. */
+  /** This is the command line, starting with talosctl, without the talosconfig and context. */
   readonly what: readonly string[];
-  /** One of `outcomes`, or a message. */
+  /** This is one of `outcomes`, or a message. */
   readonly outcome: string;
 }
 
@@ -28,9 +28,8 @@ function refusal(error: unknown): Answer {
 }
 
 /**
- * Logs every command that may change something. If it cannot be logged first, it does not run.
- *
- * @param note - writes a line for good; throws when it cannot
+ * Logs every command that may change something, and does not run one that cannot be logged first. `note` must write
+ * durably, and throw if it cannot.
  */
 export function auditedRunner(runner: Runner, note: (call: AuditedCall) => void): Runner {
   const run = async (call: Call): Promise<Answer> => {
@@ -52,7 +51,7 @@ export function auditedRunner(runner: Runner, note: (call: AuditedCall) => void)
       try {
         tell(outcome);
       } catch {
-        // It has run, and its start is logged.
+        // The command has already run, and its start is logged.
       }
     }
   };

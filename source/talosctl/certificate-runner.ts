@@ -2,7 +2,7 @@ import type { Failure } from '../domain/failure.ts';
 import { expiredCertificate, readErrors } from './failures.ts';
 import type { Runner, StreamEnd } from './runner.ts';
 
-/** How a connection with an expired certificate can end: the server hangs up, and talosctl may be too late to hear why. */
+/** With an expired certificate the server hangs up, often before talosctl learns the reason. */
 function isRefusal({ stderr, exitCode, failure }: StreamEnd): boolean {
   if (failure !== null) return failure.kind === 'timeout';
   const { byNode, unnamed } = readErrors(stderr);
@@ -14,10 +14,9 @@ function isRefusal({ stderr, exitCode, failure }: StreamEnd): boolean {
 }
 
 /**
- * Explains failed connections by the client certificate when that has expired: what talosctl says then depends on the
- * moment ("broken pipe", a time limit). An answer after that time proves the clock of this machine wrong.
- *
- * @param notAfter - when the certificate in use expires, in ms since the epoch; null when unknown
+ * Blames failed connections on an expired client certificate, because talosctl's own message depends on timing ("broken
+ * pipe", a timeout). A response after the expiry proves the local clock wrong. `notAfter` returns the expiry in ms
+ * since the epoch, or null if it is unknown.
  */
 export function certificateRunner(runner: Runner, notAfter: () => number | null): Runner {
   let disproved: number | null = null;

@@ -7,17 +7,17 @@ import { guardGroup } from './guard.ts';
 import { type Answer, type Child, cancelled, type Ending, failureOfEnding, outputLimit } from './runner.ts';
 
 export interface ChildOptions {
-  /** Added to ours. */
+  /** These variables are added to our own environment. */
   readonly environment: Readonly<Record<string, string>>;
-  /** Where it is run; by default where we are. */
+  /** This is the working directory, and defaults to our own. */
   readonly folder?: string;
-  /** What it has open besides its standard streams. */
+  /** The child inherits these descriptors in addition to its standard streams. */
   readonly descriptors?: readonly number[];
 }
 
 /**
- * Starts a program without a shell. It leads a process group of its own: a wrapper script ends with all that it has
- * started.
+ * Starts a program without a shell, in its own process group, so that stopping a wrapper script also stops everything
+ * that it started.
  */
 export function startChild(file: string, args: readonly string[], options: ChildOptions): Child {
   const early = takeEarly(file, args);
@@ -28,9 +28,9 @@ export function startChild(file: string, args: readonly string[], options: Child
       detached: true,
       cleanup: false,
       reject: false,
-      // Whoever starts it reads its output.
+      // The caller reads the output itself.
       buffer: false,
-      // execa takes any descriptor of ours; its types name the first few only.
+      // The cast is needed because execa accepts any descriptor, but its types list only the first few.
       stdio: ['ignore', 'pipe', 'pipe', ...(descriptors as readonly 3[])],
       env: { ...asSent, ...environment },
       ...(folder === undefined ? {} : { cwd: folder }),
@@ -40,11 +40,7 @@ export function startChild(file: string, args: readonly string[], options: Child
   return { pid: child.pid, stdout: child.stdout, stderr: child.stderr, ended };
 }
 
-/**
- * Collects what comes, up to so many characters; what is beyond them is dropped.
- *
- * @returns what has come so far
- */
+/** Collects up to `limit` characters and drops the rest. Returns a function that gets the text so far. */
 export function collectText(stream: Readable | null, limit: number, onOverflow: () => void): () => string {
   const pieces: string[] = [];
   let room = limit;
@@ -56,18 +52,17 @@ export function collectText(stream: Readable | null, limit: number, onOverflow: 
   return () => pieces.join('');
 }
 
-/** How long a child may take to end after SIGTERM; a stalled `talosctl logs` never does. */
+/** A child gets this long to exit after SIGTERM. A stalled `talosctl logs` never does. */
 const killDelayMs = 1000;
-/** How long its pipes may stay open after SIGKILL: somebody else may hold them. */
+/** The pipes are closed this long after SIGKILL, because another process may hold them open. */
 const closeDelayMs = 500;
 
-/** A running child: it ends when it is done, too slow or canceled. */
+/** Stops a running child when it is too slow or is cancelled. */
 export interface OwnedChild {
-  /** Why it was stopped; null if it ended normally. */
+  /** Returns the reason the child was stopped, or null if it exited normally. */
   ending(): Ending | null;
-  /** Stops it. */
   end(reason: Ending): void;
-  /** Call this when it has ended. */
+  /** Call this when the child has exited. */
   done(): void;
 }
 
@@ -76,16 +71,15 @@ function signalGroup(pid: number, signal: 'SIGTERM' | 'SIGKILL'): void {
   try {
     process.kill(-pid, signal);
   } catch {
-    // It has ended by itself.
+    // The process has already exited.
   }
 }
 
-/** Children that have a time limit. */
 const limited = new Set<number>();
 
 /**
- * How long a process was ready to run, but got no processor, in ms: on a busy machine, talosctl needs seconds before it has asked
- * anybody. Only Linux tells; elsewhere 0.
+ * Returns how long a process has waited for a CPU. On a busy machine, talosctl needs seconds before it even sends a
+ * request. Only Linux reports this, so it is 0 elsewhere.
  */
 function starvedMs(pid: number | undefined): number {
   if (pid === undefined) return 0;
@@ -97,18 +91,18 @@ function starvedMs(pid: number | undefined): number {
   }
 }
 
-/** The same of that running child with a time limit which has waited longest. */
+/** Returns the longest CPU wait among the running children that have a timeout. */
 export const longestStarvedMs = (): number => Math.max(0, ...[...limited].map(starvedMs));
 
-/** A child gets no more than this many times its limit in addition. */
+/** CPU waits extend a child's timeout by at most this multiple of the timeout. */
 const mostLonger = 4;
-/** Less is usual on an idle machine. In ms. */
+/** A shorter CPU wait is normal even on an idle machine. */
 const worthMs = 100;
 
 /**
- * Watches over a child that leads a process group (`detached`): TERM at the time limit (none for a stream:
- * infinity) or at the signal, KILL a second later, and at last its pipes are closed, so that waiting for it ends in any case. The
- * time in which it got no processor does not count.
+ * Watches a child that leads a process group (`detached`). It sends SIGTERM on abort or timeout (infinite for a
+ * stream), SIGKILL a second later, and finally closes the pipes, so that waiting always ends. Time spent waiting for a
+ * CPU does not count.
  */
 export function watchOver(
   child: Omit<Child, 'ended'>,
@@ -161,22 +155,22 @@ export function watchOver(
   };
 }
 
-/** A program that talks to no node: talosctl where it only renders, or one that the user has named. */
+/** A local program contacts no node. It is talosctl when it only renders, or a program named by the user. */
 export interface LocalProgram {
   readonly file: string;
   readonly arguments: readonly string[];
-  /** Added to ours. */
+  /** These variables are added to our own environment. */
   readonly environment?: Readonly<Record<string, string>>;
-  /** Where it is run. */
+  /** This is the working directory. */
   readonly folder: string;
   readonly timeoutMs: number;
   readonly signal: AbortSignal;
 }
 
-/** Never rejects; errors are part of the answer. */
+/** It never rejects, because errors are part of the response. */
 export type RunProgram = (program: LocalProgram) => Promise<Answer>;
 
-/** Runs it without a shell, a terminal or standard input; it and its children end with us. */
+/** Runs a program without a shell, terminal or standard input. It and its children end when we exit. */
 export const runProgram: RunProgram = async (program) => {
   const { file, environment = {}, folder, timeoutMs, signal } = program;
   const startedAt = performance.now();

@@ -20,7 +20,7 @@ import type { Answer, Runner, StreamCall, StreamEnd } from './runner.ts';
 import { createSurveyClient, type SurveyClient } from './survey-client.ts';
 import { createPartsClient, type PartsClient } from './tabs/parts.ts';
 
-/** `get TYPE -o json`: all values, without secrets. */
+/** Reads all values from `get TYPE -o json`, without secrets. */
 const derivedReader =
   (type: string): ResourceReader<Derived> =>
   (resources) => {
@@ -29,12 +29,11 @@ const derivedReader =
     return new Map(values.map(([key, text]) => [sanitizeLine(key), sanitizeLine(text)]));
   };
 
-/** What Talos made of the configuration of a node; part of the client. */
+/** This part of the client reads the resources that Talos derives from a node's configuration. */
 interface DerivedClient {
   /**
-   * One call for each type. Those that this Talos lacks, or that the role may not read, are left out.
-   *
-   * @param types - as `derivedTypes` returns them
+   * Makes one call for each of the `derivedTypes`. Types that this Talos lacks, or that the role may not read, are left
+   * out.
    */
   readDerived(types: readonly string[], address: string, via: Via): Promise<Derived | { readonly problem: string }>;
 }
@@ -54,7 +53,7 @@ function createDerivedClient(
   return {
     async readDerived(types, address, via) {
       const values: [string, string][] = [];
-      // One after another: there may be many types, and a node that is away is waited for only once.
+      // The types are read in sequence, because there may be many and a dead node should time out only once.
       for (const type of types) {
         const found = await readType(type, address, via);
         if (typeof found === 'string') return { problem: found };
@@ -65,10 +64,10 @@ function createDerivedClient(
   };
 }
 
-/** `version --json` of 1.14 names no node, and says more than `version`, which does. */
+/** In 1.14, `version --json` names no node. Plain `version` does, but has fewer details. */
 const versionNames = proxied(['version'], parsers.parseVersionNames);
 
-/** Which command gives which value (docs/dev/talos.md, "Reading"). */
+/** This maps each fact to the command that reads it (docs/dev/talos.md, "Reading"). */
 const factReaders: { readonly [K in FactName]: Reader<FactValues[K]> } = {
   machineStatus: resource('machinestatus', resources.readMachineStatus),
   version: { ...proxied(['version', '--json'], parsers.parseVersion), sameWhere: versionNames },
@@ -85,7 +84,7 @@ const factReaders: { readonly [K in FactName]: Reader<FactValues[K]> } = {
   memory: proxied(['memory'], parsers.parseMemory),
 };
 
-/** How talosctl asks several nodes for this fact: it decides how many go into one call. */
+/** Returns how talosctl reads this fact from several nodes, which decides how many go into one call. */
 export function fanOf(fact: FactName): 'proxied' | 'sequential' {
   return factReaders[fact].fan;
 }
@@ -95,20 +94,20 @@ const etcdMembersReader = proxied(['etcd', 'members'], parsers.parseEtcdMembers)
 const containersReader = proxied(['containers', '-k'], parsers.parseContainers);
 const clusterNameReader = resource('info', resources.readClusterName);
 
-/** Typed reads. Never rejects for errors of talosctl or the cluster; they are part of the result. */
+/** Provides typed reads. They never reject for talosctl or cluster errors, which are part of the result. */
 export interface Client extends SurveyClient, RunClient, ActionClient, PartsClient, ConfigurationClient, DerivedClient {
   readFact<K extends FactName>(fact: K, nodes: readonly string[], via: Via): Promise<Reading<FactValues[K]>>;
-  /** The cluster's own lists, as one node tells them: every node repeats them. */
+  /** These cluster-wide lists are read from one node, because every node reports the same. */
   readMembers(node: string, via: Via): Promise<Reading<readonly Member[]>>;
   readEtcdMembers(node: string, via: Via): Promise<Reading<readonly EtcdMember[]>>;
   readClusterName(node: string, via: Via): Promise<Reading<string>>;
-  /** The Kubernetes containers of a node, the running and the ended ones. */
+  /** Reads a node's Kubernetes containers, both running and exited. */
   readContainers(node: string, via: Via): Promise<Reading<readonly ContainerName[]>>;
-  /** A stream (`events`, `logs -f`, `health`), until it ends or is aborted. */
+  /** Follows a stream (`events`, `logs -f`, `health`) until it ends or is aborted. */
   follow(stream: StreamCall): Promise<StreamEnd>;
 }
 
-/** Single re-reads at once, where a batch had to be taken apart. */
+/** This limits the concurrent single-node reads when a batch has to be split up. */
 const parallelReads = 8;
 
 async function eachAlone<T>(
@@ -124,13 +123,13 @@ async function eachAlone<T>(
   return readings.reduce(merge);
 }
 
-/** A call that was refused before it was made (an address that is none) is a failed answer like any other. */
+/** A call that is refused before it starts, e.g. for an invalid address, becomes an ordinary failure. */
 function refusal(error: unknown): Answer {
   if (!(error instanceof AppError)) throw error;
   return { stdout: '', stderr: '', exitCode: null, durationMs: 0, failure: error.toFailure() };
 }
 
-/** @param programVersion - that of talosctl, if it is known */
+/** `programVersion` returns the talosctl version, if it is known. */
 export function createClient(given: Runner, programVersion?: () => string | undefined): Client {
   const runner = namingKubernetes(given, programVersion);
 
@@ -144,7 +143,7 @@ export function createClient(given: Runner, programVersion?: () => string | unde
     return merge({ ...reading, errors }, await read(reader, skipped, via));
   }
 
-  /** The answer names no node: those of which it is known to be the same are asked together. */
+  /** If the output names no node, only nodes that are known to have the same value are read together. */
   async function readApart<T>(reader: Reader<T>, asked: readonly string[], via: Via): Promise<Reading<T>> {
     const alone = (nodes: readonly string[]): Promise<Reading<T>> =>
       eachAlone(nodes, (node) => read(reader, [node], via));

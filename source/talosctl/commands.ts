@@ -2,8 +2,8 @@ import { AppError } from '../text/errors.ts';
 import type { Child, Target } from './runner.ts';
 
 /**
- * Which talosctl commands only read. Commands that are not listed count as changes, so that an unknown one
- * needs exactly one explicit node and never goes to all.
+ * Any command that is not listed here counts as a change, so an unknown command needs exactly one explicit node and
+ * never goes to all of them.
  */
 const readOnlyCommands: readonly (readonly string[])[] = [
   ['config', 'contexts'],
@@ -30,25 +30,21 @@ const readOnlyCommands: readonly (readonly string[])[] = [
   ['version'],
 ];
 
-/** Reads that work on one node a call only ("not supported with multiple nodes"), or carry a secret. */
+/** These reads take only one node per call ("not supported with multiple nodes"), or return a secret. */
 const singleNodeCommands: readonly (readonly string[])[] = [['read'], ['kubeconfig'], ['health']];
 
 function startsWith(command: readonly string[], words: readonly string[]): boolean {
   return words.every((word, index) => command[index] === word);
 }
 
-/** Whether a node only checks a new configuration. In any other mode, that ends the trial of somebody else. */
+/** Only a dry run in try mode is harmless. In any other mode, it would end somebody else's trial. */
 const isCheck = (command: readonly string[]): boolean =>
   command[0] === 'apply-config' && command.includes('--dry-run') && command.includes('try');
 
 const isReadOfOne = (command: readonly string[]): boolean =>
   isCheck(command) || singleNodeCommands.some((words) => startsWith(command, words));
 
-/**
- * True when the command changes nothing on a node.
- *
- * `service` alone lists; `service ID` shows one; a third word (start, stop, restart) acts.
- */
+/** `service` alone lists services and `service ID` shows one, but a third word (start, stop, restart) changes something. */
 export function isReadOnly(command: readonly string[]): boolean {
   if (command[0] === 'service' || command[0] === 'services') {
     return command.slice(1).filter((word) => !word.startsWith('-')).length <= 1;
@@ -56,17 +52,17 @@ export function isReadOnly(command: readonly string[]): boolean {
   return readOnlyCommands.some((words) => startsWith(command, words));
 }
 
-/** True when the command must name exactly one node: it changes something, or talosctl asks for one. */
+/** A command must name exactly one node if it changes something, or if talosctl requires that. */
 export function needsOneNode(command: readonly string[]): boolean {
   return !isReadOnly(command) || isReadOfOne(command);
 }
 
-/** True if the command may change something on a node, as any unlisted one may. */
+/** Returns true if the command may change something on a node, which any unlisted command may. */
 export function isMutating(command: readonly string[]): boolean {
   return !(isReadOnly(command) || isLocal(command) || isReadOfOne(command));
 }
 
-/** True for the commands about the talosconfig itself, which talk to no node. */
+/** Local commands, such as those about the talosconfig, contact no node. */
 export function isLocal(command: readonly string[]): boolean {
   return localCommands.some((words) => startsWith(command, words));
 }
@@ -79,54 +75,50 @@ const localCommands: readonly (readonly string[])[] = [
 
 const listContainers = ['containers', 'logs', 'restart', 'stats'];
 
-/** Whether the command is about the containers of Kubernetes, as `-k` says. */
+/** Returns true if the command targets Kubernetes containers with `-k`. */
 export const isKubernetesCommand = ([name = '', ...words]: readonly string[]): boolean =>
   listContainers.includes(name) && words.includes('-k');
 
-/** The same for talosctl 1.15 and newer, where `-k` is deprecated. */
+/** Replaces `-k`, which is deprecated in talosctl 1.15 and newer. */
 export const withNamespace = (command: readonly string[]): readonly string[] =>
   command.flatMap((word) => (word === '-k' ? ['--namespace', 'cri'] : [word]));
 
-/** Flags for the target and the credentials. They are added in only one place, never as part of a command. */
+/** These flags set the target and the credentials. Only one place adds them, and no command may contain them. */
 const reservedFlags = /^(-[nec]|--(nodes|endpoints|cluster|context|talosconfig|siderov1-keys-dir))/;
 
-/** The first word of a command that would change its target behind the back of the checks; null when none. */
+/** Finds an argument that would change the command's target and so bypass the checks. */
 function reservedFlagIn(command: readonly string[]): string | null {
   return command.find((word) => reservedFlags.test(word)) ?? null;
 }
 
-/** How to start talosctl: the program, and arguments before its own (the simulator's script). */
+/** Describes how to start talosctl. `leadingArguments` go before its own, as the simulator's script does. */
 export interface Program {
   readonly file: string;
   readonly leadingArguments: readonly string[];
-  /** Added to the environment of every call. */
+  /** These variables are added to the environment of every call. */
   readonly environment: Readonly<Record<string, string>>;
-  /** Starts a call in a way that costs less than a process. */
+  /** Starts a call more cheaply than by spawning a process. */
   readonly start?: (args: readonly string[]) => Child;
 }
 
-/**
- * The talosconfig and context of every call. Always passed explicitly, so that the environment has no
- * influence.
- */
+/** The talosconfig and context are passed explicitly to every call, so that the environment has no influence on them. */
 export interface Identity {
   readonly talosconfig: string;
   readonly context: string;
-  /** For commands that are shown; missing without a jump host. */
+  /** This is used for displaying commands, and is absent without a jump host. */
   readonly jump?: {
     readonly mode: 'remote' | 'forward';
-    /** The arguments of ssh that name the host. */
+    /** These are the ssh arguments that name the host. */
     readonly ssh: readonly string[];
-    /** The file on this machine, if `talosconfig` is a temporary copy of it on the jump host. */
+    /** This is the local file, if `talosconfig` is a temporary copy of it on the jump host. */
     readonly sentFrom?: string;
   };
 }
 
 /**
- * The arguments of one call. Refuses calls that talosctl would send to all nodes of the talosconfig or to any
- * endpoint: those without an explicit endpoint, and changes without exactly one node.
- *
- * @throws AppError of kind `configuration`; the call is then never made.
+ * Refuses calls that talosctl would send to all nodes of the talosconfig or to any endpoint: those without an explicit
+ * endpoint, and changes without exactly one node.
+ * @throws AppError of kind `configuration`, in which case the call is never made
  */
 export function buildArguments(command: readonly string[], target: Target, identity: Identity): readonly string[] {
   const shared = ['--talosconfig', identity.talosconfig, '--context', identity.context];

@@ -10,7 +10,7 @@ import { fileArgument } from './private-file.ts';
 import type { Reader, Reading, Via } from './reading.ts';
 import type { Answer, Runner } from './runner.ts';
 
-/** Talos lists errors one a line: "2 errors occurred:\n\t* one\n\t* two". As one line, "one; two". */
+/** Turns Talos's error list ("2 errors occurred:" and a bullet line for each) into "one; two". */
 export function errorsInLine(text: string): string {
   return text.replace(/\d+ errors? occurred:\s*\*\s*/g, '').replace(/\s*\n\s*\*\s*/g, '; ');
 }
@@ -21,13 +21,12 @@ const resource = z.object({
   spec: z.unknown(),
 });
 
-/** Quotes nothing: a configuration is full of secrets. */
+/** Parse errors must not quote the text, because a configuration is full of secrets. */
 const options = { logLevel: 'silent', prettyErrors: false, uniqueKeys: false } as const;
 
-/** One configuration that a node has, under the id that Talos gives it. */
 interface PrintedNodeConfiguration extends NodeConfiguration {
   readonly node: string;
-  /** "v1alpha1" is active, "persistent" is on the disk. */
+  /** "v1alpha1" is the active configuration, and "persistent" is the one on disk. */
   readonly id: string;
 }
 
@@ -38,7 +37,7 @@ function readOne(text: string): PrintedNodeConfiguration | null {
   try {
     const { metadata, spec } = resource.parse(YAML.parse(text, options));
     const whole = unquoted(spec);
-    // Talos takes single carriage returns for ends of lines, and keeps them; our parser does not.
+    // Talos treats a lone carriage return as a line break and preserves it, but our parser does not.
     const kept = withPlainLines(typeof whole === 'string' ? whole : YAML.stringify(whole, options));
     const read = readDocuments(kept);
     const updatedAt = metadata.updated ? new Date(metadata.updated).getTime() : null;
@@ -49,7 +48,7 @@ function readOne(text: string): PrintedNodeConfiguration | null {
   }
 }
 
-/** `get machineconfig -o yaml`: one or two of each node. A configuration stands indented in it, so "---" parts nodes alone. */
+/** Parses `get machineconfig -o yaml`. Configurations are indented in it, so "---" only separates resources. */
 export function readNodeConfigurations(stdout: string): readonly PrintedNodeConfiguration[] {
   return stdout
     .split(/^---$/m)
@@ -62,7 +61,7 @@ function configurationsOf(printed: readonly PrintedNodeConfiguration[]): NodeCon
   return { active, disk };
 }
 
-/** An answer that is cut off has its last configuration half: that node is read again. */
+/** In truncated output the last configuration is incomplete, so that node has to be read again. */
 const parse: Parser<NodeConfigurations> = (stdout, asked, answered) => {
   const printed = readNodeConfigurations(stdout);
   const { byNode, unnamed, garbage } = sortByNode(
@@ -80,7 +79,7 @@ const parse: Parser<NodeConfigurations> = (stdout, asked, answered) => {
   return { values, unreadable, unnamed, garbage };
 };
 
-/** Both: that in use and that on the disk. */
+/** This reads both the active configuration and the one on disk. */
 const reader: Reader<NodeConfigurations> = {
   command: ['get', 'machineconfig', '-o', 'yaml'],
   fan: 'sequential',
@@ -88,26 +87,26 @@ const reader: Reader<NodeConfigurations> = {
 };
 
 /**
- * Machine configurations, for comparing; part of the client. They contain secrets: never show, log or write
+ * This part of the client reads machine configurations for comparison. They contain secrets, so never show, log or save
  * them.
  */
 export interface ConfigurationClient {
   readConfigurations(nodes: readonly string[], via: Via): Promise<Reading<NodeConfigurations>>;
-  /** Has a node check a new configuration, which changes nothing. @returns why it refuses it; null if it does not */
+  /** Has a node validate a new configuration, changing nothing. Returns the reason it is rejected, or null. */
   checkConfiguration(node: string, text: string, via: Via): Promise<string | null>;
 }
 
 interface ConfigurationClientOptions {
   readonly runner: Runner;
   readonly read: <T>(reader: Reader<T>, asked: readonly string[], via: Via) => Promise<Reading<T>>;
-  /** The answer to a call that was refused before it started. */
+  /** Builds the response for a call that was refused before it started. */
   refusal(error: unknown): Answer;
 }
 
-/** In any other mode, a check ends the trial of somebody else. */
+/** In any other mode, a dry run would end somebody else's trial. */
 const checkCommand = ['apply-config', '--file', fileArgument, '--mode', 'try', '--dry-run'] as const;
 
-/** Up to Talos 1.13, a trial is refused where a reboot is needed. That is no fault of the configuration. */
+/** Up to Talos 1.13, try mode is refused if a reboot is needed. The configuration itself is still valid. */
 const needsReboot = /can't be applied in immediate mode/;
 
 export function createConfigurationClient({ runner, read, refusal }: ConfigurationClientOptions): ConfigurationClient {
@@ -115,7 +114,7 @@ export function createConfigurationClient({ runner, read, refusal }: Configurati
     readConfigurations: (nodes, via) => read(reader, nodes, via),
     async checkConfiguration(node, input, via) {
       const answer = await runner.run({ command: checkCommand, nodes: [node], ...via, input }).catch(refusal);
-      // What follows are the differences, with secrets in them.
+      // The diff is cut off because it contains secrets.
       const stderr = answer.stderr.split(/^diff:|Config diff:/m, 1)[0] ?? '';
       if (needsReboot.test(stderr)) return null;
       const end = actionEndOf({ ...answer, stderr: errorsInLine(stderr) });

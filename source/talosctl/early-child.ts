@@ -13,7 +13,7 @@ let early: Early | null = null;
 
 const commandOf = (file: string, args: readonly string[]): string => JSON.stringify([file, ...args]);
 
-/** What a child writes (snapshots, support bundles) is its user's alone from the first byte on. */
+/** Files that the child writes (snapshots, support bundles) are private to the user from the first byte. */
 export function privately<T>(start: () => T): T {
   const before = process.umask(0o077);
   try {
@@ -24,17 +24,17 @@ export function privately<T>(start: () => T): T {
 }
 
 /**
- * Added to the environment of a talosctl that reads. It mostly waits for the network, and with several threads it
- * spends a quarter of its time waking them. What the user has set counts.
+ * A talosctl that reads mostly waits for the network, and with several threads it spends a quarter of its time waking
+ * them. The user's own setting takes precedence.
  */
 export const forStream = { GOMAXPROCS: process.env.GOMAXPROCS ?? '1' };
 
-/** The same for one that ends soon: collecting garbage while it starts costs a fifth of its processor time. */
+/** A short call also collects garbage less often, because at start-up that costs a fifth of its CPU time. */
 export const forShortCall = { ...forStream, GOGC: process.env.GOGC ?? '400' };
 
 /**
- * From 1.15 on talosctl writes control characters as text, as in `\x1b`. With this it prints what the node sent, as
- * older ones do: all text is cleaned where it is parsed.
+ * From 1.15 on, talosctl escapes control characters, as in `\x1b`. This makes it print what the node sent, as older
+ * versions do, because all text is sanitised when it is parsed.
  */
 export const asSent = { TALOSCTL_RAW_OUTPUT: 'true' } as const;
 
@@ -62,7 +62,7 @@ export function startEarly(file: string, args: readonly string[]): Promise<strin
   return ended.then(() => Buffer.concat(pieces).toString());
 }
 
-/** The early child, if this is its command; once. */
+/** Returns the early child, at most once, if it was started with this command. */
 export function takeEarly(file: string, args: readonly string[]): Child | null {
   if (early?.command !== commandOf(file, args)) return null;
   const { child, forget } = early;
@@ -71,15 +71,15 @@ export function takeEarly(file: string, args: readonly string[]): Child | null {
   return child;
 }
 
-/** Ends the early child if nobody has taken it. */
+/** Stops the early child if nobody has taken it. */
 export function endEarly(): void {
   const { pid } = early?.child ?? {};
   early = null;
   if (pid === undefined) return;
   try {
-    // The guard forgets it with the program: nothing waits for it.
+    // Nothing waits for the child, so it stays registered with the clean-up shell until the program exits.
     process.kill(-pid, 'SIGTERM');
   } catch {
-    // It has ended by itself.
+    // The process has already exited.
   }
 }

@@ -4,15 +4,15 @@ import type { Failure, FailureKind } from '../domain/failure.ts';
 import { talosconfigFromSecrets } from '../domain/talosconfig.ts';
 import { sanitizeMessage } from '../text/sanitize.ts';
 
-/** A failure as read from talosctl's standard error. */
+/** Describes a failure that was parsed from talosctl's standard error. */
 export interface ClassifiedFailure extends Failure {
-  /** True when the machine could not be reached at all, rather than answering with an error. */
+  /** This is true if the machine could not be reached at all, rather than responding with an error. */
   readonly connection: boolean;
-  /** The host in "dial tcp HOST:PORT" or "lookup HOST", where the text names one: endpoint or node. */
+  /** This is the endpoint or node in "dial tcp HOST:PORT" or "lookup HOST", if the text names one. */
   readonly dialled: string | null;
-  /** True when a connection was made, and then no session: it may be that of the endpoint with a node. */
+  /** This is true if the TLS handshake failed, which may also be the one between the endpoint and a node. */
   readonly handshake: boolean;
-  /** True when a server said it, rather than talosctl on this side. */
+  /** This is true if the error came from a server, rather than from the local talosctl. */
   readonly remote: boolean;
 }
 
@@ -20,35 +20,34 @@ interface Rule {
   readonly pattern: RegExp;
   readonly kind: FailureKind;
   readonly connection: boolean;
-  /** A function if it has a command that names the cluster. */
+  /** The hint is a function if it contains a command that names the cluster. */
   readonly hint: string | (() => string) | null;
-  /** Replacements for misleading messages of talosctl. */
+  /** This replaces a misleading message from talosctl. */
   readonly message?: string;
 }
 
 /**
- * A node responds, but its etcd or containerd does not: what it says of its own connection there is not about the node.
- * talosctl never connects to them itself.
+ * These errors mean that the node responds but its etcd or containerd does not. They are not about our connection,
+ * because talosctl never connects to those services itself.
  */
 const ofOwnService = /failed to (?:create etcd client|query etcd status)|dial tcp \S+:2379\b|dial unix \S*containerd/;
 
-/** In a shutdown apid outlives machined. It still forwards requests, so only the node that was asked is affected. */
+/** In a shutdown, apid outlives machined and still forwards requests, so only the target node is affected. */
 const ofMachined = /dial unix \S*machine\.sock/;
 
-/** A node cannot pull an image. Its trouble with the registry says nothing about our connection to the node. */
+/** A node's failure to reach a registry says nothing about our connection to the node. */
 const ofRegistry = /error pulling image|failed to pull image/;
 
 /**
- * What comes from a server that does not speak gRPC: plain text, e.g. of a web server or an SSH server, or TLS without HTTP/2
- * (credentials/tls.go and internal/transport/http2_client.go of grpc-go).
+ * These errors come from a server that does not speak gRPC: plain text, as from a web or SSH server, or TLS without
+ * HTTP/2 (credentials/tls.go and internal/transport/http2_client.go in grpc-go).
  */
 const ofOtherService =
   /first record does not look like a TLS handshake|missing selected ALPN property|no application protocol|http2: frame too large|looked like an HTTP\/1/;
 
-/** Whether talosctl has connected to a program that is not Talos. */
 export const isOtherService = (stderr: string): boolean => ofOtherService.test(stderr);
 
-/** In the order in which they are tried. test/fixtures/matched-words.txt has the source of each wording. */
+/** The first matching rule wins. test/fixtures/matched-words.txt lists the source of each wording. */
 const rules: readonly Rule[] = [
   {
     pattern: /create etcd client.*context deadline exceeded/,
@@ -87,7 +86,7 @@ const rules: readonly Rule[] = [
       `the machine may be waiting for its configuration (maintenance mode): apply one with \`talosctl apply-config --insecure -n ADDRESS -f FILE\`; or the talosconfig belongs to another cluster: compare with \`${talosctlLine('config', 'info')}\``,
   },
   {
-    // A server that is going down or starting cuts the handshake off, or has no certificate yet: see below.
+    // "internal error" comes from a server that is stopping or has no certificate yet. A later rule handles it.
     pattern: /x509:|tls: (?!internal error)/,
     kind: 'certificate',
     connection: true,
@@ -95,14 +94,14 @@ const rules: readonly Rule[] = [
       `the talosconfig belongs to another cluster, or the endpoint is not in the certificate: compare with \`${talosctlLine('config', 'info')}\``,
   },
   {
-    // Before the next ones: a name server that can't be reached fails with their words.
+    // This must precede the next rules, because an unreachable name server fails with the same wording.
     pattern: /no such host|server misbehaving|lookup \S+ on \S+: /,
     kind: 'name',
     connection: true,
     hint: null,
   },
   {
-    // All that gRPC says if a single endpoint has a name that does not exist.
+    // This is all that gRPC reports if the only endpoint has a name that does not exist.
     pattern: /produced zero addresses/,
     kind: 'name',
     connection: true,
@@ -143,7 +142,7 @@ const rules: readonly Rule[] = [
     hint: 'this talosctl is too old or too new for this request: set one that matches the nodes with --talosctl PATH',
   },
   {
-    // E.g. `image list` of talosctl 1.15, asked of a Talos before 1.13.
+    // This happens, for example, when talosctl 1.15 runs `image list` against Talos before 1.13.
     pattern: /unknown (service|method) /,
     kind: 'unimplemented',
     connection: false,
@@ -174,7 +173,7 @@ const rules: readonly Rule[] = [
     hint: 'check the talosconfig: `talosctl config contexts` lists its contexts',
   },
   {
-    // From 1.9 on it names resources instead, which a Talos that is asked for its table does not have.
+    // From 1.9 on, talosctl points to resources instead, which the old Talos that needs `disks` lacks.
     pattern: /`talosctl disks` is deprecated/,
     kind: 'configuration',
     connection: false,
@@ -202,11 +201,7 @@ const rules: readonly Rule[] = [
   },
 ];
 
-/**
- * A client certificate that has expired, as the talosconfig says.
- *
- * @param notAfter - when it expired, in ms since the epoch
- */
+/** `notAfter` is the expiry of the talosconfig's client certificate, in ms since the epoch. */
 export function expiredCertificate(notAfter: number): Failure {
   const day = new Date(notAfter).toISOString().slice(0, 10);
   return {
@@ -216,11 +211,11 @@ export function expiredCertificate(notAfter: number): Failure {
   };
 }
 
-/** The useful part of an error, without the prefixes of gRPC and talosctl. */
+/** Returns the useful part of an error, without the prefixes that gRPC and talosctl add. */
 export function essence(text: string): string {
   const line = sanitizeMessage(text)
     .replace(/^(ERROR|WARNING): /, '')
-    // From 1.14 on each node's error is wrapped with its name.
+    // From 1.14 on, each node's error is wrapped with the node's name.
     .replace(/^(error|failed)[a-z ]{0,60} (from|on|for|to) node \S+: /, '')
     .replace(/^\S+: error ((getting|parsing) server version|applying configuration): /, '')
     .replace(/^error constructing client: /, '')
@@ -239,15 +234,15 @@ export function essence(text: string): string {
   return line === '' ? 'talosctl failed without an error message' : line;
 }
 
-/** Some of what is looked for takes time that grows with the square of the length. In characters. */
+/** The length is limited, in characters, because some patterns take quadratic time. */
 const longest = 8192;
 
-/** What went wrong stands at the beginning of an error, or at its end. */
+/** The middle is dropped, because the cause of an error is at its start or its end. */
 function shortened(text: string): string {
   return text.length <= longest ? text : `${text.slice(0, longest / 2)} … ${text.slice(-longest / 2)}`;
 }
 
-/** Reads one error text (a line, or a few) of talosctl. */
+/** Classifies one talosctl error, which may span a few lines. */
 export function classify(said: string): ClassifiedFailure {
   const text = shortened(said);
   const rule = rules.find(({ pattern }) => pattern.test(text));
@@ -267,31 +262,31 @@ export function classify(said: string): ClassifiedFailure {
   };
 }
 
-/** The errors on talosctl's standard error, by node if it names them. */
+/** Holds the errors from talosctl's standard error, by node if they name one. */
 export interface ErrorReport {
-  /** Keyed by the node as it stands in the text ("* 192.168.1.103: rpc error …"). */
+  /** The key is the node as it appears in the text ("* 192.168.1.103: rpc error …"). */
   readonly byNode: ReadonlyMap<string, ClassifiedFailure>;
-  /** Errors that name no node, in the order in which they were printed. */
+  /** These errors name no node, and are in the order in which they were printed. */
   readonly unnamed: readonly ClassifiedFailure[];
   /**
-   * Those that may be the endpoint's failure: the unnamed ones, and all of 1.14, which puts the node's name before
-   * whatever went wrong on the way. Before, the endpoint named the nodes behind it that failed.
+   * The endpoint may be to blame for these: the unnamed errors, and all errors from 1.14, which puts the node's name
+   * before any failure on the way. In earlier versions, the endpoint named the failed nodes behind it.
    */
   readonly ofEndpoint: readonly ClassifiedFailure[];
-  /** 1.14 asks all nodes for their version first. Where one fails, none is asked for anything else. */
+  /** talosctl 1.14 first requests every node's version. If one fails, it sends no node the real request. */
   readonly isNotBegun: boolean;
 }
 
 const namedLine = /^\s*\* ([^\s"]+): (rpc error: .*|service ".*|.*error.*)$/;
-/** As 1.14 has them: "error from node X: …", "error getting version from node X: …", "error listing resources on node X: …". */
+/** talosctl 1.14 prints "error from node X: …", "error listing resources on node X: …" and the like. */
 const clientLine = /^(?:[a-z ]{1,60}: )?(?:error|failed)[a-z ]{0,60} (?:from|on|for|to) node ([^\s"]+): (.*)$/;
 const versionCheck = /^([^\s":]\S*): error (?:getting|parsing) server version: (.*)$/;
 const starLine = /^\s*\* (rpc error: .*)$/;
 
-/** More lines than a fleet has nodes are no error report. */
+/** A real error report has no more lines than a cluster has nodes. */
 const mostLines = 2000;
 
-/** Lines that are no error: version skew, deprecated flags, counts of errors that follow, what we have ended ourselves (1.14 says it of each node). */
+/** Noise is version skew, deprecated flags, error counts, and our own cancellations (one per node in 1.14). */
 function isNoise(line: string): boolean {
   return (
     line.trim() === '' ||
@@ -302,7 +297,7 @@ function isNoise(line: string): boolean {
   );
 }
 
-/** One text for each error. After a line that ends with a colon, the reasons follow on lines that begin with a tab. */
+/** Returns one text per error. A line that ends with a colon is followed by its reasons, indented by tabs. */
 function errorTexts(stderr: string): readonly string[] {
   const errors: [head: string, ...reasons: string[]][] = [];
   let open: string[] | null = null;
@@ -320,9 +315,9 @@ function errorTexts(stderr: string): readonly string[] {
 }
 
 /**
- * Splits standard error into one failure a node. The forms, all recorded: `\t* NODE: rpc error …` (version,
- * service, memory, etcd), `\t* rpc error …` (get: the node stands only in the dial text), one bare line, and from 1.14 on
- * a line a node.
+ * Splits standard error into one failure per node. The recorded forms are `\t* NODE: rpc error …` (version, service,
+ * memory, etcd), `\t* rpc error …` (get, where only the dial text names the node), one bare line, and from 1.14 on one
+ * line per node.
  */
 export function readErrors(stderr: string): ErrorReport {
   const byNode = new Map<string, ClassifiedFailure>();

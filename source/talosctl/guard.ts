@@ -2,8 +2,8 @@ import { spawn } from 'node:child_process';
 import type { Socket } from 'node:net';
 
 /**
- * A small shell that cleans up after us. Its standard input closes when we end in any way; then it stops the
- * registered process groups and deletes the registered directories. A line is "+PID", "-PID" or "/FOLDER".
+ * This shell script cleans up after us. Its standard input closes however we exit, and it then stops the registered
+ * process groups and deletes the registered directories. A line is "+PID", "-PID" or "/FOLDER".
  */
 const script = `
 PATH=$PATH:/usr/bin:/bin
@@ -26,23 +26,22 @@ let input: Socket | null = null;
 
 function tell(line: string): void {
   if (input === null) {
-    // In a session of its own: neither Ctrl+C nor a closed terminal ends it before its time.
+    // The shell runs in its own session, so that neither Ctrl+C nor a closed terminal ends it early.
     const guard = spawn('/bin/sh', ['-c', script, 'sh'], {
       stdio: ['pipe', 'ignore', 'ignore'],
       detached: true,
       cwd: '/',
     });
     input = guard.stdin as Socket;
-    // Everything works without it, but a kill -9 could leave something behind.
+    // Errors are ignored because everything works without the shell, though kill -9 may then leave things behind.
     for (const one of [guard, input]) one.on('error', () => {}).unref();
   }
   input.write(`${line}\n`);
 }
 
 /**
- * Has the process group of this child end with us, also when we are killed.
- *
- * @returns to be called when it has ended
+ * Makes the child's process group end when we do, even if we are killed. Call the returned function once the child has
+ * exited.
  */
 export function guardGroup(pid: number | undefined): () => void {
   if (pid === undefined) return () => {};
@@ -51,7 +50,7 @@ export function guardGroup(pid: number | undefined): () => void {
 }
 
 /**
- * Makes sure that a private directory is deleted with us, even if we are killed. @param folder - its whole
- * path
+ * Makes sure that a private directory is deleted when we exit, even if we are killed. `folder` must be an absolute
+ * path.
  */
 export const guardFolder = (folder: string): void => tell(folder);

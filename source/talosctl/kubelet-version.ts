@@ -7,22 +7,22 @@ type Read = <T>(reader: Reader<T>, asked: readonly string[], via: Via) => Promis
 
 const specReader = resource('kubeletspec', readKubernetesVersion);
 
-/** Only Talos 1.14 and newer have it; every role may read it. */
+/** This resource exists only in Talos 1.14 and newer, and every role may read it. */
 const statusReader = resource('kubeletstatus', readKubernetesVersion);
 
 const containersReader = proxied(['containers'], parseContainerRows);
 const imagesReader = proxied(['image', 'list', '--namespace', 'system'], parseImages);
 
 /**
- * The image that the kubelet runs from; often by its digest, for Talos gives an image several names. Empty where it is not listed: it
- * runs beside the containers of Kubernetes, and real machines list neither it nor etcd.
+ * The image is often listed by digest, because Talos gives it several names. The result is empty if the kubelet is not
+ * listed: on real machines it runs beside the Kubernetes containers, and neither it nor etcd appears.
  */
 const kubeletImage = (containers: readonly Container[]): string =>
   containers.find(({ id }) => id === 'kubelet')?.image ?? '';
 
 const digestOf = (image: string): string => /sha256:\w+$/.exec(image)?.[0] ?? '';
 
-/** @param image - the running one; else all that the node has must be of one version. Talos removes those that it does not use. */
+/** If the running `image` is unknown, all kubelet images must have one version. Talos removes unused ones. */
 function versionIn(images: readonly ImageName[], image: string): string | null {
   const own = images.filter((one) => (image === '' ? /\/kubelet:/.test(one.name) : one.digest === digestOf(image)));
   const versions = new Set(own.flatMap(({ name }) => versionOfImage(name) ?? []));
@@ -36,7 +36,7 @@ function mapReading<T, U>(reading: Reading<T>, change: (value: T, node: string) 
   };
 }
 
-/** Nodes whose answer was an error: what is asked for is not for this role, or not known to their Talos. */
+/** These nodes denied the role access, or their Talos does not know the resource. */
 const refusedBy = <T>({ errors }: Reading<T>): readonly string[] =>
   [...errors].flatMap(([node, { kind }]) => (kind === 'permission' || kind === 'unimplemented' ? [node] : []));
 
@@ -55,8 +55,8 @@ async function readRunningVersion(read: Read, asked: readonly string[], via: Via
 }
 
 /**
- * The Kubernetes version of each node, as its kubelet has it. From Talos 1.12.9 and 1.13.4 on only os:admin may read the
- * kubelet's specification: for others it is what runs.
+ * Reads each node's Kubernetes version from its kubelet. From Talos 1.12.9 and 1.13.4 on, only os:admin may read the
+ * kubelet's spec, so other roles get the running version instead.
  */
 export async function readKubeletVersion(
   read: Read,

@@ -1,9 +1,9 @@
-/** A line of a log can be of any length; what is longer than this is cut. In characters. */
+/** A log line can have any length, so it is truncated to this many characters. */
 const longestLine = 65_536;
 
 /** Splits a stream of bytes into lines of text. Invalid UTF-8 becomes U+FFFD. */
 export interface LineSplitter {
-  /** The lines that this piece completes. */
+  /** Returns the lines that this chunk completes. */
   push(piece: Uint8Array): readonly string[];
 }
 

@@ -18,34 +18,32 @@ import { type Reader, resource } from './reading.ts';
 import type { Answer } from './runner.ts';
 import { diskParts, networkParts, overviewParts } from './tabs/parts.ts';
 
-/** A machine that is there answers in milliseconds. */
+/** This is ample, because a reachable machine responds within milliseconds. */
 const timeoutMs = 10_000;
-/** It waits until the machine has checked the configuration. */
+/** This is longer because talosctl waits until the machine has validated the configuration. */
 const applyMs = 60_000;
 
-/** Machines in maintenance mode: they have no secrets yet, so nobody needs a certificate to ask them. */
+/** Talks to machines in maintenance mode. They have no secrets yet, so no client certificate is needed. */
 export interface MaintenanceClient {
   look(address: string, signal: AbortSignal): Promise<WithoutCredentials>;
   read(address: string, signal: AbortSignal): Promise<BareMachine>;
   /**
-   * Sends a machine its configuration: it installs Talos and restarts.
-   *
-   * @param file - a private one; it holds every secret of the cluster
-   * @param fingerprint - of the one certificate that it may go to
+   * Sends a machine its configuration, upon which it installs Talos and restarts. `file` must be private, because it
+   * holds every secret of the cluster. `fingerprint` identifies the only certificate that it may be sent to.
    */
   configure(address: string, file: string, fingerprint: string | null, signal: AbortSignal): Promise<ActionEnd>;
 }
 
-/** What is wrong with the words that follow `--insecure`; null if the command has ended well. */
+/** Infers the machine's state from how a command with `--insecure` ended. */
 function standOf({ failure, exitCode, stderr }: Answer): WithoutCredentials {
   if (failure !== null) return 'silent';
   if (exitCode === 0) return 'answers';
-  // It hangs up on whoever has no certificate, often before its reason has been read.
+  // A configured machine hangs up on a client without a certificate, often before the reason is read.
   if (/certificate required|write: broken pipe/.test(stderr)) return 'configured';
   if (isOtherService(stderr)) return 'occupied';
   const { kind, connection } = classify(stderr);
   if (kind === 'unimplemented') return 'too old';
-  // It ends connections while it starts.
+  // A machine drops connections while it starts.
   if (kind === 'refused' || (connection && /preface|http2|EOF/.test(stderr))) return 'refused';
   return 'silent';
 }
@@ -56,7 +54,7 @@ type Image = Omit<BootedImage, 'platform' | 'isSigned'>;
 
 const noImage: Image = { schematic: null, contents: null, factory: null, extensions: [] };
 
-/** `get extensionstatuses`. The text of the empty schematic is known even if the machine does not report it. */
+/** Reads `get extensionstatuses`. The empty schematic's text is known even if the machine omits it. */
 const readImage: ResourceReader<Image> = (all) => {
   const { list, schematic, contents: reported, factory = null } = resources.readExtensions(all);
   const empty = schematicText([]);
@@ -75,7 +73,7 @@ const readTag: ResourceReader<string> = (all) =>
 const readPlatform: ResourceReader<string | null> = (all) =>
   z.object({ platform: z.string().regex(/^[a-z][a-z\d-]*$/) }).parse(resources.first(all).spec).platform;
 
-/** Only images for Secure Boot have a signing key, also while the firmware does not check it yet. */
+/** Only Secure Boot images have a signing key, even if the firmware does not check it yet. */
 const readIsSigned: ResourceReader<boolean> = (all) => {
   const spec = z
     .object({ secureBoot: z.boolean(), pcrSigningKeyFingerprint: z.string().nullish() })
@@ -83,7 +81,7 @@ const readIsSigned: ResourceReader<boolean> = (all) => {
   return spec.secureBoot || Boolean(spec.pcrSigningKeyFingerprint);
 };
 
-/** The value in an answer; null if the machine has none. Machines booted from older images refuse some reads. */
+/** The value is null if the machine lacks it, or refuses the read as older images sometimes do. */
 function partIn<T>(
   answer: Answer,
   { parse }: Reader<T>,
@@ -101,7 +99,6 @@ function partIn<T>(
   return { value: values.get(address) ?? null };
 }
 
-/** Arguments of a command to one machine, without credentials. */
 const insecurely = (
   address: string,
   command: readonly string[],
@@ -132,7 +129,7 @@ export function createMaintenanceClient(program: Program, run: RunProgram): Main
 
     async read(address, signal) {
       const unread: UnreadPart[] = [];
-      /** @returns null if the machine does not have it, or if it cannot be read: then `unread` says why */
+      /** Returns null if the machine lacks the value or the read fails. A failure is added to `unread`. */
       async function ask<T>(name: UnreadPart['part'], reader: Reader<T>): Promise<T | null> {
         const found = partIn(await start(insecurely(address, reader.command), signal), reader, address);
         if ('value' in found) return found.value;
@@ -184,11 +181,9 @@ const port = 50_000;
 const fingerprintMs = 5000;
 
 /**
- * The fingerprint of a machine's certificate, as its console shows it in maintenance mode: the SHA-256 of its public key
- * (siderolabs/crypto, x509/fingerprint.go). Nothing is sent.
- *
- * @param dial - opens the connection, if it goes through a jump host
- * @returns null if the machine does not respond
+ * Reads the fingerprint that a machine's console shows in maintenance mode, which is the SHA-256 of its public key
+ * (siderolabs/crypto, x509/fingerprint.go). Nothing is sent. `dial` opens the connection if it goes through a jump
+ * host. Returns null if the machine does not respond.
  */
 export function readFingerprint(
   host: string,
@@ -207,7 +202,7 @@ export function readFingerprint(
     const timer = setTimeout(stop, fingerprintMs);
     signal.addEventListener('abort', stop);
     const open = (through: Duplex | null): void => {
-      // Who it is, is what the user compares: there is no authority yet.
+      // There is no CA to verify against yet, so the user compares the fingerprint instead.
       const options = { rejectUnauthorized: false, ALPNProtocols: ['h2'] };
       socket = connect(through ? { ...options, socket: through } : { ...options, host, port });
       socket.on('error', stop).on('secureConnect', () => {

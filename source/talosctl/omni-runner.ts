@@ -4,18 +4,18 @@ import { sanitizeLine } from '../text/sanitize.ts';
 import { type Call, cancelled, failureOfEnding, type Runner, type StreamEnd, type Target } from './runner.ts';
 
 /*
- * Without a valid key, every talosctl deletes the key file, registers a new key with Omni, opens a browser and waits. The
- * words below are from pkg/client/interceptor of siderolabs/go-api-signature v0.3.12.
+ * Without a valid key, every talosctl deletes the key file, registers a new key with Omni, opens a browser and waits.
+ * The patterns below are from pkg/client/interceptor in siderolabs/go-api-signature v0.3.12.
  */
 
-/** Makes talosctl print the link instead of opening it. */
+/** This makes talosctl print the sign-in link instead of opening it. */
 export const withoutBrowser = { BROWSER: 'echo' } as const;
 
 const signedOut = /^Could not authenticate: /m;
 const link = /^(?:Please visit this page to authenticate|Attempting to open URL): (\S+)\n/m;
 const confirmed = /^Public key \S+ is now registered /m;
 
-/** Other calls must not wait for long on a first call that says nothing. In ms. */
+/** Other calls must not wait long for a sign-in call that prints nothing. */
 const patienceMs = 30_000;
 
 type Limited = Target & Pick<Call, 'timeoutMs' | 'signal'>;
@@ -28,7 +28,6 @@ const signInFailure = (url: string): Failure => ({
 
 const refusal = (failure: Failure): StreamEnd => ({ stderr: '', exitCode: null, durationMs: 0, failure });
 
-/** Settles when the call is canceled or out of time. */
 function givenUp(timeoutMs: number, signal: AbortSignal): Promise<Failure> {
   return new Promise((resolve) => {
     const timer = setTimeout(() => resolve(failureOfEnding('timeout', timeoutMs)), timeoutMs);
@@ -42,19 +41,17 @@ function givenUp(timeoutMs: number, signal: AbortSignal): Promise<Failure> {
 }
 
 /**
- * Lets only one talosctl sign in to Omni. While it waits for the user, all other calls fail with its link; they would
- * replace its key.
- *
- * @param settleMs - when a key expires, the calls that are under way have replaced it by then
+ * Lets only one talosctl sign in to Omni. While it waits for the user, all other calls fail with its link, because they
+ * would replace its key. After a key expires, `settleMs` lets the calls in progress finish replacing it.
  */
 export function omniRunner(runner: Runner, settleMs = 2000): Runner {
-  /** Resolves to null if calls may start. Missing until somebody has tried, and after a try has failed. */
+  /** This resolves to null if calls may start. It is undefined before the first attempt and after a failure. */
   let access: Promise<Failure | null> | undefined;
 
   function signIn({ endpoint, nodes }: Target): Promise<Failure | null> {
     const { promise, resolve } = Promise.withResolvers<Failure | null>();
     const abort = new AbortController();
-    // Only the wait for the user may be long.
+    // The timeout is cancelled once the link appears, because the user may take long to sign in.
     const timer = setTimeout(() => abort.abort(), patienceMs).unref();
     let said = '';
     const onErrors = (text: string): void => {
@@ -69,10 +66,10 @@ export function omniRunner(runner: Runner, settleMs = 2000): Runner {
       clearTimeout(timer);
       const isSignedIn = end.failure === null && (!signedOut.test(said) || confirmed.test(said));
       access = isSignedIn ? Promise.resolve(null) : undefined;
-      // E.g. Omni is not reachable: each call then reports that in its own words.
+      // Other failures, such as an unreachable Omni, are left for each call to report itself.
       resolve(abort.signal.aborted ? failureOfEnding('timeout', patienceMs) : null);
     };
-    // What the runner refuses, it refuses again for the call itself.
+    // If the runner refuses this call, it will also refuse the real call, which reports the reason.
     runner.follow({ ...call, onBytes() {}, onErrors }).then(ended, () => ended(refusal(cancelled)));
     return promise;
   }
@@ -104,7 +101,7 @@ export function omniRunner(runner: Runner, settleMs = 2000): Runner {
       return 'kind' in end ? { ...refusal(end), stdout: '' } : end;
     },
     async follow(call) {
-      // A stream has no time limit, so it would wait for a link that nobody sees.
+      // A stream has no timeout, so it must be aborted or it would wait on a link that nobody sees.
       const expired = new AbortController();
       let said = '';
       const onErrors = (text: string): void => {

@@ -27,23 +27,20 @@ import { readService, withWholeMessages } from './parse/services.ts';
 import { type Row, readTable } from './parse/table.ts';
 import { readVersion } from './parse/version.ts';
 
-/** What a parser found in standard output. */
 export interface Parsed<T> {
   readonly values: ReadonlyMap<string, T>;
-  /** Nodes whose part of the answer could not be understood, with the reason. */
+  /** Maps each node whose part of the output could not be parsed to the reason. */
   readonly unreadable: ReadonlyMap<string, string>;
-  /** True when a part of the answer names no node although several were asked (talosctl ≥ 1.14). */
+  /** This is true if part of the output names no node although several were requested (talosctl ≥ 1.14). */
   readonly unnamed: boolean;
-  /** True when something stood there that is no part of an answer. */
+  /** This is true if the output contained text that is not part of any response. */
   readonly garbage: boolean;
 }
 
 /**
- * Reads standard output. Never throws.
- *
- * @param asked - the nodes of the call, as passed to `-n`.
- * @param answered - false for a node that standard error names: printing nothing then does not mean "none".
- * @param now - when it was read, in ms since the epoch: some values are ages.
+ * Parses standard output, and never throws. `requested` are the nodes as passed to `-n`. `hasResponded` is false for a
+ * node named on standard error, whose empty output therefore does not mean "none". `now` is the time of reading in ms
+ * since the epoch, because some values are ages.
  */
 export type Parser<T> = (
   stdout: string,
@@ -53,8 +50,8 @@ export type Parser<T> = (
 ) => Parsed<T>;
 
 /**
- * The node a piece of the answer belongs to. One node asked: it is that one, whatever it calls itself (a
- * worker that is its own endpoint names its peer's address, or nothing; docs/dev/talos.md, "Reading").
+ * With a single requested node, all output belongs to it whatever name it gives. A worker that is its own endpoint
+ * names its peer's address, or nothing (docs/dev/talos.md, "Reading").
  */
 function ownership(asked: readonly string[]): (named: string | null | undefined) => string | null {
   const [only, second] = asked;
@@ -71,14 +68,13 @@ function reason(error: unknown): string {
   return error instanceof Error ? sanitizeMessage(error.message) : 'unexpected response';
 }
 
-/** Pieces of an answer by the node they belong to. */
 interface Sorted<R> {
   readonly byNode: ReadonlyMap<string, readonly R[]>;
   readonly unnamed: boolean;
   readonly garbage: boolean;
 }
 
-/** By node. @param pieces - what was read, with the node it names; null for what could not be read. */
+/** Each entry is a parsed value with the node that it names, or null if it could not be parsed. */
 export function sortByNode<R>(
   pieces: readonly ({ readonly node: string | null | undefined; readonly value: R } | null)[],
   asked: readonly string[],
@@ -91,7 +87,7 @@ export function sortByNode<R>(
     const owner = piece && ownerOf(piece.node);
     if (piece && owner) {
       const own = byNode.get(owner);
-      // Some answers are long: the list is not made again for each piece.
+      // The list is extended in place, because some responses are long.
       if (own) own.push(piece.value);
       else byNode.set(owner, [piece.value]);
     } else if (piece && !piece.node) unnamed = true;
@@ -101,10 +97,8 @@ export function sortByNode<R>(
 }
 
 /**
- * `get TYPE -o json`.
- *
- * @param absent - whether a node that answered may have no such resource (`get etcdmember` of a worker prints
- * nothing, without an error): its value is then what `read` makes of nothing.
+ * Parses `get TYPE -o json`. `absent` says whether a responding node may lack the resource, as a worker lacks
+ * `etcdmember` without any error. Its value is then what `read` returns for an empty list.
  */
 export function resourceParser<T>(read: ResourceReader<T>, absent: 'null-when-none' | 'required'): Parser<T> {
   return (stdout, asked, answered) => {
@@ -116,7 +110,7 @@ export function resourceParser<T>(read: ResourceReader<T>, absent: 'null-when-no
     const sorted = sortByNode(pieces, asked);
     const garbage = sorted.garbage || stream.broken;
     const mayBeAbsent = (node: string): boolean => absent === 'null-when-none' && !garbage && answered(node);
-    // Where there may be any number of resources, more of the node at which the answer broke may be missing.
+    // If a node may have any number of resources, the node at which the output broke off may be incomplete.
     const cutOff = absent === 'null-when-none' && stream.broken ? ownership(asked)(pieces.at(-1)?.node) : null;
     const values = new Map<string, T>();
     const unreadable = new Map<string, string>();
@@ -133,7 +127,7 @@ export function resourceParser<T>(read: ResourceReader<T>, absent: 'null-when-no
   };
 }
 
-/** The nodes with a row that cannot be read. A line that does not start with a node is the rest of the cell above. */
+/** A line that does not start with a node continues the cell above, and does not count as a bad row. */
 function withUnreadableRows(
   rows: readonly Row[],
   pieces: readonly unknown[],
@@ -149,7 +143,7 @@ function withUnreadableRows(
   );
 }
 
-/** A table: the rows of each node, in order. A list that lacks a row would pass for a whole one, so its node gets none. */
+/** A node with an unreadable row gets no value, because an incomplete list would look complete. */
 function tableParser<R, T>(
   firstColumns: readonly string[],
   readRow: (row: Row, now: number) => R | null,
@@ -162,7 +156,7 @@ function tableParser<R, T>(
       return value && { node: row.NODE, value };
     });
     const { byNode, unnamed, garbage } = sortByNode(pieces, asked);
-    // Cut off within a line: of the node that stands there, more rows may be missing.
+    // If the output is cut off within a line, that line's node may be missing further rows.
     const isWhole = stdout === '' || stdout.endsWith('\n');
     const cutOff = isWhole ? null : ownership(asked)(rows?.at(-1)?.NODE);
     const unreadable = withUnreadableRows((rows ?? []).slice(0, isWhole ? undefined : -1), pieces, asked);
@@ -181,8 +175,8 @@ function tableParser<R, T>(
 }
 
 /**
- * A table that may be empty: a node that answered, and of which there is no row, has none. Some are then printed without
- * their header, too.
+ * Parses a table that may be empty, so a responding node without rows has an empty list. Some empty tables are printed
+ * without their header.
  */
 function listParser<R, T>(
   firstColumns: readonly string[],
@@ -216,51 +210,51 @@ export const parseMemory: Parser<Memory> = tableParser(['TOTAL'], readMemory, on
 
 export const parseTimeCheck: Parser<TimeCheck> = tableParser(['NTP-SERVER'], readTimeCheck, only);
 
-/** `containers -k` of one node: sandboxes (pods) stand among them, and are left out. */
+/** Parses `containers -k` for one node, leaving out the sandboxes (pods). */
 export const parseContainers: Parser<readonly ContainerName[]> = listParser(['NAMESPACE'], readContainer, (rows) =>
   rows.flatMap((row) => (row === 'no container' ? [] : [row])),
 );
 
-/** `processes` of one node: the columns stand two spaces apart, the only table of talosctl that does. */
+/** Parses `processes` for one node. It is the only talosctl table with columns just two spaces apart. */
 export const parseProcesses: Parser<readonly Process[]> = listParser(['PID'], readProcess, (rows) => rows);
 
-/** `netstat`, with and without `--programs`. */
+/** Parses `netstat`, with or without `--programs`. */
 export const parseConnections: Parser<readonly Connection[]> = listParser(['Proto'], readConnection, (rows) => rows);
 
-/** `containers [-k]`: every row, pods and all. */
+/** Parses every row of `containers [-k]`, including the pods. */
 export const parseContainerRows: Parser<readonly Container[]> = listParser(
   ['NAMESPACE'],
   readContainerRow,
   (rows) => rows,
 );
 
-/** `stats [-k]`. */
+/** Parses `stats [-k]`. */
 export const parseContainerUses: Parser<readonly ContainerUse[]> = listParser(
   ['NAMESPACE'],
   readContainerUse,
   (rows) => rows,
 );
 
-/** `image list`, with and without the column LABELS. */
+/** Parses `image list`, with or without the LABELS column. */
 export const parseImages: Parser<readonly ImageName[]> = listParser(['IMAGE'], readImage, (rows) => rows);
 
-/** The same without more than their names, as in "ghcr.io/siderolabs/installer:v1.9.5". */
+/** Returns only the names from `image list`, such as "ghcr.io/siderolabs/installer:v1.9.5". */
 export const parseImageNames: Parser<readonly string[]> = listParser(['IMAGE'], readImage, (rows) =>
   rows.map(({ name }) => name),
 );
 
 export const parseMounts: Parser<readonly Mount[]> = listParser(['FILESYSTEM'], readMount, (rows) => rows);
 
-/** `mounts`: only that of /var is looked at; null where it is not mounted. */
+/** Parses the space on /var from `mounts`. The value is null if it is not mounted. */
 export const parseEphemeral: Parser<EphemeralRoom | null> = tableParser(['FILESYSTEM'], readMount, ephemeralOf);
 
-/** `disks`, of a talosctl before 1.9. */
+/** Parses `disks`, which exists in talosctl before 1.9. */
 export const parseDisks: Parser<DiskTable> = listParser(['DEV'], readDiskRow, (rows) => ({
   disks: rows.map(({ disk }) => disk),
   systemDisk: rows.find(({ isSystem }) => isSystem)?.disk.id ?? null,
 }));
 
-/** What a single node prints as it is: `read`, `kubeconfig`. Nothing at all is no answer. */
+/** Parses the raw output of a single node, as from `read` or `kubeconfig`. Empty output gives no value. */
 export function wholeText<T>(read: (text: string) => T): Parser<T> {
   return (stdout, asked, answered) => {
     const none: Parsed<T> = { values: new Map(), unreadable: new Map(), unnamed: false, garbage: false };
@@ -274,7 +268,7 @@ export function wholeText<T>(read: (text: string) => T): Parser<T> {
   };
 }
 
-/** `version --json`: one object a line and node. 1.14 names none: where all say the same, it is true of each. */
+/** Parses `version --json`, one object per node. 1.14 names no node, so identical objects apply to all. */
 export const parseVersion: Parser<VersionInfo> = (stdout, asked, answered) => {
   const stream = readJsonStream(stdout);
   const pieces = stream.objects.map(readVersion);
@@ -291,7 +285,7 @@ export const parseVersion: Parser<VersionInfo> = (stdout, asked, answered) => {
   return { values, unreadable, unnamed, garbage: garbage || stream.broken };
 };
 
-/** `version`: of each node what it runs, as one text. */
+/** Parses plain `version` into one text per node. */
 export const parseVersionNames: Parser<string> = (stdout, asked) => {
   const [, ...blocks] = stdout.split(/^\tNODE: +/m);
   const pieces = blocks.map((block) => {

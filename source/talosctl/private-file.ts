@@ -6,25 +6,24 @@ import path from 'node:path';
 import { configurationFile } from '../domain/apply/change.ts';
 import { guardFolder } from './guard.ts';
 
-/** How a child calls the file: its file descriptor 3, the first after the standard streams. */
+/** A child process opens the file by this path, which is its file descriptor 3. */
 export const fileArgument = configurationFile;
 
-/** A kubeconfig has some kB. In bytes. */
+/** A kubeconfig takes only a few kB. */
 const limit = 1024 * 1024;
-/** How often the file's size is looked at while the child runs, in ms. */
 const lookMs = 200;
 
-/** A file that a child may write to and nobody else can open: it has no name any more. */
+/** A file that a child process can write to. It is unlinked, so no other process can open it. */
 interface PrivateFile {
   readonly descriptor: number;
-  /** Aborted when more was written than is read. */
+  /** This aborts when the file grows beyond the size limit. */
   readonly overflow: AbortSignal;
-  /** What was written; null when it is too much. */
+  /** Returns the file's content, or null if it exceeds the size limit. */
   read(): string | null;
   close(): void;
 }
 
-/** In memory rather than on a disk, where there is such a place. */
+/** Memory-backed folders come first, so that secrets stay off the disk if possible. */
 function privatePlaces(): readonly string[] {
   const runtime = process.env.XDG_RUNTIME_DIR;
   return [...(runtime && path.isAbsolute(runtime) ? [runtime] : []), '/dev/shm', tmpdir()];
@@ -47,27 +46,30 @@ function openSomewhere(): number | null {
     try {
       return openNameless(folder);
     } catch {
-      // It does not exist, or belongs to another user.
+      // The folder does not exist, or belongs to another user.
     }
   }
   return null;
 }
 
-/** A text for a child to read as `fileArgument`. Nobody else can. */
+/** A file that only the child process can read, at the path `privateFileArgument`. */
 interface PrivateInput {
   readonly descriptor: number;
-  /** As soon as the child has been started: it has the file open itself. */
+  /** This can be called as soon as the child has started, because the child has its own descriptor. */
   close(): void;
 }
 
-/** Null when no folder can be written to. @throws what the file system says if the text does not fit */
+/**
+ * Returns null if no folder is writable.
+ * @throws the file system's error if the text does not fit
+ */
 export function openPrivateInput(text: string): PrivateInput | null {
   const descriptor = openSomewhere();
   if (descriptor === null) return null;
   const close = (): void => closeSync(descriptor);
   const bytes = Buffer.from(text);
   try {
-    // Written by position: the child begins to read at the start.
+    // Positional writes leave the file offset at 0, so the child reads from the start.
     for (let at = 0; at < bytes.length; ) at += writeSync(descriptor, bytes, at, bytes.length - at, at);
   } catch (error) {
     close();
@@ -76,7 +78,7 @@ export function openPrivateInput(text: string): PrivateInput | null {
   return { descriptor, close };
 }
 
-/** For what only a file can take, though it may stand in none. Null when no folder can be written to. */
+/** Opens an unlinked file for secret output that must go to a file. Returns null if no folder is writable. */
 export function openPrivateFile(): PrivateFile | null {
   const descriptor = openSomewhere();
   if (descriptor === null) return null;
@@ -104,7 +106,7 @@ async function makeFolder(): Promise<string> {
   let why: unknown;
   for (const place of privatePlaces()) {
     try {
-      // Only its user may look into it.
+      // Only the current user can access a folder that mkdtemp creates.
       return await mkdtemp(path.join(place, 'talos-tui-'));
     } catch (error) {
       why = error;
@@ -114,10 +116,8 @@ async function makeFolder(): Promise<string> {
 }
 
 /**
- * Has a folder for what programs write with secrets in it: nobody else can read it, and it is gone afterwards, also when we are
- * killed.
- *
- * @throws what the file system says if there is no place for it, and what `use` throws
+ * Runs `use` with a folder that only this user can read. It is removed afterwards, even if we are killed.
+ * @throws the file system's error if the folder cannot be created, and whatever `use` throws
  */
 export async function inPrivateFolder<T>(use: (folder: string) => Promise<T>): Promise<T> {
   const folder = await makeFolder();
@@ -129,7 +129,7 @@ export async function inPrivateFolder<T>(use: (folder: string) => Promise<T>): P
   }
 }
 
-/** Writes a secret text for talosctl to read; the file is gone after its use. */
+/** Writes a secret text to a file for talosctl to read, and removes the file after `use`. */
 export const withPrivateFile = <T>(name: string, text: string, use: (file: string) => Promise<T>): Promise<T> =>
   inPrivateFolder(async (folder) => {
     const file = path.join(folder, name);

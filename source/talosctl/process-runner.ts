@@ -53,7 +53,7 @@ function failureOf(outcome: Outcome, ending: Ending | null, program: Program, ti
   return null;
 }
 
-/** Starting a process holds up the event loop (20 ms on a busy machine): with one a turn, keys get in between. */
+/** Spawning blocks the event loop (20 ms on a busy machine). One spawn per turn lets key presses through. */
 function createTurns(): () => Promise<void> {
   let hasStartedThisTurn = false;
   return async () => {
@@ -66,14 +66,14 @@ function createTurns(): () => Promise<void> {
 }
 
 /**
- * Starts talosctl by argv array, never through a shell; standard input is closed, so that no child can read
- * our keys. All children here are owned: they end with us (`stop`, or guard.ts).
+ * Starts talosctl with an argument array, never through a shell, and closes its stdin so that it cannot read our key
+ * presses. Every child ends with this process (see `stop` and guard.ts).
  */
 export function createProcessRunner(program: Program, identity: Identity): Runner {
   const stopping = new AbortController();
   const ownTurn = createTurns();
 
-  /** Runs one child until it ends. Null if it was canceled before its start. */
+  /** Runs one child until it ends. Returns null if the call was cancelled before the child started. */
   async function own(
     target: Target & { readonly command: readonly string[]; readonly signal?: AbortSignal },
     timeoutMs: number,
@@ -105,7 +105,7 @@ export function createProcessRunner(program: Program, identity: Identity): Runne
     };
   }
 
-  /** @param descriptors - what the child has open besides its standard streams. */
+  /** @param descriptors - files that the child inherits besides its standard streams */
   async function collect(call: Call, descriptors: readonly number[] = []): Promise<Answer> {
     let stdout = (): string => '';
     let stderr = (): string => '';
@@ -150,7 +150,7 @@ export function createProcessRunner(program: Program, identity: Identity): Runne
   async function follow(call: StreamCall): Promise<StreamEnd> {
     let stderr = '';
     const listen = (child: Child): void => {
-      // Each piece is dealt with before the next is read: nothing piles up here, talosctl waits for us.
+      // Each chunk is handled before the next is read, so talosctl waits and no output piles up here.
       child.stdout?.on('data', (piece: Buffer) => {
         if (!call.signal.aborted) call.onBytes(piece);
       });

@@ -5,16 +5,16 @@ import { isKubernetesCommand, withNamespace } from './commands.ts';
 import { essence } from './failures.ts';
 import type { Call, Runner } from './runner.ts';
 
-/** `version --client`: talosctl's own version, as in "v1.13.3"; null where a build of one's own does not tell it. */
+/** Parses `talosctl version --client`, e.g. to "v1.13.3". Returns null for a custom build without a version. */
 function readClientVersion(stdout: string): string | null {
   const tag = /^\s*Tag:\s+(\S+)/m.exec(stdout)?.[1] ?? '';
   return /^v\d+\.\d+\.\d+/.test(tag) ? sanitizeLine(tag) : null;
 }
 
-/** It talks to nobody. In ms. */
+/** The command makes no network request. */
 const timeoutMs = 10_000;
 
-/** Reads the version of a talosctl program, e.g. "v1.13.3". Never rejects for errors of the program. */
+/** Returns a version such as "v1.13.3". A failure of talosctl is returned, never thrown. */
 export async function readProgramVersion(
   runner: Runner,
   signal: AbortSignal,
@@ -33,13 +33,13 @@ export async function readProgramVersion(
   return { problem: { kind: 'parse', message, hint: null } };
 }
 
-/** All before it know `-k` only; some of its alphas as well. */
+/** Earlier versions, including some 1.15 alphas, only support `-k`. */
 const firstWithNamespace = 'v1.15.0-beta.0';
 
 /**
- * Lets commands name the containers of Kubernetes as this talosctl wants it. Its version is read once, before the first of them.
- *
- * @param known - its version, if somebody has read it by then
+ * Wraps a runner so that commands select Kubernetes containers with the flag that this talosctl expects. The version is
+ * read once, before the first such command.
+ * @param getKnownVersion - returns talosctl's version if it has already been read
  */
 export function namingKubernetes(runner: Runner, known?: () => string | undefined): Runner {
   let isNew: Promise<boolean> | null = null;
@@ -50,7 +50,7 @@ export function namingKubernetes(runner: Runner, known?: () => string | undefine
       ? { version }
       : await readProgramVersion(runner, new AbortController().signal).catch(() => null);
     if (told !== null && 'version' in told) return compareVersions(told.version, firstWithNamespace) >= 0;
-    // It may tell the next time; a build of one's own never does. Both forms work in 1.15.
+    // The next call tries again, though a custom build never reports a version. Both flags work in 1.15.
     isNew = null;
     return false;
   }

@@ -2,17 +2,15 @@ import type { Failure } from '../domain/failure.ts';
 import type { ResourceReader } from './parse/resources.ts';
 import { type Parser, resourceParser } from './parsers.ts';
 
-/** A failure of one node in one reading. */
 export interface NodeFailure extends Failure {
-  /** True when the node could not be reached. */
+  /** This is true if the node could not be reached. */
   readonly connection: boolean;
-  /** True when the node itself answered with this error. */
+  /** This is true if the node itself responded with this error. */
   readonly answered: boolean;
 }
 
-/** A failure of the endpoint, so that nothing is known of the nodes behind it. */
 export interface EndpointFailure extends NodeFailure {
-  /** False where the text does not tell the endpoint from a node (both are host names). */
+  /** This is false if the error text could refer to either the endpoint or a node (both are host names). */
   readonly certain: boolean;
 }
 
@@ -20,21 +18,20 @@ export interface EndpointFailure extends NodeFailure {
 export interface Reading<T> {
   readonly values: ReadonlyMap<string, T>;
   readonly errors: ReadonlyMap<string, NodeFailure>;
-  /** Set when the endpoint itself failed, so that nothing is known of the nodes. */
+  /** This is set if the endpoint itself failed, in which case nothing is known about the nodes. */
   readonly endpointFailure: EndpointFailure | null;
-  /** True when something came through the endpoint, be it only an error about a node behind it. */
+  /** This is true if any response came through the endpoint, even just an error about a node behind it. */
   readonly endpointAnswered: boolean;
   readonly durationMs: number;
 }
 
-/** How a reading is made. */
 export interface Via {
   readonly endpoint: string;
   readonly timeoutMs: number;
   readonly signal?: AbortSignal;
 }
 
-/** Two readings of different nodes as one; the later wins where both speak of a node. */
+/** Combines readings of different nodes. If both cover a node, the second one wins. */
 export function merge<T>(a: Reading<T>, b: Reading<T>): Reading<T> {
   return {
     values: new Map([...a.values, ...b.values]),
@@ -46,16 +43,15 @@ export function merge<T>(a: Reading<T>, b: Reading<T>): Reading<T> {
 }
 
 /**
- * One kind of reading: the command and its parser.
- * `fan` is how talosctl asks several nodes: `proxied` (one call, the endpoint asks them all at once, good
- * answers come whatever the others do) or `sequential` (`get`: one after another, and nothing at all when
- * the first is down; docs/dev/talos.md, "Reading").
+ * A talosctl command and the parser of its output. With several nodes, a `proxied` command is one call that the
+ * endpoint forwards to all of them at once, so healthy nodes respond even if others fail. A `sequential` one (`get`)
+ * queries them in turn and prints nothing if the first is down (docs/dev/talos.md, "Reading").
  */
 export interface Reader<T> {
   readonly command: readonly string[];
   readonly fan: 'proxied' | 'sequential';
   readonly parse: Parser<T>;
-  /** For an answer that may name no node: nodes of which this is the same will most likely give the same one. */
+  /** If the output may name no node, nodes with the same value from this reader probably have the same output. */
   readonly sameWhere?: Reader<string>;
 }
 

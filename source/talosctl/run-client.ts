@@ -6,24 +6,24 @@ import { type Parser, wholeText } from './parsers.ts';
 import type { Reader, Reading, Via } from './reading.ts';
 import type { Answer, Call, Runner } from './runner.ts';
 
-/** What `talosctl etcd snapshot` says of the file it has written. null: it does not say so. */
+/** The details that `talosctl etcd snapshot` prints about its file. A field is null if it was not printed. */
 export interface SavedSnapshot {
-  /** Of the whole file. */
+  /** This is the size of the whole file. */
   readonly bytes: number | null;
   readonly info: SnapshotInfo | null;
 }
 
-/** What talosctl has found in it (`etcdutl snapshot status` tells the same). */
+/** The snapshot's statistics, which `etcdutl snapshot status` also reports. */
 export interface SnapshotInfo {
-  /** Over keys and values, hexadecimal. */
+  /** The hash covers keys and values, and is hexadecimal. */
   readonly hash: string;
   readonly revision: number;
   readonly keys: number;
 }
 
 /**
- * `etcd snapshot saved to "PATH" (65568 bytes)`, and `snapshot info: hash c608b7a3, revision 1199, total keys 201, total
- * size 45056` (recorded with 1.6.4, 1.9.5 and 1.13.3).
+ * Parses `etcd snapshot saved to "PATH" (65568 bytes)` and `snapshot info: hash c608b7a3, revision 1199, total keys
+ * 201, total size 45056` (recorded with 1.6.4, 1.9.5 and 1.13.3).
  */
 function readSavedSnapshot(stdout: string): SavedSnapshot {
   const bytes = /^etcd snapshot saved to .* \((\d{1,15}) bytes\)$/m.exec(stdout)?.[1];
@@ -35,24 +35,24 @@ function readSavedSnapshot(stdout: string): SavedSnapshot {
   };
 }
 
-/** What a support bundle lacks. */
+/** Something that could not be collected for a support bundle. */
 export interface SupportProblem {
-  /** The node as it was asked for, or "cluster" for what Kubernetes tells. */
+  /** This is the node as it was requested, or "cluster" for data from Kubernetes. */
   readonly source: string;
   readonly message: string;
 }
 
-/** Up to talosctl 1.6 the first of them is printed on standard output, and only the table here. */
+/** Up to talosctl 1.6 the first heading goes to stdout, so stderr has only the table. */
 const headings = /^\s*(?:Processed with errors:|SOURCE\s{3,}ERROR)\s*$/;
 const ending = /^Support bundle is written to /;
 
 /**
- * From 1.14 on what keeps talosctl from Kubernetes stands below it, and the exit code is 1. A worker has no kubeconfig, and
- * lacks nothing without.
+ * Since 1.14, talosctl prints Kubernetes access errors after its closing line and exits with 1. A worker has no
+ * kubeconfig, so this error does not mean that its bundle is incomplete.
  */
 const ofWorker = /only available on control plane/;
 
-/** Whether talosctl came to the end of its archive, whatever it has failed in. */
+/** Returns whether talosctl finished the archive, even if it failed to collect some parts. */
 const isBundleWritten = (stderr: string): boolean => stderr.split('\n').some((line) => ending.test(line));
 
 function problemsBelow(lines: readonly string[]): readonly SupportProblem[] {
@@ -63,13 +63,12 @@ function problemsBelow(lines: readonly string[]): readonly SupportProblem[] {
     .map((message) => ({ source: 'cluster', message }));
 }
 
-/** More than that is told by nobody. */
 const mostProblems = 200;
 
 /**
- * The table that `talosctl support` prints on standard error where it could not collect something; it ends with exit
- * code 0 all the same (siderolabs/talos, cmd/talosctl/cmd/talos/support.go, `supportBundleErrors.print`). A message of
- * several lines has an empty SOURCE from its second line on.
+ * Parses the table of collection errors that `talosctl support` prints on stderr while still exiting with 0
+ * (siderolabs/talos, cmd/talosctl/cmd/talos/support.go, `supportBundleErrors.print`). The continuation lines of a
+ * message have an empty SOURCE.
  */
 export function readSupportProblems(stderr: string): readonly SupportProblem[] {
   const lines = stderr.split('\n');
@@ -92,32 +91,24 @@ export function readSupportProblems(stderr: string): readonly SupportProblem[] {
   return [...problems, ...below];
 }
 
-/** What talosctl says of a support bundle that it has written. */
 interface SupportReport {
-  /** What it could not collect; empty where it has all. */
   readonly problems: readonly SupportProblem[];
-  /** It exited with an error all the same: the file may be cut off. */
+  /** This is true if talosctl wrote the file but exited with an error, so the file may be truncated. */
   readonly hasFailed: boolean;
 }
 
-/** What a run of an upgrade needs of talosctl besides its steps; part of the client. */
+/** The client methods that an upgrade run needs besides its steps. */
 export interface RunClient {
-  /** Of the kernel: another one after every boot, whatever boots. For os:admin alone, and of one node a call. */
+  /** Reads the kernel's boot ID, which changes on every boot. It needs os:admin and one call per node. */
   readBootId(node: string, via: Via): Promise<Reading<string>>;
-  /**
-   * Writes a snapshot of etcd into a file on this machine, in the place of what is there.
-   *
-   * @returns what talosctl says of it.
-   */
+  /** Writes an etcd snapshot to a local file, replacing any existing one. */
   takeSnapshot(node: string, path: string, via: Via): Promise<Reading<SavedSnapshot>>;
-  /** Has a control plane make a talosconfig with these roles. @param path - on this machine; must not exist yet */
+  /** Has a control plane generate a talosconfig with these roles. The local `path` must not exist yet. */
   createTalosconfig(node: string, roles: readonly string[], path: string, via: Via): Promise<Reading<true>>;
   /**
-   * Writes what Talos tells of a node into an archive on this machine: logs and resources, without secrets.
-   *
-   * @param isPlain - asks for one that is not encrypted: talosctl 1.14 and newer would encrypt it for its makers, and
-   *   an older one does not know the flag.
-   * @param onOutput - its bars of progress, as they come.
+   * Writes a node's logs and resources, without secrets, to a local archive.
+   * @param isUnencrypted - stops talosctl 1.14+ from encrypting it for Sidero Labs; older versions lack the flag
+   * @param onOutput - receives the progress bars as they are printed
    */
   collectSupport(
     node: string,
@@ -131,7 +122,7 @@ export interface RunClient {
 interface RunClientOptions {
   readonly runner: Runner;
   read<T>(reader: Reader<T>, asked: readonly string[], via: Via): Promise<Reading<T>>;
-  /** The answer to a call that was refused before it started. */
+  /** Builds the response for a call that was refused before it started. */
   refusal(error: unknown): Answer;
 }
 
@@ -141,7 +132,7 @@ function bootIdOf(text: string): string {
   return id;
 }
 
-/** A text that is none leaves the node without a value, and with an error. */
+/** If the output is not a boot ID, the node gets an error instead of a value. */
 const parseBootId: Parser<string> = (stdout, asked, answered, now) => {
   try {
     return wholeText(bootIdOf)(stdout, asked, answered, now);
@@ -157,7 +148,7 @@ const bootIdReader: Reader<string> = {
   parse: parseBootId,
 };
 
-/** A command whose exit code alone says whether it is done. */
+/** Creates a parser for a command whose success is determined by its exit code alone. */
 function doneParser<T>({ exitCode }: Answer, read: (stdout: string) => T): Parser<T> {
   return (stdout, asked, answered) => {
     const done = exitCode === 0 ? asked.filter(answered) : [];
@@ -170,7 +161,7 @@ function doneParser<T>({ exitCode }: Answer, read: (stdout: string) => T): Parse
 
 const nothingUnreadable = { unreadable: new Map<string, string>(), unnamed: false, garbage: false } as const;
 
-/** @param isPlain - not encrypted: only talosctl 1.14 and newer know the flag */
+/** Only talosctl 1.14 and newer support `--no-encryption`. */
 export function supportCommand(path: string, isPlain: boolean): readonly string[] {
   return ['support', '-O', path, '-w', '4', ...(isPlain ? ['--no-encryption'] : [])];
 }
@@ -196,7 +187,7 @@ export function createRunClient({ runner, read, refusal }: RunClientOptions): Ru
     async collectSupport(node, path, isPlain, via, onOutput) {
       const call = { command: supportCommand(path, isPlain), writes: path, nodes: [node], ...via };
       const answer = await runner.run(onOutput ? { ...call, onOutput } : call).catch(refusal);
-      // It is written also where the node did not answer: the table says so. Without Kubernetes 1.14 exits with 1.
+      // The bundle is written even if the node did not respond. Without Kubernetes, 1.14 writes it but exits with 1.
       const isWritten = answer.exitCode === 0 || (answer.failure === null && isBundleWritten(answer.stderr));
       const report = { problems: readSupportProblems(answer.stderr), hasFailed: answer.exitCode !== 0 };
       const values = isWritten ? [[node, report] as const] : [];

@@ -2,75 +2,73 @@ import type { Readable } from 'node:stream';
 import type { Failure } from '../domain/failure.ts';
 
 export interface Target {
-  /** The one endpoint of this call; null only for commands that talk to no node. */
+  /** This is null only for commands that contact no node. */
   readonly endpoint: string | null;
   readonly nodes: readonly string[];
 }
 
-/** One call of talosctl that only reads, or one step that changes something on exactly one node. */
+/** One talosctl call, which either only reads or changes exactly one node. */
 export interface Call extends Target {
-  /** The words and flags of the command, as in `['get', 'members', '-o', 'json']`. */
+  /** The arguments, for example `['get', 'members', '-o', 'json']`. */
   readonly command: readonly string[];
-  /** After this many milliseconds the child is ended (TERM, after 1 s KILL). */
+  /** After this time the child gets SIGTERM, and SIGKILL 1 s later. */
   readonly timeoutMs: number;
   readonly signal?: AbortSignal;
-  /** True for a command that names `fileArgument` (private-file.ts) as the file to write. */
+  /** This is set if the command writes its output to `privateFileArgument`. */
   readonly file?: true;
-  /** A secret text for a command that names `fileArgument` as the file to read. */
+  /** A secret text that the command reads from `privateFileArgument`. */
   readonly input?: string;
-  /** The file that the command writes, as it names it: a talosctl on a jump host writes it there. */
+  /** The path that the command writes to. If talosctl runs on a jump host, it writes the file there. */
   readonly writes?: string;
-  /** Standard output as it comes: it is then no part of the answer, however long it is. */
+  /** Receives stdout as it arrives. The output is then left out of the result and has no size limit. */
   readonly onOutput?: (piece: string) => void;
 }
 
-/** The answer. Standard output is useful despite an error code, because it has the healthy nodes. */
+/** Even if the call failed, stdout is useful because it has the output of the healthy nodes. */
 export interface Answer {
   readonly stdout: string;
   readonly stderr: string;
-  /** null when the child did not end by itself. */
+  /** This is null if the child did not exit by itself. */
   readonly exitCode: number | null;
   readonly durationMs: number;
-  /** Why the child did not run to its end (missing, timeout, cancelled, output limit); null when it did. */
+  /** This is set if the child did not run to completion (missing, timeout, cancelled, output limit). */
   readonly failure: Failure | null;
-  /** True if something else killed the child, which may have done a part of its work. */
+  /** This is true if something else killed the child, which may have done part of its work. */
   readonly isKilled?: boolean;
-  /** What was written into the call's file, where it asked for one. */
+  /** The content of the private file, if the call requested one. */
   readonly file?: string;
 }
 
-/** A call that runs until it ends or is canceled: `events`, `logs -f`. */
+/** A call that streams until it ends or is cancelled, such as `events` or `logs -f`. */
 export interface StreamCall extends Target {
   readonly command: readonly string[];
   readonly signal: AbortSignal;
-  /** Standard output as it comes. The bytes are the callee's for the time of the call only: it copies what it keeps. */
+  /** Receives stdout as it arrives. The buffer is only valid during the callback, so copy it to retain it. */
   readonly onBytes: (piece: Buffer) => void;
-  /** Standard error as it comes: what a stream of several nodes says of one of them while it goes on. */
+  /** Receives stderr as it arrives. A stream of several nodes reports one node's errors there and continues. */
   readonly onErrors?: (text: string) => void;
 }
 
-/** How a stream ended. */
 export type StreamEnd = Omit<Answer, 'stdout' | 'file'>;
 
 /**
- * The only way to run talosctl. `run` rejects only with an `AppError` for a forbidden call; errors of
- * talosctl or the cluster are part of the `Answer`.
+ * All talosctl calls go through a runner. `run` rejects only for a forbidden call, with an `AppError`. Errors from
+ * talosctl or the cluster are part of the `CallResult`.
  */
 export interface Runner {
   run(call: Call): Promise<Answer>;
-  /** Starts a stream. Resolves once it has ended for any reason; nothing comes after that. */
+  /** Starts a stream and resolves once it has ended for any reason. No callback is called after that. */
   follow(call: StreamCall): Promise<StreamEnd>;
-  /** Ends every child still running; later calls are answered as cancelled. */
+  /** Terminates all running children. Later calls return as cancelled. */
   stop(): Promise<void>;
 }
 
-/** Why a talosctl of ours, here or on a jump host, was ended before it was done. */
 export type Ending = 'timeout' | 'cancelled' | 'output-limit';
 
-/** 500 nodes' services are about 0.5 MB; whatever prints more than this is not an answer. In characters. */
+/** The services of 500 nodes take about 0.5 MB, so output beyond these limits is not a valid response. */
 export const outputLimit = { stdout: 8 * 1024 * 1024, stderr: 1024 * 1024 };
 
-/** The end of a stream's output is enough to explain why it ended. In characters. */
+/** The tail of a stream's stderr is enough to explain why it ended. */
 export const streamErrorLimit = 65_536;
 
 export const cancelled: Failure = { kind: 'cancelled', message: 'canceled before it finished', hint: null };
@@ -87,7 +85,7 @@ export function failureOfEnding(ending: Ending, timeoutMs: number): Failure {
   return { kind: 'timeout', message: `no response within ${timeoutMs / 1000} s`, hint: null };
 }
 
-/** A runner whose `stop` ends all its calls, and waits until they have ended. @param stopping - what they end with */
+/** Adds a `stop` that aborts `stopping` and waits until all running calls have ended. */
 export function stoppableRunner({ run, follow }: Omit<Runner, 'stop'>, stopping: AbortController): Runner {
   const running = new Set<Promise<unknown>>();
 
@@ -110,22 +108,21 @@ export function stoppableRunner({ run, follow }: Omit<Runner, 'stop'>, stopping:
   };
 }
 
-/** How a child ended. */
 export interface Outcome {
-  /** null for one that was killed, or never started. */
+  /** This is null if the process was killed or never started. */
   readonly exitCode: number | null;
   readonly signal: string | null;
-  /** Why it could not be started, as `ENOENT`; null if it was. */
+  /** This is the error code if the process could not be started, such as `ENOENT`, and otherwise null. */
   readonly code: string | null;
 }
 
-/** A running child. Its standard input is closed, so that it cannot read our keys. */
+/** The child's standard input is closed, so that it cannot read our keystrokes. */
 export interface Child {
   readonly pid: number | undefined;
   readonly stdout: Readable | null;
   readonly stderr: Readable | null;
-  /** Resolves when it has ended and all its output has come; never rejects. */
+  /** Resolves when the child has exited and all its output has arrived. It never rejects. */
   readonly ended: Promise<Outcome>;
-  /** Ends one that is not a process of its own. */
+  /** Stops a child that is not a separate process. */
   readonly end?: () => void;
 }

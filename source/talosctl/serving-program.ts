@@ -12,14 +12,14 @@ interface Call {
   readonly settle: (outcome: Outcome) => void;
 }
 
-/** One process that does the work of many: for a program that takes longer to start than to answer. */
+/** One long-lived process that serves many calls, for a program that is slower to start than to respond. */
 export interface ServingProgram {
   readonly start: (args: readonly string[]) => Child;
-  /** Ends it with all its calls. The next call starts it again. */
+  /** Stops the process and all its calls. The next call restarts it. */
   readonly stop: () => void;
 }
 
-/** It ends so long after its last call, in ms: the cluster may be one that was only looked at. */
+/** The process stops this long after its last call, because the user may only have glanced at the cluster. */
 const idleMs = 5000;
 
 interface Server extends ServingProgram {
@@ -96,8 +96,8 @@ function startServer({ file, leadingArguments, environment }: Program): Server {
 }
 
 /**
- * Starts the program with `serve` when it is needed. It is sent `[call, arguments]`, and `[call]` to end one; it sends
- * `[call, 'stdout' | 'stderr', bytes]` and at last `[call, 'exit', code]`.
+ * Starts the program with `serve` on demand. The program receives `[id, arguments]` to start a call and `[id]` to end
+ * it. It sends `[id, 'stdout' | 'stderr', bytes]` and finally `[id, 'exit', code]`.
  */
 export function openServingProgram(program: Program): ServingProgram {
   let server: Server | null = null;

@@ -12,12 +12,12 @@ import { fileArgument } from './private-file.ts';
 import { merge, proxied, type Reader, type Reading, resource, type Via } from './reading.ts';
 import type { Answer, Call, Runner } from './runner.ts';
 
-/** What is read of a node for a plan, without whether it has been read. */
+/** The value type of each survey fact, without the `Loaded` wrapper. */
 export type SurveyValues = {
   readonly [K in SurveyFact]: NodeSurvey[K] extends Loaded<infer T> ? T : never;
 };
 
-/** What is in use, with the documents that are on the disk. */
+/** Returns the active configuration, with the documents and Kubernetes images of the one on disk. */
 function joined(all: readonly PrintedConfiguration[]): MachineConfiguration | null {
   const [active, disk] = [false, true].map((is) => all.find(({ isOnDisk }) => isOnDisk === is));
   if (!active?.value || !disk) return active?.value ?? null;
@@ -36,7 +36,7 @@ function joined(all: readonly PrintedConfiguration[]): MachineConfiguration | nu
   );
 }
 
-/** Where an answer broke off, what there is of its last document may be YAML all the same. */
+/** The last document of a truncated response may still be valid YAML, so completeness is checked separately. */
 const parseConfigurations: Parser<MachineConfiguration> = (stdout, asked, answered): Parsed<MachineConfiguration> => {
   const printed = readConfigurations(stdout);
   const last = printed.at(-1);
@@ -56,11 +56,11 @@ const parseConfigurations: Parser<MachineConfiguration> = (stdout, asked, answer
   return { values, unreadable, unnamed, garbage };
 };
 
-/** Which command gives which value (docs/dev/talos.md, "Reading"). */
+/** The commands are explained in docs/dev/talos.md, "Reading". */
 const surveyReaders: { readonly [K in SurveyFact]: Reader<SurveyValues[K]> } = {
   security: resource('securitystate', resources.readSecurityState),
   configuration: {
-    // There are two such objects: `persistent` is what was written last, `v1alpha1` what holds.
+    // This returns two resources: `persistent` was written last, and `v1alpha1` is in effect.
     command: ['get', 'machineconfig', '-o', 'yaml'],
     fan: 'sequential',
     parse: parseConfigurations,
@@ -74,13 +74,13 @@ const surveyReaders: { readonly [K in SurveyFact]: Reader<SurveyValues[K]> } = {
   defaultVersion: resource('bootedentry', readBootedEntry, 'null-when-none'),
 };
 
-/** Of one node only, and for admins only. */
+/** This reads one node at a time and needs the admin role. */
 export const defaultVersionReader = proxied(['read', defaultEntryPath], wholeText(readDefaultVersion));
 
-/** What a Talos that is too old to have it stands for; a fact that is not in it is then not known. */
+/** These values apply if Talos is too old to have the resource. Facts not listed here remain unknown. */
 const absentValues: Partial<SurveyValues> = { bootVolumes: [], factory: null, defaultVersion: null };
 
-/** Of one node only, and for admins only: for a Talos without `get cmdline` (older than 1.11). */
+/** Talos before 1.11 has no `get cmdline`. This reads one node at a time and needs the admin role. */
 const kernelFileReader: Reader<readonly string[]> = {
   command: ['read', '/proc/cmdline'],
   fan: 'proxied',
@@ -90,12 +90,12 @@ const kernelFileReader: Reader<readonly string[]> = {
 const clusterIdReader = resource('info', readClusterId);
 
 /**
- * How talosctl gives the kubeconfig away. Below 1.13 it does not know `-` for standard output and would write it
- * into a file of that name in the working directory: it then gets a file that has no name any more.
+ * Before 1.13, talosctl treats `-` as a file name in the working directory rather than as stdout, so it is given an
+ * unlinked file instead.
  */
 export type KubeconfigWay = 'standard output' | 'file';
 
-/** `--force` writes over nothing here: without it a file that an older talosctl has left under the name `-` stands in the way. */
+/** `--force` overwrites nothing here. Without it, a file named `-` left by an older talosctl blocks the call. */
 const kubeconfigCommands: Readonly<Record<KubeconfigWay, Pick<Call, 'command' | 'file'>>> = {
   'standard output': { command: ['kubeconfig', '--merge=false', '--force', '-'] },
   file: { command: ['kubeconfig', '--merge=false', '--force', fileArgument], file: true },
@@ -103,37 +103,35 @@ const kubeconfigCommands: Readonly<Record<KubeconfigWay, Pick<Call, 'command' | 
 
 const parseKubeconfig = wholeText((text) => text);
 
-/** The images that talosctl may get: nothing that could be read as a flag or as two arguments. */
+/** Rejects any name that talosctl could take for a flag or for two arguments. */
 export function isImageName(text: string): boolean {
   return /^[a-zA-Z0-9[][\w.:/@[\]-]*$/.test(text);
 }
 
-/** What a plan of an upgrade needs of talosctl; part of the client. */
+/** The client methods that an upgrade plan needs. */
 export interface SurveyClient {
-  /** What is read of nodes for a plan of an upgrade. A resource that their Talos is too old for is none. */
+  /** Reads one fact for an upgrade plan. A resource that a node's Talos is too old for counts as empty. */
   readSurvey<K extends SurveyFact>(fact: K, nodes: readonly string[], via: Via): Promise<Reading<SurveyValues[K]>>;
   readClusterId(node: string, via: Via): Promise<Reading<string>>;
-  /** The admin kubeconfig. It contains secrets: never show, log or write it. */
+  /** Reads the admin kubeconfig. It contains secrets, so never show, log or save it. */
   readKubeconfig(node: string, way: KubeconfigWay, via: Via): Promise<Reading<string>>;
   /**
-   * Pulls an image on one node: the only thing here that changes one.
-   *
-   * @param namespace - `system` for Talos' own images and the kubelet, `cri` for those of pods
+   * Pulls an image on one node. This is the only method here that changes a node.
+   * @param namespace - `system` for the images of Talos and the kubelet, `cri` for those of pods
    */
   pullImage(node: string, image: string, via: Via, namespace?: 'system' | 'cri'): Promise<Reading<true>>;
 }
 
-/** How the client reads. */
 interface SurveyClientOptions {
   readonly runner: Runner;
   read<T>(reader: Reader<T>, asked: readonly string[], via: Via): Promise<Reading<T>>;
-  /** Each of them with a call of its own, few at once. */
+  /** Reads each node with a separate call, a few at a time. */
   eachAlone<T>(nodes: readonly string[], read: (node: string) => Promise<Reading<T>>): Promise<Reading<T>>;
-  /** The answer to a call that was refused before it started. */
+  /** Builds the response for a call that was refused before it started. */
   refusal(error: unknown): Answer;
 }
 
-/** A resource that the node's Talos does not know is told by the node itself: a talosctl that is too old is not. */
+/** Only errors from the node itself count, because the others mean that talosctl is too old. */
 function lacking<T>({ errors }: Reading<T>): readonly string[] {
   return [...errors].flatMap(([node, { kind, answered }]) => (kind === 'unimplemented' && answered ? [node] : []));
 }
@@ -163,7 +161,7 @@ export function createSurveyClient({ runner, read, eachAlone, refusal }: SurveyC
     const withEntry = [...booted.values].flatMap(([node, entry]) => (entry === null ? [] : [node]));
     if (withEntry.length === 0) return booted;
     const defaults = await eachAlone(withEntry, (node) => read(defaultVersionReader, [node], via));
-    // A disk image sets no default, and only an admin may read it.
+    // Only connection errors count, because a disk image sets no default and only an admin may read it.
     const isLost = (node: string): boolean => defaults.errors.get(node)?.connection === true;
     const values = [...booted.values.keys()]
       .filter((node) => !isLost(node))
@@ -187,7 +185,7 @@ export function createSurveyClient({ runner, read, eachAlone, refusal }: SurveyC
   ): Promise<Reading<true>> {
     const answer = await pull(node, image, via, namespace).catch(refusal);
     const isDone = answer.exitCode === 0;
-    // What it prints differs from version to version, and is nothing at all without a terminal.
+    // The output is ignored because it varies between versions and is empty without a terminal.
     const parse: Parser<true> = (_, __, answered) => ({
       values: isDone && answered(node) ? new Map([[node, true]]) : new Map(),
       unreadable: new Map(),

@@ -12,11 +12,10 @@ import { withPrivateFile } from './private-file.ts';
 const longest = 300;
 
 interface ValidationMistake extends ConfigurationMistake {
-  /** This talosctl does not know the field or the kind of document; a newer one may. */
+  /** This is true if this talosctl does not know the field or document kind. A newer one might. */
   readonly isUnknown?: boolean;
 }
 
-/** The document that a message is about. */
 interface Subject {
   readonly kind: string;
   readonly name: string | null;
@@ -24,7 +23,7 @@ interface Subject {
 
 const main: Subject = { kind: 'v1alpha1', name: null };
 
-/** The fields that talosctl does not know, out of its list, which also has those above them. */
+/** Extracts the paths of the unknown fields from talosctl's listing, which also includes their known parents. */
 function unknownFields(listed: string, kind: string): readonly (readonly string[])[] {
   const read = readDocuments(listed);
   const value = 'documents' in read ? read.documents[0]?.value : undefined;
@@ -40,7 +39,6 @@ function unknownFields(listed: string, kind: string): readonly (readonly string[
   return paths;
 }
 
-/** What Go says of a value that does not fit, and the same in words that help. */
 const plainWords: readonly (readonly [RegExp, string])[] = [
   [/^cannot \w+ .* into \*?bool$/, 'needs true or false'],
   [/^cannot \w+ .* into \*?u?int\d*$/, 'needs a number'],
@@ -53,7 +51,7 @@ const plainWords: readonly (readonly [RegExp, string])[] = [
 const inPlainWords = (words: string): string =>
   plainWords.reduce((said, [pattern, plain]) => said.replace(pattern, plain), words);
 
-/** Fields that messages mean without naming them. */
+/** Some messages refer to a field without giving its path. */
 const meant: readonly (readonly [RegExp, readonly string[]])[] = [
   [/machine type/, ['machine', 'type']],
   [/\binstall/, ['machine', 'install']],
@@ -61,32 +59,30 @@ const meant: readonly (readonly [RegExp, readonly string[]])[] = [
   [/etcd config/, ['cluster', 'etcd']],
 ];
 
-/** The field that a sentence is about: `(.cluster.ca)`. */
+/** Returns the path of the field that a sentence refers to, as in `(.cluster.ca)`. */
 function fieldIn(sentence: string): readonly string[] | null {
   const named = /\.((?:machine|cluster)(?:\.\w+)+)/.exec(sentence)?.[1];
   return named?.split('.') ?? meant.find(([words]) => words.test(sentence))?.[1] ?? null;
 }
 
-/** The kind of document that a sentence names. */
 const kindIn = (sentence: string): string | null => /\b([A-Z]\w+Config)\b/.exec(sentence)?.[1] ?? null;
 
 /**
- * What `talosctl validate` says against a configuration, each with its line.
- *
+ * Parses the errors of `talosctl validate` and finds the line of each.
  * @param text - the configuration
- * @param secrets - what must not be quoted
+ * @param secrets - values to redact from the messages
  */
 export function readValidation(stderr: string, text: string, secrets: readonly string[]): readonly ValidationMistake[] {
   const find = createLineFinder(text);
   const hidden = (words: string): string => {
     const masked = secrets
       .reduce((all, secret) => all.replaceAll(secret, '…'), words)
-      // What Go quotes of a value that it cannot read.
+      // Go quotes a value that it cannot parse in backticks, and that value may be a secret.
       .replace(/`[^`]*`/g, '…')
       .replace(/[^\s"'(),:]+/g, (word) => (looksSecret(word) ? '…' : word));
     return clip(sanitizeLine(masked), longest);
   };
-  // A warning comes first, also where something else is refused.
+  // Warnings are printed before the errors, so they are stripped.
   const said = sanitizeText(stderr)
     .replace(/^WARNING: .*$/gm, '')
     .trim();
@@ -131,7 +127,7 @@ export function readValidation(stderr: string, text: string, secrets: readonly s
 
 const timeoutMs = 30_000;
 
-/** Shorter ones are no secrets, but in many words. */
+/** Shorter values are not real secrets and would match inside many ordinary words. */
 const shortestSecret = 4;
 
 export interface ValidationTools {
@@ -140,13 +136,12 @@ export interface ValidationTools {
   readonly signal: AbortSignal;
 }
 
-/** How Talos treats a platform; metal if it is unknown. */
 function modeOf(platform: string | null): 'metal' | 'cloud' | 'container' {
   if (platform === null || platform === 'metal' || platform === 'equinixMetal') return 'metal';
   return platform === 'container' ? 'container' : 'cloud';
 }
 
-/** The secrets of a configuration, and the lines of long ones. */
+/** Returns the secrets of a configuration, with multi-line ones split into lines. */
 function secretsOf(text: string): readonly string[] {
   const read = editable(text);
   if ('reason' in read) return [];
@@ -157,10 +152,9 @@ function secretsOf(text: string): readonly string[] {
 }
 
 /**
- * Checks a whole configuration with `talosctl validate`, which asks no node.
- *
- * @param platform - that of the node, e.g. metal or aws
- * @returns the mistakes, without secrets; or why talosctl cannot be run
+ * Checks a whole configuration with `talosctl validate`, which contacts no node.
+ * @param platform - the node's platform, e.g. metal or aws
+ * @returns the errors with secrets redacted, or the reason why talosctl could not run
  */
 export async function validateConfiguration(
   text: string,
@@ -183,5 +177,4 @@ export async function validateConfiguration(
   return mistakes.length > 0 ? mistakes : [{ reason: 'talosctl validate refuses it', line: null }];
 }
 
-/** Whether talosctl says that it does not know the kind of a document. */
 export const namesUnknownKind = (stderr: string): boolean => stderr.includes('not registered');

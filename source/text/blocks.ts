@@ -1,4 +1,3 @@
-/** One cell of a graph, from almost empty to full. */
 const eighths = ['▁', '▂', '▃', '▄', '▅', '▆', '▇', '█'];
 /** The fonts of the Linux console and of serial terminals have only the half block and the full one. */
 const halves = ['_', '_', '▄', '▄', '▄', '▄', '█', '█'];
@@ -6,10 +5,8 @@ const halves = ['_', '_', '▄', '▄', '▄', '▄', '█', '█'];
 const consoles = /^(?:linux|vt\d+|ansi)(?:-|$)/;
 
 /**
- * A column of a graph, top cell first. A gap is blank, and every measured value is visible, even 0.
- *
- * @param share - of the full height, 0 to 1; null is a gap
- * @param term - the type of terminal
+ * Returns the cells from top to bottom. A gap is blank, and every measured value is visible, even 0.
+ * @param fraction - the filled part of the height, from 0 to 1, or null for a gap
  */
 export function blockColumn(share: number | null, height: number, term = process.env.TERM ?? ''): readonly string[] {
   const blocks = consoles.test(term) ? halves : eighths;

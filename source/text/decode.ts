@@ -1,4 +1,3 @@
-/** The text of a file, or why it is not text. */
 type Decoded = { readonly text: string } | { readonly problem: string };
 
 const byMark: readonly (readonly [string, readonly number[]])[] = [
@@ -14,7 +13,7 @@ function decode(bytes: Uint8Array, encoding: string): string | null {
   }
 }
 
-/** The first line that is not UTF-8, from 1. No part of another character has the byte of a line's end. */
+/** Lines count from 1. Splitting at 0x0a is safe because that byte never occurs inside a UTF-8 character. */
 function brokenLine(bytes: Uint8Array): number {
   let [line, start] = [1, 0];
   for (;;) {
@@ -25,8 +24,8 @@ function brokenLine(bytes: Uint8Array): number {
 }
 
 /**
- * Reads the bytes of a file that people have written: UTF-8, or UTF-16 where a byte order mark says so, as Windows
- * saves it. The mark is not part of the text. Go reads YAML the same way.
+ * Decodes a user's file as UTF-8, or as UTF-16 if a byte order mark says so, as in files saved on Windows. The mark is
+ * stripped. Go reads YAML the same way.
  */
 export function decodeText(bytes: Uint8Array): Decoded {
   const marked = byMark.find(([, mark]) => mark.every((byte, index) => bytes[index] === byte));
@@ -38,7 +37,7 @@ export function decodeText(bytes: Uint8Array): Decoded {
   return { problem: marked ? 'it is not valid UTF-16' : `line ${brokenLine(bytes)} is not valid UTF-8` };
 }
 
-/** Mistakes that are invisible in an editor or come from a paste; searched in the reported line. */
+/** These errors are invisible in an editor or come from pasting. They are searched for in the reported line. */
 const causes: readonly (readonly [RegExp, string])[] = [
   [/^\s*```/, 'remove the ``` lines of Markdown'],
   [/\u00a0/, 'it has a no-break space: type the space again'],
@@ -46,9 +45,8 @@ const causes: readonly (readonly [RegExp, string])[] = [
 ];
 
 /**
- * Why a text is not valid YAML, with the line. The library's own messages quote the text, and so perhaps a key.
- *
- * @param error - the code of the mistake and its place in the text
+ * Describes the error with its line number. The library's own messages are not used because they quote the text, which
+ * may contain a secret key.
  */
 export function yamlMistake(
   text: string,

@@ -1,7 +1,7 @@
 import type { Failure, FailureKind } from '../domain/failure.ts';
 
 /**
- * An error for the user: what failed and why (`message`) and what to do (`hint`). Stack traces are shown only
+ * An error for the user: `message` says what failed and why, and `hint` says what to do. Stack traces are shown only
  * for other errors, which are bugs, and only with --debug.
  */
 export class AppError extends Error {
@@ -20,10 +20,10 @@ export class AppError extends Error {
   }
 }
 
-/** The message for the user, with the hint on a separate line. Not sanitised. */
+/** Puts the hint on a separate line. The result is not sanitised. */
 export function explained({ message, hint }: AppError): string {
   return `talos-tui: ${message}${hint ? `\n→ ${hint}` : ''}`;
 }
 
-/** Exit codes of the program; 128+n for signal n is added by the shutdown. 74 is EX_IOERR of sysexits.h. */
+/** The shutdown also uses 128+n for signal n. 74 is EX_IOERR in sysexits.h. */
 export const exitCodes = { healthy: 0, notHealthy: 1, nothingRead: 2, usage: 64, outputLost: 74 } as const;

@@ -1,9 +1,9 @@
 import { sanitizeLine } from './sanitize.ts';
 
 interface Words {
-  /** Shown after a colon. */
+  /** This is shown after a colon. */
   readonly why: string;
-  /** What to do about it: a sentence. */
+  /** A sentence that tells the user what to do. */
   readonly next: string;
 }
 
@@ -29,14 +29,13 @@ const words: Readonly<Record<string, Words>> = {
   EMFILE: { why: 'too many files are open', next: 'Close other programs.' },
 };
 
-/** We make directories with all above them: Node.js then reports these two as a missing directory. */
+/** Directories are created recursively, so ENOENT from mkdir means a read-only disk or a broken symbolic link. */
 const codeOf = ({ code, syscall }: NodeJS.ErrnoException): unknown =>
   code === 'ENOENT' && syscall === 'mkdir' ? 'unmade' : code;
 
 /**
- * Why a file could not be written, and what to do about it.
- *
- * @throws the error itself if it is not from the file system, because it is a bug
+ * Explains why a file could not be written and what to do about it.
+ * @throws the error itself if it is not from the file system, because it is then a bug
  */
 export function fileWords(error: unknown): Words {
   const code = codeOf(error as NodeJS.ErrnoException);
@@ -44,17 +43,17 @@ export function fileWords(error: unknown): Words {
   return words[code] ?? { why: whyFailed(error), next: 'Choose another path.' };
 }
 
-/** Why something did not work, whatever was thrown: no code of the system, and no path. */
+/** Returns a short reason for any thrown value, without the system error code or the path. */
 export function whyFailed(error: unknown): string {
   if (!(error instanceof Error)) return 'unknown reason';
   const code = codeOf(error);
   if (code === 'ENOENT') return 'no such file or directory';
   const known = words[String(code)];
-  // "ENODEV: no such device, open '/dev/…'"
+  // This extracts "no such device" from "ENODEV: no such device, open '/dev/…'".
   return known?.why ?? (sanitizeLine(error.message.replace(/^E[A-Z\d]+: ([^,]+).*$/s, '$1')) || 'unknown reason');
 }
 
-/** The same for the words of another process of ours: "spawn make ENOENT", "ENOSPC: no space left on device, write". */
+/** Like `explainError`, for a message from another talos-tui process, such as "spawn make ENOENT". */
 export function whyTold(words: string): string {
   const [, program, ofProgram, ofFile] = /^(?:spawn (?:(.+) )?(E[A-Z\d]+)|(E[A-Z\d]+): .*)$/s.exec(words) ?? [];
   const code = ofProgram ?? ofFile;
@@ -63,18 +62,17 @@ export function whyTold(words: string): string {
   return program === undefined ? why : sanitizeLine(`${program}: ${why}`);
 }
 
-/** A path for a reader: the home folder as `~`, and no control characters. */
+/** Abbreviates the home folder to `~` and removes control characters. */
 export function shownPath(path: string, homeDirectory: string): string {
   const isInHome = path === homeDirectory || path.startsWith(`${homeDirectory}/`);
   return sanitizeLine(isInHome ? `~${path.slice(homeDirectory.length)}` : path);
 }
 
-/** Makes an external text safe as part of a file name. */
 export function fileNamePart(text: string): string {
   return text.replace(/[^A-Za-z0-9._-]+/g, '-').slice(0, 80);
 }
 
-/** As part of a file's name, in UTC: names then sort by the time. */
+/** The time is in UTC, so that file names sort chronologically. */
 export function timePart(at: number): string {
   return new Date(at).toISOString().replaceAll(':', '-');
 }

@@ -1,9 +1,8 @@
 import { isPlain } from './plain.ts';
 
-// The build puts the class below in the place of `Intl.Segmenter`, but not here.
+// The build replaces `Intl.Segmenter` with the class below everywhere except here.
 const { Segmenter } = Intl;
 
-/** The characters of a plain text. */
 class Characters implements Intl.Segments {
   readonly #text: string;
 
@@ -23,12 +22,12 @@ class Characters implements Intl.Segments {
   }
 }
 
-/** Made of an `Intl.Segmenter` for characters, which takes 25 ms to load, but only when a text needs one. */
+/** A grapheme segmenter that creates the real `Intl.Segmenter` (25 ms to load) only when a text needs it. */
 export class LateSegmenter {
   #whole: Intl.Segmenter | null = null;
 
   segment(text: string): Intl.Segments {
-    // Escape sequences are characters of their own, too.
+    // Every character of an escape sequence is also a segment of its own.
     if (isPlain(text.replaceAll('\u001b', ''))) return new Characters(text);
     this.#whole ??= new Segmenter(undefined, { granularity: 'grapheme' });
     return this.#whole.segment(text);

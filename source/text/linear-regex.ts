@@ -3,13 +3,10 @@ import { setFlagsFromString } from 'node:v8';
 let isLimited = false;
 
 /**
- * No regular expression of the user's takes more than linear time: after this many backtracks V8 goes on with its
- * engine that never backtracks. Without it one such as `(a+)+$` would block the program for hours.
- *
- * To be called before the first one is made, but not at the start: once a flag of V8 is set, Node compiles its own
- * modules when they are first used, which takes 50 ms until the first frame.
- *
- * Measured with Node 22 and 26 (`npm run bench -- logs`, "expression that tries for ever").
+ * Makes V8 switch to its linear-time engine after excessive backtracking, so that a user's expression like `(a+)+$`
+ * cannot block the program for hours. Call this before compiling the first one, but not at start-up: once a V8 flag is
+ * set, Node compiles its own modules on first use, which delays the first frame by 50 ms. This was measured with Node
+ * 22 and 26 (`npm run bench -- logs`, "expression that tries for ever").
  */
 export function limitBacktracking(): void {
   if (isLimited) return;

@@ -2,50 +2,47 @@ import { hideSecrets } from '../domain/logs/secrets.ts';
 import { displayWidth } from './width.ts';
 
 /**
- * The one sanitizer for text from outside (host names, errors, log lines, pasted text). What it lets through
- * can be put into a frame: it cannot move the cursor, change colours, talk to the terminal, reverse the
- * reading direction or hide other text.
- *
- * Every pattern is linear in the length of the text: neighbouring repetitions share no character, and
- * nothing after a repetition can fail, so nothing is ever tried twice.
+ * All external text (host names, errors, log lines, pasted text) is sanitized here. The result is safe to draw: it
+ * cannot move the cursor, change colours, send terminal commands, reverse the reading direction or hide text.
+ * Every pattern runs in linear time. Adjacent repetitions share no character and nothing after a repetition can fail,
+ * so there is no backtracking.
  */
 
-/** ESC [ … or its 8-bit form, finished or not (ECMA-48, 5.4). */
+/** This matches ESC [ … or its 8-bit form, even if it is incomplete (ECMA-48, 5.4). */
 const controlSequence = String.raw`(?:\x1b\[|\x9b)[\x30-\x3f]*[\x20-\x2f]*[\x40-\x7e]?`;
 
 /**
- * OSC, DCS, SOS, PM and APC: everything up to the terminator. A terminal also gives up such a string at
- * CAN, SUB or ESC. One that never ends is taken to end with its line, so that it cannot swallow the next.
+ * This matches OSC, DCS, SOS, PM and APC up to the terminator. Terminals also abort such a string at CAN, SUB or ESC.
+ * An unterminated string ends with its line, so that it cannot swallow the next line.
  */
 const controlString = String.raw`(?:\x1b[\]PX^_]|[\x90\x98\x9d\x9e\x9f])[^\x07\x18\x1a\x1b\x9c\r\n]*(?:\x1b\\|[\x07\x9c])?`;
 
-/** Any other escape, as ESC ( B; also a bare ESC. */
+/** This matches any other escape sequence, such as ESC ( B, and also a bare ESC. */
 const otherEscape = String.raw`\x1b[\x20-\x2f]*[\x30-\x7e]?`;
 
 const escapes = new RegExp(`${controlSequence}|${controlString}|${otherEscape}`, 'g');
 
 /**
- * Controls, and all that takes no place of its own: bidi controls, zero-width spaces and joiners, the BOM,
- * soft hyphens, tags, variation selectors, Hangul fillers. Joined emoji fall apart into single ones and
- * text-or-emoji signs take their narrow form: terminals disagree on the width of the joined forms, and a
- * row that is one column off is worse.
+ * This matches controls and zero-width characters: bidi controls, zero-width spaces and joiners, the BOM, soft hyphens,
+ * tags, variation selectors and Hangul fillers. Removing them splits joined emoji and makes text-or-emoji symbols
+ * narrow. That is better than misaligned rows, as terminals disagree on the joined widths.
  */
 const invisible = /[\p{Cc}\p{Cf}\p{Default_Ignorable_Code_Point}]/gu;
 
 const invisibleButLineFeedAndTab = /(?![\n\t])[\p{Cc}\p{Cf}\p{Default_Ignorable_Code_Point}]/gu;
 
-/** White space as JavaScript sees it (with U+2028, U+2029), and NEL. */
+/** This matches JavaScript's white space (including U+2028 and U+2029) and NEL. */
 const whiteSpaceRun = /[\s\x85]+/g;
 
-/** Whether a one-line text needs no cleaning: printable ASCII with single spaces inside. */
+/** Printable ASCII with only single inner spaces needs no cleaning. */
 function isPlainLine(text: string): boolean {
   return !(/[^\x20-\x7e]/.test(text) || text.includes('  ') || text.startsWith(' ') || text.endsWith(' '));
 }
 
 /**
- * One line of harmless text: no escape sequences, no controls, no bidi or invisible characters. Every run of
- * white space, line ends included, becomes one space, and none is left at either end. Lone surrogates become
- * U+FFFD. Normalisation is left alone. Idempotent.
+ * Returns one line without escape sequences, controls, bidi or invisible characters. Each run of white space, including
+ * line ends, becomes one space, and both ends are trimmed. Lone surrogates become U+FFFD. The text is not normalised.
+ * The function is idempotent.
  */
 export function sanitizeLine(text: string): string {
   if (isPlainLine(text)) return text;
@@ -53,8 +50,8 @@ export function sanitizeLine(text: string): string {
     text
       .toWellFormed()
       .replace(escapes, '')
-      // White space twice: line ends must survive the removal of the controls, and removing what stood
-      // between two spaces makes a new run.
+      // White space is collapsed before the controls are removed, so that line ends become spaces, and again
+      // afterwards, because the removal can leave two spaces together.
       .replace(whiteSpaceRun, ' ')
       .replace(invisible, '')
       .replace(whiteSpaceRun, ' ')
@@ -63,15 +60,14 @@ export function sanitizeLine(text: string): string {
 }
 
 /**
- * `sanitizeLine` without secrets. Every message of a node, of Kubernetes or of talosctl enters through it, before it is cut,
- * so nothing that shows or stores one has to hide anything. Names and IDs do not, because they must stay exact.
+ * Like `sanitizeLine`, but also hides secrets. Every message from a node, Kubernetes or talosctl passes through this
+ * before being truncated, so later code need not hide anything. Names and IDs do not, as they must stay exact.
  */
 export const sanitizeMessage = (text: string): string => hideSecrets(sanitizeLine(text));
 
 /**
- * `sanitizeLine` for text of several lines: keeps line feeds (CR LF and a lone CR become one) and spaces, and
- * expands tabs to columns of eight. Other vertical separators become a space: they must not make up a line.
- * Idempotent.
+ * Like `sanitizeLine`, for multi-line text. It preserves spaces and line feeds (CR LF and CR become LF) and expands
+ * tabs to eight columns. Other vertical separators become spaces so that they cannot start a line. It is idempotent.
  */
 export function sanitizeText(text: string): string {
   if (!/[^\x20-\x7e\n]/.test(text)) return text;

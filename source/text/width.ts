@@ -2,29 +2,29 @@ import stringWidth from 'string-width';
 import { isPlain } from './plain.ts';
 
 /**
- * Widths are in terminal columns. All functions take clean text (source/text/sanitize.ts): without controls
- * or escape sequences, of one line.
+ * Widths are in terminal columns. All functions expect one line of sanitized text (source/text/sanitize.ts), without
+ * controls or escape sequences.
  */
 
 const segmenter = new Intl.Segmenter(undefined, { granularity: 'grapheme' });
 const ellipsis = '…';
 
-/** The characters as a reader counts them: a letter with its combining marks is one. */
+/** A letter and its combining marks count as one grapheme. */
 export function graphemes(text: string): string[] {
   if (isPlain(text)) return text.split('');
   return Array.from(segmenter.segment(text), ({ segment }) => segment);
 }
 
-/** How many columns the text takes: 2 for CJK and emoji, 0 for combining marks. */
+/** Returns the width in columns. CJK characters and emoji take 2, and combining marks take 0. */
 export function displayWidth(text: string): number {
   return isPlain(text) ? text.length : stringWidth(text);
 }
 
-/** The text in at most `columns` columns, cut between graphemes, with `…` at the end when something is cut. */
+/** Cuts the text between graphemes to fit `columns`, and ends it with `…` if anything was removed. */
 export function clip(text: string, columns: number): string {
   if (columns <= 0) return '';
-  // One more than fits, to see whether a combining mark follows the last one kept. Also keeps a line of a
-  // megabyte cheap.
+  // The extra character shows whether a combining mark follows the last one that fits. Checking only the head also
+  // keeps a megabyte-long line cheap.
   const head = text.slice(0, columns + 1);
   if (isPlain(head)) {
     return text.length <= columns ? text : head.slice(0, columns - 1) + ellipsis;
@@ -32,7 +32,7 @@ export function clip(text: string, columns: number): string {
   return clipGraphemes(text, columns);
 }
 
-/** The parts, with ` · ` between them; the last ones are left out where they do not fit whole. The first is cut. */
+/** Joins the parts with ` · `, dropping trailing ones that do not fit. Only the first part is ever truncated. */
 export function fitParts([first = '', ...others]: readonly string[], columns: number): string {
   let line = first;
   for (const part of others) {
@@ -54,7 +54,7 @@ function clipGraphemes(text: string, columns: number): string {
   return text;
 }
 
-/** The same, cut in the middle: names that count their machines differ at the end. */
+/** Cutting in the middle preserves the end, where numbered machine names differ. */
 export function clipMiddle(text: string, columns: number): string {
   if (displayWidth(text) <= columns) return text;
   const parts = graphemes(text);
@@ -66,7 +66,7 @@ export function clipMiddle(text: string, columns: number): string {
   return columns <= 0 ? '' : `${start}${ellipsis}${end}`;
 }
 
-/** The first of them that fit into so many columns. */
+/** Returns the leading parts that fit into `columns`. */
 function takeColumns(parts: readonly string[], columns: number): readonly string[] {
   let width = 0;
   const over = parts.findIndex((part) => {
@@ -86,27 +86,27 @@ export function padStart(text: string, columns: number): string {
   return ' '.repeat(Math.max(0, columns - displayWidth(text))) + text;
 }
 
-/** The text in exactly `columns` columns: cut when too wide, padded when not wide enough. */
+/** Truncates or pads the text to exactly `columns` columns. */
 export function toWidth(text: string, columns: number, align: 'left' | 'right' = 'left'): string {
   const clipped = clip(text, columns);
   return align === 'left' ? padEnd(clipped, columns) : padStart(clipped, columns);
 }
 
-/** The part of a text that stands in some columns, as offsets in UTF-16 code units. */
+/** The part of a text that lies in a range of columns, as offsets in UTF-16 code units. */
 interface ColumnSlice {
   readonly from: number;
   readonly to: number;
-  /** Columns at the start that hold the right half of a wide character: to be filled with a blank. */
+  /** The number of leading columns that hold the right half of a wide character and must be filled with blanks. */
   readonly halfBefore: number;
 }
 
 /**
- * What of the text is in the columns [start, start + columns). A wide character that would stand half outside
- * at the end is left out.
+ * Finds the part of the text in the columns [start, start + columns). A wide character that straddles the end is left
+ * out.
  */
 export function sliceColumns(text: string, start: number, columns: number): ColumnSlice {
-  // Enough to decide, where every character is of width one; the rest of a megabyte is not looked at. One more,
-  // for a combining mark may follow the last one.
+  // If all characters are one column wide, this prefix is enough, however long the line is. It has one extra character
+  // because a combining mark may follow the last one.
   if (isPlain(text.slice(0, start + columns + 1))) {
     const from = Math.min(start, text.length);
     return { from, to: Math.min(text.length, start + columns), halfBefore: 0 };
@@ -130,7 +130,6 @@ export function sliceColumns(text: string, start: number, columns: number): Colu
     : { from, to: Math.max(from, to), halfBefore };
 }
 
-/** Cuts a word that is wider than a line into pieces that fit. */
 function pieces(word: string, columns: number): readonly string[] {
   if (displayWidth(word) <= columns) return [word];
   const parts: string[] = [];
@@ -145,7 +144,7 @@ function pieces(word: string, columns: number): readonly string[] {
   return [...parts, part];
 }
 
-/** Breaks one line of text at blanks into lines of at most `columns` terminal columns. */
+/** Wraps one line of text at spaces into lines of at most `columns` columns. */
 export function wrapWords(text: string, columns: number): readonly string[] {
   const width = Math.max(2, columns);
   const lines: string[] = [];
@@ -162,10 +161,9 @@ export function wrapWords(text: string, columns: number): readonly string[] {
 }
 
 /**
- * Lines of a table whose columns are as wide as they need: it may go through a pipe.
- *
- * @param rows - the header first
- * @param aligned - `right` for columns of numbers
+ * Formats a table that is suitable for piping, with each column as wide as its content.
+ * @param rows - the header, followed by the data rows
+ * @param alignments - `right` for numeric columns
  */
 export function plainTable(
   rows: readonly (readonly string[])[],

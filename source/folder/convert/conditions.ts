@@ -1,21 +1,21 @@
 import { onlyLines, scanTemplate } from '../forms/fill.ts';
 
-/** A template without its loops, and without the conditions that do not hold for all its machines. */
+/** Holds a template without its loops and without the conditions that do not hold for all its machines. */
 interface Unconditional {
-  /** With the same lines. */
+  /** The line numbers are the same as in the template. */
   readonly text: string;
-  /** What was left out: places of the old form, or kinds of documents. An empty text stands for everything. */
+  /** These are the legacy field paths or document kinds that were removed. An empty string means everything. */
   readonly places: readonly string[];
 }
 
 const field = /^["']?([\w./-]+)["']?\s*:(?:\s|$)/;
 
-/** The entries of a list may be indented like its name. */
+/** A list item counts as half a level deeper, because it may have the same indentation as its key. */
 const depthOf = (line: string): number => line.search(/\S/) + (/^\s*-/.test(line) ? 0.5 : 0);
 
 const isEmpty = (line: string): boolean => /^\s*(?:#|$)/.test(line);
 
-/** The text without its statements, and the numbers of the lines that may not apply. null if it includes other files. */
+/** Also returns the numbers of the lines that may not apply. Returns null if the template includes other files. */
 function withoutStatements(
   template: string,
   certain: readonly boolean[],
@@ -35,7 +35,7 @@ function withoutStatements(
   return { lines: text.split(/\r?\n/), inside };
 }
 
-/** The kind of the document that has this line; undefined for the main document. */
+/** Returns the kind of the document that contains this line, or undefined for the main document. */
 function kindAt(lines: readonly string[], at: number): string | undefined {
   const start = lines.findLastIndex((line, index) => index <= at && line.startsWith('---'));
   const [own = ''] = lines
@@ -45,7 +45,7 @@ function kindAt(lines: readonly string[], at: number): string | undefined {
   return /^kind:\s*["']?(\w+)/m.exec(own)?.[1];
 }
 
-/** Without the names of conditional sections that have lost all their lines. */
+/** Blanks the keys of conditional sections that have lost all their lines. */
 function withoutEmptied(lines: readonly string[], inside: ReadonlySet<number>): readonly string[] {
   const kept = [...lines];
   let below = 0;
@@ -57,7 +57,7 @@ function withoutEmptied(lines: readonly string[], inside: ReadonlySet<number>): 
   return kept;
 }
 
-/** For each line, the names of the fields that it is in, and its own; undefined for what has no name. */
+/** Returns each line's enclosing field names followed by its own. A level without a name is undefined. */
 function pathsOf(lines: readonly string[]): readonly (readonly (string | undefined)[])[] {
   let above: { readonly depth: number; readonly name: string | undefined }[] = [];
   return lines.map((line) => {
@@ -68,14 +68,13 @@ function pathsOf(lines: readonly string[]): readonly (readonly (string | undefin
   });
 }
 
-/** An expression in place of fields. */
+/** Returns true if the line is a template expression that expands to whole fields. */
 const isExpansion = (line: string): boolean => /^\s*\{\{.*\}\}\s*$/.test(line) && !/\}\}["']?\s*:/.test(line);
 
 /**
- * Finds the place of each conditional line by its indentation, because a template is not YAML yet.
- * A branch that no machine takes counts too: advice to remove its setting would remove that branch.
- *
- * @param certain - for each piece of the template, whether all its machines get that
+ * Finds the path of each conditional line from its indentation, because a template is not yet YAML. A branch that no
+ * machine takes also counts, because advice to remove its setting would remove that branch.
+ * @param certain - for each segment of the template, whether it applies to all of the template's machines
  */
 export function withoutConditions(template: string, certain: readonly boolean[] = []): Unconditional {
   const read = withoutStatements(template, certain);
@@ -86,7 +85,7 @@ export function withoutConditions(template: string, certain: readonly boolean[] 
     if (line.startsWith('---') || !(read.inside.has(index) || isExpansion(line))) return line;
     if (isEmpty(line)) return '';
     const [path = [], kind] = [paths[index], kindAt(read.lines, index)];
-    // The name of a section stays: lines outside the block may belong to it.
+    // A section's key is kept, because lines outside the conditional block may belong to it.
     if (kind === undefined && !path.includes(undefined) && /^[^:]*:\s*(?:#.*)?$/.test(line)) return line;
     places.add(kind ?? path.filter(Boolean).join('.'));
     return '';

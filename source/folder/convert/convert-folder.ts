@@ -19,7 +19,7 @@ export interface ConvertTools extends JudgeTools {
   readonly publicKeyOf: PublicKeyOf;
 }
 
-/** The new text of a file; null if it does not say what the plan promises. */
+/** Returns the file's new text, or null if that text does not parse to the planned result. */
 function checkedText({ text, documents }: SourceFile, plan: FilePlan): string | null {
   const mark = text?.startsWith('\uFEFF') ? '\uFEFF' : '';
   const after = mark + rewrite((text ?? '').slice(mark.length), plan);
@@ -29,13 +29,13 @@ function checkedText({ text, documents }: SourceFile, plan: FilePlan): string | 
   return isSame ? after : null;
 }
 
-/** Each file with its plan, and its new text if it is written. */
+/** Each entry holds a file, its plan, and its new text (null if the file is not written). */
 type Planned = readonly (readonly [SourceFile, FilePlan, string | null])[];
 
-/** Keys are read meanwhile: a folder may have hundreds of files. */
+/** Yielding keeps the keyboard responsive, because a folder may have hundreds of files. */
 const letOthersWork = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
-/** Plans again without the files that cannot be written as planned. */
+/** If some files cannot be rewritten as planned, this plans again without them. */
 async function planTexts(
   files: readonly SourceFile[],
   machines: readonly ConvertedMachine[],
@@ -58,7 +58,10 @@ async function planTexts(
   );
 }
 
-/** Names that the rules give, and that no old place has. With other ones for its keys, Kubernetes cannot read its Secrets. */
+/**
+ * Reveals masked names that the conversion rules generate and that appear in no legacy field. Kubernetes cannot read
+ * its Secrets if the encryption keys get different names.
+ */
 function withNames(text: string, { moves }: FilePlan): string {
   const documents = moves.flatMap((move) => move.documents);
   return text.replace(/<secret (\w+)\.([\w.]+\.name)>/g, (hidden, kind: string, place: string) => {
@@ -74,10 +77,10 @@ function byHandFor(file: SourceFile, plan: FilePlan): ByHand | null {
   const template = file.text === null ? null : mask(file.text);
   const adds = addedText(template?.text ?? stringify(main.value, { lineWidth: 0 }), plan);
   const hidden = editable(adds);
-  // What is not a known field is taken for a secret.
+  // Unknown fields are masked as secrets, so generated names and `$patch: delete` must be restored.
   const shown = 'text' in hidden ? withNames(hidden.text, plan).replace(/(\$patch: )<secret [^>]*>/g, '$1delete') : '';
   const written = template ? template.unmask(shown) : shown;
-  // A file's own text has its dollars doubled already, except those of variables.
+  // The file's own text already has its dollar signs doubled, except in variables.
   const dollars = file.text === null ? /\$/g : /(?<!\$)\$(?=patch:)/g;
   return {
     removes: plan.moves.flatMap(({ places }) => places),
@@ -85,7 +88,7 @@ function byHandFor(file: SourceFile, plan: FilePlan): ByHand | null {
   };
 }
 
-/** Why subsystems stay in the files of a machine, by name. */
+/** Maps a subsystem's name to the reason why it is left unconverted in a machine's files. */
 type Kept = Readonly<Record<string, string>>;
 
 const keeping = (names: readonly string[], reason: string): Kept =>
@@ -101,7 +104,7 @@ interface Prover {
   plan(files: readonly SourceFile[]): Promise<Planned>;
 }
 
-/** The proof for a machine, or what has to stay so that there can be one. null if nothing changes for it. */
+/** Returns the machine's proof, or the subsystems to skip so that one is possible. Returns null if nothing changes. */
 async function proofFor(
   machine: ConvertedMachine,
   texts: Planned,
@@ -130,7 +133,7 @@ async function proofFor(
     : { name: machine.name, refused: null, ...verdict };
 }
 
-/** Plans, and plans again without what would not mean the same for a machine, or what talosctl refuses. */
+/** Plans repeatedly, skipping subsystems that would change a machine's settings or that talosctl refuses. */
 async function planProved(
   files: readonly SourceFile[],
   prover: Prover,
@@ -176,9 +179,8 @@ function fileFor([file, plan, after]: Planned[number], wanted: FilePlan): Conver
 }
 
 /**
- * What a folder becomes, with the proof for each machine. Nothing is written.
- *
- * @param only - the subsystems that the user names; null for all
+ * Computes the converted folder, with a proof for each machine. Nothing is written.
+ * @param only - the subsystems that the user named; null for all
  */
 export async function convertFolder(
   source: SourceFolder,
@@ -195,7 +197,7 @@ export async function convertFolder(
   const free = written.texts.map(([{ fixed, ...file }]) =>
     file.isByHand || fixed === undefined ? file : { ...file, fixed },
   );
-  // With the user's changes by hand, too.
+  // This second plan also includes the changes that the user must make by hand.
   const whole = free.some(({ isByHand }) => isByHand)
     ? await planProved(free, {
         ...prover,
@@ -206,7 +208,7 @@ export async function convertFolder(
     : written;
   const proofs = [...written.proofs, ...whole.proofs];
   return {
-    // What is only generated is named where it keeps a file in the old form.
+    // Generated files are not listed. They are only mentioned when they keep another file in the old form.
     files: written.texts.flatMap((one, index) =>
       one[0].path !== null || one[0].isByHand ? [fileFor(one, whole.texts[index]?.[1] ?? one[1])] : [],
     ),

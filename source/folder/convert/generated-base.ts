@@ -7,17 +7,16 @@ import type { RenderTools } from '../render-machine.ts';
 import { whyRendererFailed } from '../renderer.ts';
 import type { SourceFile } from './source-folder.ts';
 
-/** Making keys takes some seconds, and much longer on a busy machine. */
+/** Generating keys takes a few seconds, and much longer on a busy machine. */
 const timeoutMs = 180_000;
 
 export type Bases = Readonly<Record<ConvertedRole, readonly ConfigurationDocument[]>>;
 
 /**
- * The configurations that patches are merged into, of a made-up cluster: only their form counts.
- *
+ * Generates the base configurations that patches are merged into. The cluster is made up, as only the form matters.
  * @param contract - the Talos version that the cluster was created with
- * @param secrets - the path of a secrets bundle; null: a new one is made, and deleted
- * @throws AppError with the words of talosctl
+ * @param secrets - the path of a secrets bundle; if null, a temporary one is generated
+ * @throws AppError with talosctl's message
  */
 export async function generatedBases(
   contract: string,
@@ -57,10 +56,10 @@ export async function generatedBases(
   return withPrivateFile('secrets.yaml', text, basesFor);
 }
 
-/** The last Talos version for which talosctl generates the old form. */
+/** This is the last Talos version for which talosctl generates the old configuration form. */
 export const lastOldContract = 'v1.13';
 
-/** What a program generates before the patches: it cannot be changed, but excludes new documents. */
+/** Returns the generated bases as source files. They cannot be changed, but they rule out some new documents. */
 export async function basesFor(
   contract: string,
   secrets: string | null,

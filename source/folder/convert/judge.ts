@@ -13,32 +13,32 @@ import { isMasked } from './masked.ts';
 type Documents = readonly ConfigurationDocument[];
 
 export interface JudgeTools extends Omit<ValidationTools, 'talosctl'> {
-  /** The talosctl for machines of this version. */
+  /** Returns the talosctl to use for machines of this version. */
   readonly talosctlFor: (version: string | null) => ValidationTools['talosctl'];
-  /** talosctl does not check the results. */
+  /** If true, the results are not validated with talosctl. */
   readonly isQuick: boolean;
 }
 
-/** The whole configuration of one machine, before and after. */
+/** Holds the complete configuration of one machine before and after the conversion. */
 interface Case {
   readonly machine: ConvertedMachine;
   readonly before: Documents;
   readonly after: Documents;
   readonly moved: readonly string[];
-  /** Places that its files may set in a way that cannot be read. */
+  /** These are the paths that the machine's files may set in a way that cannot be read. */
   readonly unread: readonly string[];
-  /** false: the user changes the files by hand. */
+  /** This is false if the user changes the files by hand. */
   readonly isWritten: boolean;
   afterOnly(subsystems: readonly string[]): Documents;
 }
 
-/** Why talosctl could not check it, with null if it accepts it; or the subsystems that must stay. */
+/** Holds why talosctl could not check the result (null if it accepted it), or the subsystems to leave unconverted. */
 type Verdict =
   | { readonly unchecked: string | null }
   | {
       readonly blamed: readonly string[];
       readonly reason: string;
-      /** The words of talosctl, if it refuses the configuration even before the conversion. */
+      /** This is talosctl's message if it refuses the configuration even before the conversion. */
       readonly refused?: string | undefined;
     };
 
@@ -49,7 +49,7 @@ const isUnknown = (value: unknown): boolean =>
     ? Object.values(value).some(isUnknown)
     : isOpenValue(value) || isMasked(value);
 
-/** With the values of a made-up cluster where the real ones are encrypted, in a vault, or decided by a template. */
+/** Substitutes a made-up cluster's values for those that are encrypted, in a vault, or set by a template. */
 function withStandIns(value: unknown, base: unknown, unread: readonly string[], place = ''): unknown {
   if (!isFields(base)) return value === undefined || isUnknown(value) ? (base ?? value) : value;
   if (!isFields(value) && value !== undefined && value !== null) return isUnknown(value) ? base : value;
@@ -62,7 +62,7 @@ function withStandIns(value: unknown, base: unknown, unread: readonly string[], 
   return Object.fromEntries(keys.map((key) => [key, withStandIns(own[key], base[key], unread, below(key))]));
 }
 
-/** The first subsystem with which it is refused. It is refused with all of them, and not with none. */
+/** Bisects the subsystems, given that the configuration is refused with all of them converted but not with none. */
 async function firstRefused(
   moved: readonly string[],
   isRefused: (only: readonly string[]) => Promise<boolean>,
@@ -76,12 +76,12 @@ async function firstRefused(
   return moved.slice(good, bad);
 }
 
-/** Only a talosctl from 1.14 on knows this kind. */
+/** Only talosctl 1.14 and newer know this kind. */
 const probe: Documents = [
   { kind: 'KubeletConfig', name: null, value: { apiVersion: 'v1alpha1', kind: 'KubeletConfig' } },
 ];
 
-/** Asks `talosctl validate` about the configurations of machines, once for each text. */
+/** Checks converted configurations with `talosctl validate`, which runs once for each distinct text. */
 export function createJudge({ talosctlFor, run, signal, isQuick }: JudgeTools): Judge {
   const answers = new Map<string, ReturnType<typeof validateConfiguration>>();
   let bases: Promise<Bases | null> | undefined;
@@ -93,7 +93,7 @@ export function createJudge({ talosctlFor, run, signal, isQuick }: JudgeTools): 
     const answer = answers.get(key) ?? validateConfiguration(text, null, { talosctl, run, signal });
     answers.set(key, answer);
     const said = await answer;
-    // The lines are those of a merged text that the user never sees, and they shift with each conversion.
+    // Line numbers are removed: they refer to a merged text that the user never sees, and shift with each conversion.
     return 'problem' in said
       ? said
       : said.map((one) => ({ ...one, reason: one.reason.replace(/;? ?\(?line \d+.*/, '') }));
@@ -110,14 +110,14 @@ export function createJudge({ talosctlFor, run, signal, isQuick }: JudgeTools): 
   async function filled(one: Case): Promise<Case> {
     const { machine, moved, unread } = one;
     const tools = { talosctl: talosctlFor(machine.version), run, signal };
-    // Without stand-ins, talosctl refuses the old configuration too, and the verdict says so.
+    // If no stand-in values can be generated, talosctl also refuses the old configuration, and the verdict says so.
     bases ??= generatedBases(lastOldContract, null, tools).catch(() => null);
     const found = await bases;
     const mainOf = (documents: Documents = []) => documents.find(({ kind }) => kind === 'v1alpha1');
     const before = one.before.map((own) => {
       if (own !== mainOf(one.before)) return own;
       const value = withStandIns(own.value, mainOf(found?.[machine.role ?? 'controlplane'])?.value, unread);
-      // Some folders give the secrets of control planes to workers too.
+      // Some folders also give control plane secrets to workers.
       return { ...own, value: withStandIns(value, mainOf(found?.controlplane)?.value, []) as Fields };
     });
     const afterOnly = (only: readonly string[]): Documents => convertedWhole(machine, before, only);
@@ -134,7 +134,7 @@ export function createJudge({ talosctlFor, run, signal, isQuick }: JudgeTools): 
       const reason = `talosctl refuses the new form for ${machine.name}: ${fresh}`;
       return { blamed: await firstRefused(moved, isRefused), reason };
     }
-    // What was refused before proves nothing: one mistake can hide all others.
+    // A configuration that was already refused proves nothing, because one error can hide all others.
     if (isUnknown(before)) return { unchecked: `it has values that another program fills in: ${reasons[0]}` };
     const reason = `talosctl refuses the configuration of ${machine.name} even before the conversion: ${reasons[0]}`;
     return isWritten ? { blamed: moved, reason, refused: reasons[0] } : { unchecked: reason };

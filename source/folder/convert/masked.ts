@@ -1,15 +1,15 @@
-/** Stands for an expression of a template. */
+/** This marker replaces each template expression. */
 const mark = 'TALOSTUIMASK';
 
 export const isMasked = (value: unknown): boolean => typeof value === 'string' && value.includes(mark);
 
 export interface Masked {
   readonly text: string;
-  /** Puts the expressions back. */
+  /** Restores the template expressions in a text. */
   unmask(text: string): string;
 }
 
-/** A template as YAML, as far as its expressions are values; null if conditions or loops decide what it has. */
+/** Masks a template's expressions so that it parses as YAML. Returns null if it has conditions or loops. */
 export function mask(text: string): Masked | null {
   const plain = text.replace(/^[ \t]*\{(?:#[\s\S]*?#|%-?\s*set\b[^\n]*?%)\}[ \t]*$/gm, '');
   if (/\{[%#]|\{\{-?\s*(?:if|else|end|range|with|define|block|template|include)\b/.test(plain)) return null;

@@ -5,7 +5,7 @@ import type { OtherUser } from '../../domain/convert/conversion.ts';
 import { compareMinors } from '../../domain/minors.ts';
 import { upwards } from '../find-folder.ts';
 
-/** Where a repository pins its tools. */
+/** Repositories usually pin their tool versions in these files and folders. */
 const places = [
   '.github/workflows',
   '.forgejo/workflows',
@@ -24,7 +24,7 @@ const places = [
   '.devcontainer',
 ];
 
-/** "talosctl = 1.13.3", "talosctl@v1.13", "TALOSCTL_VERSION: v1.13.3". */
+/** Matches "talosctl = 1.13.3", "talosctl@v1.13" and "TALOSCTL_VERSION: v1.13.3". */
 const pinned = /talos(?:ctl|[_-]version)[^\n]{0,60}?\bv?(1\.\d{1,2})(?:\.\d+)?\b/gi;
 
 async function filesAt(place: string): Promise<readonly string[]> {
@@ -32,7 +32,7 @@ async function filesAt(place: string): Promise<readonly string[]> {
   return names === null ? [place] : names.map((name) => path.join(place, name));
 }
 
-/** Places in the repository that use a talosctl that is too old for the new documents, as far as they say so. */
+/** Finds the lines in the repository that pin a talosctl too old for the new documents. */
 export async function olderTalosctl(folder: string, minor: string): Promise<readonly OtherUser[]> {
   const found: OtherUser[] = [];
   for (const level of await upwards(folder)) {

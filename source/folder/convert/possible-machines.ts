@@ -21,14 +21,14 @@ function isPossible(node: RunningNode, patches: readonly PatchFile[]): boolean {
   const stated = own.map(({ documents }) => factsOf(documents).role).findLast(Boolean);
   if (stated) return stated === node.role;
   if (own.some(isNotForWorkers)) return node.role === 'controlplane';
-  // A patch with a host name is for that host, and its path may still show the role.
+  // A patch with a host name is for that host, but its path may still indicate the role.
   const named = own.flatMap(({ file, target }) => (typeof target === 'object' ? (roleInPath(file) ?? []) : []));
   return named.length === 0 || named.some((role) => role === node.role);
 }
 
 /**
- * Every machine that a folder of patches may be for, when the cluster is not asked: each host that it names, in each role
- * that its patches allow, and the machines without a patch of their own.
+ * Lists every machine that a patch folder may be for, without reading the cluster: each host that it names, in each
+ * role that its patches allow, plus the machines without a patch of their own.
  */
 export function possibleMachines(
   patches: readonly PatchFile[],
@@ -43,8 +43,8 @@ export function possibleMachines(
 }
 
 /**
- * The version that the cluster may have been created with, and whose generated configuration excludes the most new documents.
- * Up to 1.11, that excludes HostnameConfig too.
+ * Of the versions that the cluster may have been created with, returns the one whose generated configuration rules out
+ * the most new documents. Up to 1.11, that includes HostnameConfig.
  */
 export const cautiousContract = (patches: readonly PatchFile[]): string =>
   patches.some(({ documents }) => documents.some(({ kind }) => kind === 'HostnameConfig')) ? lastOldContract : 'v1.11';

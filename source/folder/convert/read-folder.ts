@@ -29,23 +29,23 @@ import type { ConvertedNode, Reported, SourceFile, SourceFolder } from './source
 import { asJsonPatch, readTool } from './tool-folder.ts';
 
 export interface ReadOptions extends Pick<RunningCluster, 'ask' | 'askAll'> {
-  /** The running machines; null: the folder alone is read, and all run this version. */
+  /** This lists the running machines. With only a version, just the folder is read and all are assumed to run it. */
   readonly nodes: readonly ConvertedNode[] | { readonly version: string };
   readonly tools: RenderTools;
-  /** Which nodes get which patch, as far as config.json says. */
+  /** These are the assignments of patches to nodes from config.json. */
   readonly answers?: PatchAnswers | undefined;
 }
 
 const isAlone = (nodes: ReadOptions['nodes']): nodes is { readonly version: string } => 'version' in nodes;
 
-/** Why a file is not written; null if it may be. @param text - null if it is not UTF-8 */
+/** Returns the reason why the file must not be rewritten, or null. `text` is null if the file is not UTF-8. */
 function whyNotWritten({ documents }: GoodFile, text: string | null): string | null {
   if (hasSignature(documents)) return 'the file is encrypted with SOPS';
   if (text === null) return 'the file is not written in UTF-8';
   return /\r(?!\n)/.test(text) ? 'the file has classic Mac (CR) line endings' : whyFixed(text);
 }
 
-/** A file that may be written, unless something in it forbids that. */
+/** Reads a file as a conversion source, which is writable unless its content prevents that. */
 async function sourceOf(file: GoodFile): Promise<SourceFile> {
   if (file.isJsonPatch) {
     const places = file.documents.flatMap(({ value }) => valuesByPlace(value).map(([place]) => place));
@@ -68,7 +68,7 @@ async function sourceOf(file: GoodFile): Promise<SourceFile> {
     : { ...own, text: text && withPlainLines(text), isByHand: true, fixed };
 }
 
-/** Nobody knows what is in it: nothing that is merged with it moves. */
+/** The file's content is unknown, so nothing that is merged with it is converted. */
 const unreadSource = (file: string): SourceFile => ({
   ...{ file, path: null, text: null, documents: [] },
   isByHand: false,
@@ -77,7 +77,7 @@ const unreadSource = (file: string): SourceFile => ({
 
 const nameOf = ({ hostname, address }: MatchedNode): string => hostname ?? address;
 
-/** One machine for each configuration, if none is asked. */
+/** Assumes one machine for each configuration. This is used when the cluster is not read. */
 const nodesOf = (entries: readonly FolderConfiguration[], version: string): readonly ConvertedNode[] =>
   entries.map(({ file, hostname, role, addresses }) => ({
     address: addresses[0] ?? file,
@@ -87,7 +87,7 @@ const nodesOf = (entries: readonly FolderConfiguration[], version: string): read
     version,
   }));
 
-/** Patches beside complete configurations. Nobody knows who uses those with other names: they count for all of their type. */
+/** A patch beside complete configurations whose name suggests no target counts for all machines of its role. */
 function isPatchFor(patch: ReadFile, node: ConvertedNode): boolean {
   const target = likelyTarget(patch.file) ?? (isGood(patch) ? factsOf(patch.documents).role : null) ?? 'all';
   return typeof target === 'object' ? isRunningNodeCalled(node, target.node) : target === 'all' || target === node.role;
@@ -103,13 +103,13 @@ async function readWhole(files: readonly ReadFile[], options: ReadOptions): Prom
     ({ file }) => !bases.includes(file),
   );
   const matches = matchNodes(entries, nodes);
-  /** Some have the type of the machine in the file that is merged last. */
+  /** Some folders set the machine type in the file that is merged last, so the token identifies a complete one. */
   const isComplete = (file: string): boolean =>
     entries.some((one) => one.file === file && valueAt(one.documents, 'v1alpha1', 'machine', 'token') !== undefined);
   const machines = nodes.flatMap((node): readonly ConvertedMachine[] => {
     const own = matches.entries[node.address]?.file;
     const found = own === undefined ? (matches.ambiguous[node.address] ?? []) : [own];
-    // Each of several may be the one that it has.
+    // If several configurations match the node, any of them may be the one that it uses.
     const shared = patches.filter((one) => isPatchFor(one, node)).map((one) => one.file);
     return found.map((file) => ({
       name: nameOf(node),
@@ -124,7 +124,7 @@ async function readWhole(files: readonly ReadFile[], options: ReadOptions): Prom
   return { files: [...sources, ...broken.map(({ file }) => unreadSource(file))], machines, mistakes };
 }
 
-/** The Talos version that the cluster was created with. */
+/** Returns the Talos version that the cluster was created with. */
 async function contractFor(plain: PlainFolder, { nodes, ask, tools }: ReadOptions): Promise<string> {
   if (plain.written.talosVersion) return plain.written.talosVersion;
   if (isAlone(nodes)) return cautiousContract(plain.patches);
@@ -167,7 +167,7 @@ async function readPlain(plain: PlainFolder, options: ReadOptions): Promise<Sour
       ...(plain.lost ? [plain.lost.file] : []),
     ],
   }));
-  // A patch for several nodes is listed once for each.
+  // A patch for several nodes is listed once for each node, so duplicates are removed.
   const all = [...new Map(plain.patches.map((one) => [one.file, one])).values()];
   const patches = all.filter(({ problem }) => problem === undefined);
   const unread = [...all.filter((one) => !patches.includes(one)), ...(plain.lost ? [plain.lost] : [])];
@@ -188,7 +188,7 @@ function reportedBy({ name, addresses, role, isForRole }: FormNode, { nodes }: R
   const own = nodes.filter((one) =>
     isForRole ? one.role === role : isRunningNodeCalled(one, name) || addresses.includes(one.address),
   );
-  // The oldest one decides which documents all of them know.
+  // The oldest version determines which documents all of these machines support.
   const known = own.flatMap(({ version }) => version ?? []).sort(compareVersions);
   return {
     version: known.length === own.length ? (known[0] ?? null) : null,
@@ -197,8 +197,8 @@ function reportedBy({ name, addresses, role, isForRole }: FormNode, { nodes }: R
 }
 
 /**
- * Files that SOPS has encrypted as a whole, keys included. Such a file may be a kubeconfig just as well, so beside readable
- * configurations it only counts if it is named like one.
+ * Finds files that SOPS has encrypted as a whole, keys included. Such a file could also be a kubeconfig, so if there
+ * are readable configurations, it only counts if it is named like a configuration.
  */
 function sealedAmong(files: readonly ReadFile[], hasOthers: boolean): readonly FolderMistake[] {
   const isSealed = ({ documents }: GoodFile): boolean =>
@@ -213,9 +213,8 @@ function sealedAmong(files: readonly ReadFile[], hasOthers: boolean): readonly F
 }
 
 /**
- * The files of a folder, and which of them are merged for which machine.
- *
- * @throws AppError if there is nothing to convert, and what the file system says
+ * Reads a folder's files and works out which of them are merged for each machine.
+ * @throws AppError if there is nothing to convert, or a file system error
  */
 export async function readSourceFolder(folder: string, options: ReadOptions): Promise<SourceFolder> {
   const { signal } = options.tools;

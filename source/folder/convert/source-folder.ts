@@ -2,18 +2,18 @@ import type { ConvertedMachine, PlannedFile } from '../../domain/convert/plan.ts
 import type { FolderMistake } from '../../domain/drift/drift-state.ts';
 import type { MatchedNode } from '../../domain/drift/match-nodes.ts';
 
-/** What only the machine itself can say. */
+/** Only the machine itself can report these values. */
 export type Reported = Pick<ConvertedMachine, 'version' | 'bootsWithUki'>;
 
 export type ConvertedNode = MatchedNode & Reported;
 
 export interface SourceFile extends PlannedFile {
-  /** null if it is no file of its own. */
+  /** This is null if the source is not a file of its own. */
   readonly path: string | null;
   readonly text: string | null;
-  /** A user can change it by hand. */
+  /** This is true if the user has to change the file by hand. */
   readonly isByHand: boolean;
-  /** A dollar is written twice there. */
+  /** If true, a dollar sign is written as `$$` in this file. */
   readonly hasTwoDollars?: boolean;
   readonly isJsonPatch?: true;
 }

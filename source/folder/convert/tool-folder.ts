@@ -21,7 +21,7 @@ const inTemplate = 'a condition, loop or variable in the template decides what i
 
 const mainValues = (documents: Documents) => valuesByPlace(documents.find(({ kind }) => kind === 'v1alpha1')?.value);
 
-/** A file that is one patch, as it is written; null if it is something else, such as the main file of the tool. */
+/** Parses a file that is a single patch, as written. Returns null for other files, such as the tool's main file. */
 function asWritten(
   original: string,
   { fixed, hasTwoDollars }: { readonly fixed: string; readonly hasTwoDollars: boolean },
@@ -40,7 +40,7 @@ function asWritten(
   };
 }
 
-/** What is unknown of a patch that was filled in for one machine, or not read at all. */
+/** Lists the paths with unknown values in a patch that was filled in for one machine or could not be read. */
 function unknownIn({ documents, sets, isUnread }: Layer): readonly string[] {
   const isConditional = sets.size > 0 && !isUnread;
   const open = mainValues(documents).filter((one) => isConditional || JSON.stringify(one).includes(openText));
@@ -55,13 +55,13 @@ const programOf = ({ program }: FolderForm): string => program.command[0] ?? 'Ji
 const renderedBy = (program: string): string =>
   `${program || 'another program'} renders this file${program === 'talhelper' ? ' (update it to 3.1.17 first)' : ''}`;
 
-/** For each piece of a template, whether all machines that use the file get it. */
+/** Returns, for each segment of a template, whether it applies to all machines that use the file. */
 function certainIn(file: string, { nodes }: FolderForm): readonly boolean[] {
   const all = nodes.flatMap(({ layers }) => layers.filter((layer) => layer.file === file));
   return all[0]?.certain?.map((_, at) => all.every(({ certain }) => certain?.[at])) ?? [];
 }
 
-/** A patch of a tool: a file of its own, or a text in another file. */
+/** A layer is one of the tool's patches. It is either a file of its own or text within another file. */
 function layerSource(layer: Layer, files: FormFiles, form: FolderForm, node: FormNode): SourceFile {
   const program = programOf(form);
   const { file, documents, isEncrypted, isUnread, lineOf, sets } = layer;
@@ -89,7 +89,7 @@ function layerSource(layer: Layer, files: FormFiles, form: FolderForm, node: For
 
 const isPlace = (place: string): boolean => /^(?:$|machine\b|cluster\b|[A-Z])/.test(place);
 
-/** Its operations may depend on the old form, and only their places are known. */
+/** A JSON patch's operations may depend on the old form, and only their paths are known. */
 export const asJsonPatch = (places: readonly string[]) =>
   ({
     isJsonPatch: true,
@@ -97,7 +97,7 @@ export const asJsonPatch = (places: readonly string[]) =>
     doubts: [{ places, reason: 'a JSON patch changes it' }],
   }) as const;
 
-/** One source for the patches of one name. What differs between machines cannot be written down once. */
+/** Merges patches with the same name. Values that differ between machines are marked as unknown. */
 function joinedSource(known: SourceFile | undefined, one: SourceFile): SourceFile {
   if (!known) return one;
   const [here, there] = [known, one].map(({ documents }) => mainValues(documents));
@@ -111,7 +111,7 @@ function joinedSource(known: SourceFile | undefined, one: SourceFile): SourceFil
   };
 }
 
-/** What talhelper makes of its own fields depends on its version. */
+/** The output that talhelper generates for these node fields depends on its version. */
 const talhelperFields: readonly (readonly [Subject, string])[] = [
   ['hostname', 'machine.network.hostname'],
   ['nameservers', 'machine.network.nameservers'],
@@ -127,12 +127,12 @@ function talhelperSource({ name, own }: FormNode): SourceFile {
   return { ...hidden, file: `the network of ${name}`, doubts: [doubt] };
 }
 
-/** A patch may have the type of the machine too, but only a whole configuration has its token. */
+/** A patch may also set the machine type, but only a complete configuration has the machine token. */
 const isWhole = ({ documents, doubts = [] }: SourceFile): boolean =>
   valueAt(documents, 'v1alpha1', 'machine', 'token') !== undefined ||
   doubts.some(({ places }) => places.includes('machine.token'));
 
-/** The folders of tools are never written: everything in them is done by hand. */
+/** A tool's folder is never written to, so the user makes all changes in it by hand. */
 export async function readTool(
   form: FolderForm,
   files: FormFiles,
@@ -144,7 +144,7 @@ export async function readTool(
   const bases = new Map<string, ReturnType<typeof basesFor>>();
 
   async function baseOf({ role, wanted }: FormNode): Promise<SourceFile> {
-    // Where the folder does not say, take the base that excludes the most.
+    // If the folder names no version, use the base that rules out the most documents.
     const contract = wanted.talos ?? lastOldContract;
     const found = bases.get(contract) ?? basesFor(contract, null, tools);
     bases.set(contract, found);

@@ -1,17 +1,17 @@
-/** What a name of a template stands for: a text, a number, a flag, or the role of the machine in any spelling. */
+/** A template variable holds a string, a number, a flag, or the machine's role (which matches any spelling). */
 export type NamedValue = string | number | boolean | { readonly role: 'controlplane' | 'worker' };
 
-/** null: only the folder's program knows. */
+/** A null value means that only the folder's own tool can know it. */
 type Value = NamedValue | null;
 type Known = ReadonlyMap<string, NamedValue>;
 
-/** The role that a word names, e.g. that of a folder; null if it names none. */
+/** Returns the role that a word such as a folder name refers to, or null if it names no role. */
 export function roleCalled(word: string): 'controlplane' | 'worker' | null {
   if (/^(?:control(?:[-_]?planes?|lers?)?|cp|masters?)$/i.test(word)) return 'controlplane';
   return /^workers?$/i.test(word) ? 'worker' : null;
 }
 
-/** In Jinja and in Go, every text but the empty one is true. */
+/** In Jinja and Go templates, every string except the empty one is true. */
 const truthOf = (value: Value): boolean | null => (value === null ? null : Boolean(value));
 const negated = (value: Value): Value => (value === null ? null : !value);
 
@@ -25,14 +25,14 @@ function isEqual(one: Value, other: Value): boolean | null {
   return role === null || typeof one === 'number' ? null : role === one.role;
 }
 
-/** `or` is decided by one true part, `and` by one false part, whatever the others are. */
+/** One true operand decides `or` and one false operand decides `and`, even if the others are unknown. */
 function joined(parts: readonly Value[], decisive: boolean): Value {
   const truths = parts.map(truthOf);
   if (truths.includes(decisive)) return decisive;
   return truths.includes(null) ? null : !decisive;
 }
 
-/** Words and quoted texts; what is in parentheses is a list of its own. */
+/** A term is a word, a quoted string, or a nested list for an expression in parentheses. */
 type Term = string | readonly Term[];
 
 function termsOf(expression: string): readonly Term[] {
@@ -60,7 +60,7 @@ function splitAt(terms: readonly Term[], word: string): readonly (readonly Term[
 function jinjaValue(terms: Term, known: Known): Value {
   if (typeof terms === 'string') return wordValue(terms, known);
   const of = (term: Term): Value => jinjaValue(term, known);
-  // "A if B else C" binds less than any operator here.
+  // "A if B else C" has lower precedence than every operator handled here, so it cannot be evaluated.
   if (terms.includes('if')) return null;
   for (const word of ['or', 'and']) {
     if (terms.includes(word)) return joined(splitAt(terms, word).map(of), word === 'or');
@@ -90,6 +90,6 @@ function goValue(terms: Term, known: Known): Value {
   return name === 'eq' ? isSame : negated(isSame);
 }
 
-/** Whether the condition of an `if` holds; null if only the folder's program knows. */
+/** Evaluates the condition of an `if`. Returns null if only the folder's own tool can decide it. */
 export const decideCondition = (expression: string, language: 'jinja' | 'go', known: Known): boolean | null =>
   truthOf((language === 'go' ? goValue : jinjaValue)(termsOf(expression), known));

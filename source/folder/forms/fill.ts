@@ -1,42 +1,41 @@
 import { openText } from '../../domain/drift/open-values.ts';
 import { decideCondition, type NamedValue } from './conditions.ts';
 
-/** Names that a template uses for values, e.g. ".Node.Host" or "GATEWAY". */
+/** Maps the names that a template uses, e.g. ".Node.Host" or "GATEWAY", to their values. */
 export type Names = ReadonlyMap<string, NamedValue>;
 
-/** A template, as far as it can be read without its program. Both texts have the lines of the template. */
+/** Holds a template rendered as far as possible without its tool. Both texts keep the template's line numbers. */
 export interface Filled {
-  /** What only the program knows stays open. */
+  /** Values that only the tool knows are replaced with `openText`. */
   readonly text: string;
-  /** Parts that may apply or not: loops, and conditions that cannot be decided. */
+  /** This holds the parts that may or may not apply: loops, and conditions that cannot be evaluated. */
   readonly left: string;
-  /** For each of its pieces, whether that certainly applies. */
+  /** Each entry says whether that segment of the template certainly applies. */
   readonly certain?: readonly boolean[];
 }
 
-/** Only its line breaks, so that the lines below keep their numbers. */
+/** Removes everything but the line breaks, so that the following lines keep their numbers. */
 export const onlyLines = (text: string): string => text.replace(/[^\n]/g, '');
 
-/** Replaces `$NAME` and `${NAME}`; `$$` is a dollar. What is not known stays open. */
+/** Replaces `$NAME` and `${NAME}`, and turns `$$` into `$`. An unknown variable becomes `openText`. */
 export const fillVariables = (text: string, names: ReadonlyMap<string, string>): string =>
   text.replace(/\$\$|\$\{(\w+)(?::?-[^}]*)?\}|\$([A-Za-z_]\w*)/g, (all: string, name?: string, bare?: string) =>
     all === '$$' ? '$' : (names.get(name ?? bare ?? '') ?? openText),
   );
 
 const comment = /\{#[\s\S]*?#\}|\{\{-?\s*\/\*[\s\S]*?\*\/\s*-?\}\}/g;
-/** The words of Jinja and Go that decide what applies, each with what follows it. */
+/** Matches a Jinja or Go control statement, and captures its keyword and the text after it. */
 const statement =
   /\{%[-+]?\s*(\w+)([\s\S]*?)[-+]?%\}|\{\{-?\s*((?:else\s+if|if|else|end|range|with|define|block|template|break|continue)\b|\$\w+\s*:?=)([\s\S]*?)-?\}\}/g;
 
-/** A condition or a loop that has not ended yet. null: only the program knows. */
+/** Represents a condition or loop that has not ended yet. A null field means that only the tool knows. */
 interface Block {
-  /** Whether the lines here apply. */
+  /** This says whether the current branch applies. */
   readonly applies: boolean | null;
-  /** Whether one of its branches so far does. */
+  /** This says whether any branch so far has applied. */
   readonly isTaken: boolean | null;
 }
 
-/** The next branch, with its condition. */
 function branchOf({ isTaken }: Block, holds: boolean | null): Block {
   if (isTaken === true || holds === false) return { applies: false, isTaken };
   return { applies: isTaken === null ? null : holds, isTaken: holds };
@@ -47,7 +46,7 @@ function appliesIn(blocks: readonly Block[]): boolean | null {
   return blocks.some(({ applies }) => applies === null) ? null : true;
 }
 
-/** The blocks that are open after a statement; null if it does not fit there, or brings in another file. */
+/** Returns the blocks that are open after a statement, or null if it is misplaced or includes another file. */
 function blocksAfter(
   blocks: readonly Block[],
   word: string,
@@ -65,7 +64,7 @@ function blocksAfter(
   return opens || (word === 'set' && !rest.includes('=')) ? [...blocks, { applies: holds, isTaken: holds }] : blocks;
 }
 
-/** Notes what `set` gives a name. Anything but a plain text that certainly applies makes the name unknown. */
+/** Anything but a plain string that is certainly assigned makes the variable unknown. */
 function assign(names: Map<string, NamedValue>, rest: string, applies: boolean | null): void {
   if (applies === false) return;
   const [, name = '', value] = /^\s*(\w+)\s*(?:=\s*["']([^"'\\]*)["']\s*$)?/.exec(rest) ?? [];
@@ -73,7 +72,7 @@ function assign(names: Map<string, NamedValue>, rest: string, applies: boolean |
   else names.delete(name);
 }
 
-/** The indentation of the text of several lines that this place is in; null if it is in none. */
+/** Returns the indentation of the multi-line YAML string at this position, or null if there is none. */
 function indentationOfText(before: string, after: string): string | null {
   const linesOf = (text: string): string[] =>
     text
@@ -90,38 +89,38 @@ function indentationOfText(before: string, after: string): string | null {
   return null;
 }
 
-/** The text so far, with the value marked as open that a block begins in, if only the program knows what that value becomes. */
+/** If a block starts inside a YAML value and only the tool knows the result, this marks that value as unknown. */
 function openedAt(text: string, applies: boolean | null, before: string, after: string): string {
   const isInLine = /\S/.test(text.slice(text.lastIndexOf('\n') + 1));
   if (isInLine) return applies === null ? text + openText : text;
-  // The program's settings decide whether the line of a statement stays in a text as an empty one.
+  // The tool's settings decide whether a statement leaves an empty line in a multi-line string.
   const indentation = indentationOfText(before, after);
   return indentation === null ? text : text.replace(/ *$/, indentation) + openText;
 }
 
 const languageOf = (tag: string): 'jinja' | 'go' => (tag.startsWith('{%') ? 'jinja' : 'go');
 
-/** Replaces `{{ NAME }}`; other expressions stay open. */
+/** Replaces `{{ NAME }}` with its value. Any other expression becomes `openText`. */
 const withValues = (text: string, names: Names): string =>
   text.replace(/\{\{-?([\s\S]*?)-?\}\}/g, (all, name: string) => {
     const value = names.get(name.trim());
     return value === undefined || typeof value === 'object' ? openText + onlyLines(all) : String(value);
   });
 
-/** The text of a template up to a statement, or up to its end. */
+/** A segment is the text of a template up to the next statement or the end. */
 interface Piece {
   readonly text: string;
-  /** null: only the program knows. */
+  /** This is null if only the tool knows whether the segment applies. */
   readonly applies: boolean | null;
-  /** The statement after it; empty at the end. */
+  /** This is the statement that follows the segment. It is empty for the last segment. */
   readonly tag: string;
-  /** Whether that statement ends a block. */
+  /** This is true if that statement ends a block. */
   readonly isClosed: boolean;
-  /** The names that are known in it. */
+  /** These variables are known within the segment. */
   readonly names: Names;
 }
 
-/** Splits a template of Go or Jinja at its statements, without its comments. null if only the program can read it. */
+/** Splits a Go or Jinja template at its statements and drops comments. Returns null if only its tool can read it. */
 export function scanTemplate(original: string, given: Names): readonly Piece[] | null {
   const source = original.replace(comment, onlyLines);
   const own = new Map(given);
@@ -144,7 +143,7 @@ export function scanTemplate(original: string, given: Names): readonly Piece[] |
 
 const sourceOf = (pieces: readonly Piece[]): string => pieces.map(({ text, tag }) => text + tag).join('');
 
-/** Reads a template with the conditions that these names decide. null if only the program can read it. */
+/** Renders a template as far as the known variables allow. Returns null if only its tool can read it. */
 export function fillTemplate(original: string, known: Names): Filled | null {
   const pieces = scanTemplate(original, known);
   if (pieces === null) return null;
@@ -160,7 +159,7 @@ export function fillTemplate(original: string, known: Names): Filled | null {
   return { text, left, certain: pieces.map(({ applies }) => applies === true) };
 }
 
-/** The lines "NAME=value" or "NAME: value" of a file, with the line of each. */
+/** Parses the "NAME=value" and "NAME: value" lines of a file, and records the line number of each. */
 export function variablesOf(text: string): ReadonlyMap<string, { readonly value: string; readonly line: number }> {
   const found = text.split(/\r?\n/).flatMap((line, index) => {
     const [, name, written = ''] = /^(?:export\s+)?([A-Za-z_]\w*)\s*[=:]\s*(.*?)\s*$/.exec(line) ?? [];

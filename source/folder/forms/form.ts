@@ -3,71 +3,69 @@ import type { RunningVersions } from '../../domain/drift/node-drift.ts';
 import type { PatchHome } from '../written-values.ts';
 import type { Layer, Subject } from './layer.ts';
 
-/** The texts of a folder, by their path below it, with slashes. */
+/** The paths are relative to the folder and use forward slashes. */
 export type FormFiles = ReadonlyMap<string, string>;
 
-/** Where the tool's own fields set something for a machine. */
+/** Records where the tool's own fields set each subject for a machine. */
 export type OwnPlaces = Readonly<Partial<Record<Subject, FolderPlace | undefined>>>;
 
-/** The entry of one machine. */
 export interface FormNode {
   readonly name: string;
-  /** A variable hides all or part of its host name, so `name` only describes it. */
+  /** If true, a variable hides all or part of the host name, so `name` is only a description. */
   readonly isNameHidden?: boolean;
-  /** What the folder's program calls it. */
+  /** The folder's tool uses this name for the machine. */
   readonly id: string;
   readonly addresses: readonly string[];
   readonly role: 'controlplane' | 'worker' | null;
-  /** It stands for all machines of its role. */
+  /** If true, the entry stands for all machines of its role. */
   readonly isForRole?: boolean;
   readonly place: FolderPlace;
-  /** Versions and schematic; null for what cannot be read. */
+  /** These are the requested versions and schematic. A value is null if it cannot be read. */
   readonly wanted: RunningVersions;
-  /** In the order in which they apply: the last one wins. */
+  /** The layers are in the order in which they apply, so the last one wins. */
   readonly layers: readonly Layer[];
   readonly own: OwnPlaces;
 }
 
-/** Replaced by the private folder for the output. */
+/** The private output folder replaces this text in a command. */
 export const outputPlaceholder = '{output}';
-/** Replaced by the machine. A command without it makes the configurations of all machines. */
+/** The machine replaces this text in a command. A command without it generates all machines' configurations. */
 export const nodePlaceholder = '{node}';
-/** Replaced by the file of that machine. */
+/** The machine's file replaces this text in a command. */
 export const filePlaceholder = '{file}';
 
-/** How the folder's own program makes whole configurations. */
+/** Describes how the folder's own tool generates complete configurations. */
 export interface FormProgram {
-  /** It is run in the folder: some look there for their secrets. Empty if none is known. */
+  /** The command runs in the folder, because some tools look for their secrets there. It is empty if unknown. */
   readonly command: readonly string[];
-  /** Why it must not be run now; null if it may be. */
+  /** This explains why the command must not run now, or is null if it may. */
   readonly refusal: FolderNote | null;
-  /** Its output is made without the file of the machine, which talosctl then has to add. */
+  /** If true, the output does not include the machine's own file, so talosctl has to add it. */
   readonly lacksNodeFile?: boolean;
-  /** The option with which it prints values that it hides otherwise, as `***`. */
+  /** This option makes the tool print values that it otherwise hides as `***`. */
   readonly reveals?: string;
-  /** It may ask for a password or a fingerprint: never in the background. */
+  /** If true, the tool may ask for a password or fingerprint, so it never runs in the background. */
   readonly asksUser?: boolean;
-  /** It adds to the lists of `talosctl gen config` only what the layers have. */
+  /** If true, the tool adds only the layers' entries to the lists from `talosctl gen config`. */
   readonly addsNothing?: boolean;
-  /** It does not check what it makes. */
+  /** If true, the tool does not validate its output. */
   readonly isUnchecked?: boolean;
 }
 
-/** A folder in the form of a tool, as far as it can be read without that. */
+/** Describes a folder in a tool's format, as far as it can be read without running the tool. */
 export interface FolderForm {
   readonly nodes: readonly FormNode[];
   readonly program: FormProgram;
-  /** Beside those of the layers. */
+  /** These errors are in addition to those of the layers. */
   readonly mistakes: readonly FolderMistake[];
   readonly notes: readonly FolderNote[];
-  /** Where a patch for one machine belongs, or for all of them, and how it is written there. */
+  /** Returns where and how to write a patch for one machine, or for all machines if `node` is null. */
   home(node: FormNode | null): PatchHome;
 }
 
-/** One form, by the files that it has. */
 export interface FormDefinition {
-  /** What is at the top of each such folder. */
+  /** Each pattern must match some name at the top level of a folder in this format. */
   readonly marks: readonly RegExp[];
-  /** null if the folder is something else after all. */
+  /** Returns null if the folder turns out to be in another format. */
   read(files: FormFiles): FolderForm | null;
 }

@@ -8,27 +8,27 @@ import { type LineFinder, lazyLineFinder, readDocuments } from '../../talosctl/p
 import { hasSignature, withoutSignature } from '../sops.ts';
 import type { Filled } from './fill.ts';
 
-/** A patch of a folder, as far as it can be read without the folder's program. */
+/** Holds one of a folder's patches, as far as it can be read without the folder's tool. */
 export interface Layer {
-  /** Below the folder. */
+  /** The path is relative to the folder. */
   readonly file: string;
   readonly documents: readonly ConfigurationDocument[];
-  /** Fields that it may set to unknown values: those in conditions, or all if it cannot be read. */
+  /** The patch may set these fields to unknown values: the conditional ones, or all if it cannot be read. */
   readonly sets: ReadonlySet<string>;
   readonly isEncrypted: boolean;
-  /** Only the folder's program can read it. */
+  /** If set, only the folder's tool can read the patch. */
   readonly isUnread?: true;
-  /** Why that is, if it is no template. */
+  /** This explains why the patch cannot be read, if the reason is not that it is a template. */
   readonly whyUnread?: string;
-  /** For each piece of its template, whether that certainly applies to the machine. */
+  /** Each entry says whether that segment of the template certainly applies to the machine. */
   readonly certain?: readonly boolean[] | undefined;
-  /** The first line in a loop, or under a condition that cannot be decided. */
+  /** This is the first line inside a loop or inside a condition that cannot be evaluated. */
   readonly undecidedLine?: number;
   readonly lineOf: LineFinder;
   readonly mistake: FolderMistake | null;
 }
 
-/** The names of all fields that the text has, in YAML or as the paths of a JSON patch. */
+/** Finds field names both in YAML keys and in the paths of a JSON patch. */
 function namesIn(text: string): ReadonlySet<string> {
   const fields = [...text.matchAll(/^[\s-]*["']?([^\s"':{}]+)["']?\s*:/gm)].map(([, name = '']) => name);
   const paths = [...text.matchAll(/\bpath["']?\s*:\s*["']?(\/[^\s"',}]*)/g)].flatMap(([, path = '']) =>
@@ -37,10 +37,10 @@ function namesIn(text: string): ReadonlySet<string> {
   return new Set([...fields, ...paths]);
 }
 
-/** Operations of a JSON patch: they are a list. */
+/** A JSON patch is recognised by being a list (of operations). */
 const isJsonPatch = (text: string): boolean => /^(?:\s|#.*(?:\n|$)|---)*(?:-\s|\[)/.test(text);
 
-/** For a file that is not a template. */
+/** Wraps the text of a file that is not a template. */
 export const plain = (text: string): Filled => ({ text, left: '' });
 
 const nothing = {
@@ -51,7 +51,7 @@ const nothing = {
   mistake: null,
 };
 
-/** @param filled - null: it is a template that only its program can read */
+/** @param filled - null if the patch is a template that only its tool can read */
 export function layerOf(file: string, filled: Filled | null, original: string, firstLine = 1): Layer {
   const below = (line: number): number => line + firstLine - 1;
   const unread = { ...nothing, file, sets: namesIn(original), isUnread: true } as const;
@@ -59,7 +59,7 @@ export function layerOf(file: string, filled: Filled | null, original: string, f
   const { text, left, certain } = filled;
   const read = readDocuments(text);
   if (!('documents' in read)) {
-    // What a template puts there may be more than a value.
+    // A template expression may expand to more than a value, so a parse error is not the file's fault.
     if (/\{\{|\{%/.test(original)) return unread;
     const line = read.line === null ? null : below(read.line);
     return { ...unread, mistake: { file, line, reason: read.reason } };
@@ -81,12 +81,12 @@ export function layerOf(file: string, filled: Filled | null, original: string, f
   };
 }
 
-/** "v1.13.3", however it is written. */
+/** Adds the leading "v" if it is missing, as in "v1.13.3". */
 export const withV = (version: string | null): string | null => (version === null ? null : version.replace(/^v?/, 'v'));
 
 type Said = Pick<Layer, 'documents' | 'sets'>;
 
-/** The versions that one patch sets: undefined for none, null if only the folder's program knows. */
+/** A version is undefined if the patch does not set it, and null if only the folder's tool knows it. */
 function saidBy({ documents, sets }: Said): Partial<RunningVersions> {
   const { installImage, kubeletImage } = factsOf(documents);
   const { talos, schematic, kubernetes } = wantedBy(documents);
@@ -100,11 +100,11 @@ function saidBy({ documents, sets }: Said): Partial<RunningVersions> {
   };
 }
 
-/** The versions that a machine should run: a patch may set another image than the tool. */
+/** Returns the versions that a machine should run. A patch may override the image that the tool sets. */
 export const wantedWith = (base: RunningVersions, layers: readonly Said[]): RunningVersions =>
   Object.assign({}, base, ...layers.map(saidBy)) as RunningVersions;
 
-/** Settings that tools have fields for, so that they need no patch. */
+/** Tools have their own fields for these settings, so they need no patch. */
 export type Subject =
   | 'talos'
   | 'schematic'
@@ -139,7 +139,7 @@ const installer = /^v1alpha1 machine\.install\.image|^UnattendedInstallConfig in
 
 const tagOf = (value: unknown): string | null => (typeof value === 'string' ? (parseImage(value)?.tag ?? null) : null);
 
-/** What a difference is about; null if only patches can set it. */
+/** Returns the tool setting that a difference concerns, or null if only a patch can set it. */
 export function subjectOf({ kind, path, folder, node }: Difference): Subject | null {
   const place = `${kind} ${path.filter((step) => typeof step === 'string').join('.')}`;
   if (installer.test(place)) return tagOf(folder) === tagOf(node) ? 'schematic' : 'talos';

@@ -7,27 +7,27 @@ import { type Layer, layerOf, plain } from './layer.ts';
 
 type Path = readonly (string | number)[];
 
-/** The main file of a tool, e.g. talconfig.yaml. */
+/** Gives access to a tool's main file, e.g. talconfig.yaml. */
 export interface MainFile {
   readonly file: string;
   readonly mistake: FolderMistake | null;
-  /** The value at this path; undefined if there is none. */
+  /** Returns the value at this path, or undefined if there is none. */
   at(...path: Path): unknown;
-  /** The same as text, if it is a text or a number in clear text. */
+  /** Returns the value as a string if it is an unencrypted string or number. */
   text(...path: Path): string | null;
   list(...path: Path): readonly unknown[];
-  /** Where the value at this path is written: in the file of variables if it comes from there. undefined if there is none. */
+  /** Returns where the value at this path is defined, which may be in a variables file. Returns undefined if unset. */
   place(...path: Path): FolderPlace | undefined;
-  /** The patch that is written at this path: a text, or YAML of its own. */
+  /** Returns the patch at this path, which is either a string or inline YAML. */
   patch(...path: Path): Layer;
-  /** With the values of the variables. */
+  /** Substitutes the variables in a text. */
   fill(text: string): string;
 }
 
 const isFields = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null;
 
-/** @param variables - files with variables, as far as they are there: the first one that has a name counts. null: it has none */
+/** @param variables - variable files, which may be missing; the first to define a name wins. Null if the tool has none. */
 export function readMainFile(files: FormFiles, file: string, variables: readonly string[] | null): MainFile {
   const original = files.get(file) ?? '';
   const known = (variables ?? [])
@@ -75,7 +75,7 @@ export function readMainFile(files: FormFiles, file: string, variables: readonly
         return layerOf(file, fillTemplate(value, new Map()), value, isBlock ? line + 1 : line);
       }
       const whole = JSON.stringify(value) ?? '';
-      // YAML in YAML: its fields are those of this file.
+      // The patch is inline YAML, so its fields are looked up in the main file.
       return {
         ...layerOf(file, plain(whole), whole),
         lineOf: (_document, steps) => lineOf(...path, ...steps.map(String)),

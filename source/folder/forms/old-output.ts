@@ -2,10 +2,9 @@ import type { FolderNote } from '../../domain/drift/drift-state.ts';
 import type { FormFiles, FormNode } from './form.ts';
 
 /**
- * Output of an earlier run for machines that are gone, or have another name now.
- *
- * @param output - the folder that the tool writes to by default, with a slash
- * @param source - the main file of the tool
+ * Returns a note for each generated file of a machine that has since been removed or renamed.
+ * @param output - the tool's default output folder, with a trailing slash
+ * @param source - the tool's main file
  */
 export function oldOutput(
   files: FormFiles,

@@ -27,7 +27,7 @@ import {
 
 const placeText = ({ file, line }: FolderPlace): string => `${file}:${line}`;
 
-/** The last patch with the field decides; then the tool's own field; else the machine's entry is where it would be added. */
+/** Locates a difference in the last patch that has the field, else in the tool's own field, else at the machine's entry. */
 const placeOf =
   (node: FormNode) =>
   (difference: Difference): FolderPlace => {
@@ -39,20 +39,20 @@ const placeOf =
     return (subject && node.own[subject]) ?? node.place;
   };
 
-/** Without its domain; some are named by their address. */
+/** Strips the domain, unless the node is named by its IP address. */
 const nameOf = ({ name }: FormNode): string => (/^[\d.]+$|:/.test(name) ? name : (name.split('.', 1)[0] ?? ''));
 
-/** Values that certainly apply: a patch that cannot be read may change those before it. */
+/** Keeps only the values that certainly apply, because an unreadable patch may override earlier ones. */
 const certainLayers = ({ layers }: FormNode): FolderConfiguration['layers'] =>
   layers.map(({ documents }, index) =>
     withOpenFields(documents, new Set(layers.slice(index + 1).flatMap(({ sets }) => [...sets]))),
   );
 
-/** The fields that patches may set beside what can be read of them; nothing if one cannot be read at all. */
+/** Returns the fields that patches may set beyond their readable parts, unless a patch is entirely unreadable. */
 const alsoSetBy = ({ layers }: FormNode): Pick<FolderConfiguration, 'alsoSet'> =>
   layers.some(({ isUnread }) => isUnread) ? {} : { alsoSet: new Set(layers.flatMap(({ sets }) => [...sets])) };
 
-/** The running machine that an entry of the folder is for: by its name, or by its address if it has another name now. */
+/** Matches a folder entry to a running machine by name, or by address if the machine has been renamed. */
 function runningFor(node: FormNode, form: FolderForm, running: readonly RunningNode[]): RunningNode | undefined {
   if (node.isForRole) return undefined;
   const others = form.nodes.filter((one) => one !== node);
@@ -85,14 +85,13 @@ function renamed(node: FormNode, { hostname, address }: RunningNode): readonly F
 interface FormEntries {
   readonly entries: readonly FolderConfiguration[];
   readonly notes: readonly FolderNote[];
-  /** The folder's entry for each running machine, by address. */
+  /** Maps each running machine's address to its entry in the folder. */
   readonly machines: ReadonlyMap<string, FormNode>;
 }
 
 /**
- * The configuration of each machine: complete if the folder's program made it, else the parts that can be read.
- *
- * @param missing - why it made none
+ * Builds each machine's configuration: complete if the folder's tool generated it, else only the readable parts.
+ * @param missing - the reason why the tool generated no configuration
  */
 function formEntries(
   form: FolderForm,
@@ -100,11 +99,11 @@ function formEntries(
   running: readonly RunningNode[],
   missing: MissingPart,
 ): FormEntries {
-  // A template that could also make workers lacks no node if the cluster has none.
+  // A template for a role that the cluster does not have, e.g. workers, is not reported as a missing node.
   const used = form.nodes.filter(
     ({ isForRole, role }) => !isForRole || running.length === 0 || running.some((one) => one.role === role),
   );
-  // The output of the program has the real names.
+  // Entries with hidden names are skipped if there is output, because the output has the real names.
   const named = used.filter(({ isNameHidden }) => !isNameHidden || outputs.length === 0);
   const made = named.map((node): FormEntries => {
     const machine = runningFor(node, form, running);
@@ -150,19 +149,19 @@ function formEntries(
 
 interface FormOptions extends FormTools {
   isTrusted(folder: string, command: readonly string[]): Promise<boolean>;
-  /** Whether there is such a program on this machine. */
+  /** Returns true if the program is installed on this computer. */
   isInstalled(file: string): boolean;
-  /** Whether the user waits for what is made: a program may then ask something. */
+  /** Returns true if the user is waiting for the result, in which case the tool may prompt for input. */
   isWanted(): boolean;
 }
 
 const nothing: Outputs = { outputs: [], mistakes: [] };
 
-/** Why the program is not run now. */
+/** Explains why the folder's tool is not run now. */
 interface Idle {
   readonly missing: MissingPart;
   readonly notes: readonly FolderNote[];
-  /** The program, if the user only has to allow it. */
+  /** This is the tool's command, set if it only lacks the user's permission. */
   readonly asks?: readonly string[];
 }
 
@@ -173,7 +172,6 @@ function idle({ nodes, program }: FolderForm, why: string, next: string): Idle {
   return { missing: { reason, next, reportedAt: file }, notes: [note] };
 }
 
-/** @returns null if it can be run */
 async function whyIdle(job: RenderJob, options: FormOptions): Promise<Idle | null> {
   const { form, folder } = job;
   const { command, refusal } = form.program;
@@ -196,7 +194,6 @@ async function whyIdle(job: RenderJob, options: FormOptions): Promise<Idle | nul
   return idle(form, why, `Press ${userKey('refresh', 'r')} to run it.`);
 }
 
-/** Why the program has made no configuration of a machine. */
 function whyNotMade({ program }: FolderForm, [mistake]: Outputs['mistakes']): MissingPart {
   const [name = ''] = program.command;
   if (mistake) return missingBy(mistake);
@@ -206,7 +203,7 @@ function whyNotMade({ program }: FolderForm, [mistake]: Outputs['mistakes']): Mi
   };
 }
 
-/** Encrypted values, which are not compared. */
+/** Encrypted values are not compared. */
 const encryptedIn = ({ nodes }: FolderForm): readonly string[] => [
   ...new Set(
     nodes.flatMap(({ layers }) =>
@@ -215,7 +212,7 @@ const encryptedIn = ({ nodes }: FolderForm): readonly string[] => [
   ),
 ];
 
-/** Where templates have lines that may apply or not. */
+/** Describes where templates have lines that may or may not apply. */
 const undecidedIn = ({ nodes }: FolderForm): readonly string[] =>
   nodes.flatMap(({ layers }) =>
     layers.flatMap(({ file, undecidedLine }) =>
@@ -223,7 +220,7 @@ const undecidedIn = ({ nodes }: FolderForm): readonly string[] =>
     ),
   );
 
-/** Each once: machines share their patches. */
+/** Machines share patches, so the same entry can occur several times. */
 const distinct = <T>(some: readonly T[]): readonly T[] => [
   ...new Map(some.map((one) => [JSON.stringify(one), one])).values(),
 ];
@@ -242,7 +239,7 @@ const writtenIn = (folder: string, form: FolderForm, machines: ReadonlyMap<strin
   home: (address) => form.home(machines.get(address ?? '') ?? null),
 });
 
-/** A folder in the form of a tool, read or made by that; null if it is in none. @throws what the file system says */
+/** Reads a tool's folder, running the tool if possible. Returns null for other folders, and throws file system errors. */
 export async function readFormFolder(
   folder: string,
   cluster: RunningCluster,
@@ -272,13 +269,12 @@ export async function readFormFolder(
   return { reading, written: writtenIn(folder, form, machines) };
 }
 
-/** Whether the folder is in one of the forms. */
 export const isFormFolder = async (folder: string, signal: AbortSignal): Promise<boolean> => {
   const found = await readFormFiles(folder, signal);
   return found !== null && readForm(found.files) !== null;
 };
 
-/** The program that makes whole configurations of this folder; null if it is in no form. @throws what the file system says */
+/** Returns the command that generates the folder's configurations, if it has a tool. File system errors are thrown. */
 export async function commandOfForm(folder: string): Promise<readonly string[] | null> {
   const found = await readFormFiles(folder, new AbortController().signal);
   const command = found && readForm(found.files)?.program.command;

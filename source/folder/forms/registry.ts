@@ -12,27 +12,27 @@ import { talstomize } from './talstomize.ts';
 import { templates } from './templates.ts';
 import { topf } from './topf.ts';
 
-/** The forms that are read without any setting. */
+/** These formats are recognised without any configuration. */
 const forms: readonly FormDefinition[] = [talhelper, topf, talstomize, talm, ...templates];
 
-/** Whether a folder with these names at its top may be in one of the forms. */
+/** Returns true if a folder with these top-level names may be in one of the formats. */
 const hasFormMarks = (names: readonly string[]): boolean =>
   forms.some(({ marks }) => marks.every((mark) => names.some((name) => mark.test(name))));
 
-/** Reads the folder in the first form that fits; null if none does. */
+/** Parses the folder with the first format that fits. Returns null if none does. */
 export const readForm = (files: FormFiles): FolderForm | null =>
   forms.reduce<FolderForm | null>((found, { read }) => found ?? read(files), null);
 
-/** Files that tools read, beside those in YAML. */
+/** Matches the YAML files and the other files that the tools read. */
 const wanted = /\.(?:ya?ml|j2|tpl|just|bak|orig)$|\.ya?ml[~.]|^(?:justfile|Makefile)$/i;
 
 export interface ReadFormFiles {
   readonly files: FormFiles;
-  /** Changes when any file of the folder does. */
+  /** This hash changes whenever any file in the folder changes. */
   readonly state: string;
 }
 
-/** All files of a form; null if the folder has no known form. @throws what the file system says of the folder itself */
+/** Returns null if the folder is in no known format. File system errors for the folder itself are thrown. */
 export async function readFormFiles(folder: string, signal: AbortSignal): Promise<ReadFormFiles | null> {
   if (!hasFormMarks(await readdir(folder).catch(() => []))) return null;
   const list = await listFiles(folder, wanted, signal);

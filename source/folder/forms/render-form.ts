@@ -31,7 +31,7 @@ import type { ReadFormFiles } from './registry.ts';
 
 interface Failed {
   readonly answer: Answer;
-  /** Its message, in one line. */
+  /** This is the tool's error message, on one line. */
   readonly words: string;
   readonly files: FormFiles;
   readonly layers: readonly Layer[];
@@ -42,7 +42,7 @@ const encryptedFile = ({ files }: Failed): string | undefined => {
   return found.find((file) => /secret/i.test(file)) ?? found[0];
 };
 
-/** Messages that mislead, and what they mean. The first rule that finds a file wins. */
+/** These rules translate misleading tool messages. The first rule that identifies a file wins. */
 const rules: readonly ((failed: Failed) => FolderMistake | undefined)[] = [
   (failed) => {
     const file = wantsPassphrase(failed.answer) ? encryptedFile(failed) : undefined;
@@ -53,7 +53,7 @@ const rules: readonly ((failed: Failed) => FolderMistake | undefined)[] = [
     return file === undefined ? undefined : { file, line: null, ...keyMissing };
   },
   ({ answer, layers }) => {
-    // A patch that cannot be decrypted is used as it is.
+    // The tool uses a patch that it cannot decrypt as it is, so `sops` shows up as an unknown key.
     const isMeant = /unknown keys? found[\s\S]*^\s*sops:/m.test(answer.stderr);
     const layer = isMeant ? layers.find(({ isEncrypted }) => isEncrypted) : undefined;
     return layer && { file: layer.file, line: null, ...keyMissing };
@@ -86,15 +86,15 @@ const rules: readonly ((failed: Failed) => FolderMistake | undefined)[] = [
   },
 ];
 
-/** Exit code 0, but a wrong result. */
+/** With this message the tool exits with code 0, but its result is wrong. */
 const lies = /^.*new secrets will be generated.*$/im;
 
-/** Why the output of the folder's program cannot be used, with the file that its message is about; null if it can. */
+/** Explains why the tool's output cannot be used and which file is at fault. Returns null if it is usable. */
 function explain(answer: Answer, form: FolderForm, files: FormFiles): FolderMistake | null {
   const lie = lies.exec(answer.stdout)?.[0];
   const why = whyAnswerIncomplete(answer) ?? lie;
   if (why === undefined) return null;
-  // Go begins a message with the time.
+  // Go programs prefix their log messages with a timestamp.
   const words = why.replace(/^\d{4}\/\d\d\/\d\d \d\d:\d\d:\d\d /, '');
   const layers = form.nodes.flatMap((node) => node.layers);
   const failed = { answer, words, files, layers };
@@ -105,14 +105,14 @@ function explain(answer: Answer, form: FolderForm, files: FormFiles): FolderMist
   return { file: form.program.command[0] ?? '', line: null, reason: words };
 }
 
-/** It may call a password manager or the network. */
+/** The timeout is long because the tool may call a password manager or use the network. */
 const timeoutMs = 60_000;
-/** Each is a process of its own. */
+/** Each render runs in its own process. */
 const atOnce = 2;
 
-/** A whole configuration that the program has made. */
+/** Holds a complete configuration that the tool has generated. */
 export interface RenderOutput {
-  /** Of its file, without the ending; or of the machine. */
+  /** This is the file name without its extension, or the machine's name. */
   readonly name: string;
   readonly documents: readonly ConfigurationDocument[];
 }
@@ -163,7 +163,7 @@ function read(name: string, text: string): Outputs {
   };
 }
 
-/** Talos refuses what talosctl refuses. If talosctl cannot be run, the folder is not to blame. */
+/** Talos refuses whatever talosctl refuses. A failure to run talosctl is not reported as an error in the folder. */
 async function check(
   made: Outputs,
   job: RenderJob,
@@ -195,12 +195,12 @@ async function check(
   return joined([made, { outputs: [], mistakes }]);
 }
 
-/** One run for all machines. A program that stops halfway has made the first ones; the others are missing, not old. */
+/** Runs the tool once for all machines. If it stops halfway, the remaining outputs are missing rather than stale. */
 function renderAll(job: RenderJob, tools: FormTools, signal: AbortSignal): Promise<Outputs> {
   return inPrivateFolder(async (place) => {
     const answer = await tools.run(programOf(job, place, null, signal));
     const mistake = explain(answer, job.form, job.files);
-    // New secrets would be compared as those of another cluster.
+    // Output with newly generated secrets is discarded, as it would look like another cluster's configuration.
     if (mistake && answer.exitCode === 0) return { ...nothing, mistakes: [mistake] };
     const list = await listFiles(place, /\.ya?ml$/, signal);
     const made: Outputs[] = [];
@@ -213,7 +213,7 @@ function renderAll(job: RenderJob, tools: FormTools, signal: AbortSignal): Promi
   });
 }
 
-/** With the file of the machine as a patch on top: the program leaves it out. */
+/** Applies the machine's file as a patch, because the tool leaves it out. */
 async function withNodeFile(
   text: string,
   node: FormNode,
@@ -233,7 +233,7 @@ async function withNodeFile(
   });
 }
 
-/** Runs the program for one machine; again if it hides a value. Older versions do neither, and refuse the option. */
+/** Runs the tool again with its reveal option only if a value is hidden. Older versions hide nothing and reject it. */
 async function runOne(node: FormNode, job: RenderJob, { run }: FormTools, signal: AbortSignal): Promise<Answer> {
   const program = programOf(job, '', node, signal);
   const answer = await run(program);
@@ -250,7 +250,7 @@ async function renderOne(node: FormNode, job: RenderJob, tools: FormTools, signa
   return mistake ? { outputs: [], mistakes: [mistake] } : read(node.id, answer.stdout);
 }
 
-/** If it fails for the first two machines in the same way, it is not run for the others. */
+/** If the tool fails in the same way for the first two machines, it is not run for the others. */
 async function renderEach(job: RenderJob, tools: FormTools, signal: AbortSignal): Promise<Outputs> {
   const turn = pLimit(atOnce);
   const renderSome = (nodes: readonly FormNode[]): Promise<readonly Outputs[]> =>
@@ -263,11 +263,11 @@ async function renderEach(job: RenderJob, tools: FormTools, signal: AbortSignal)
 
 const jobKey = ({ form, folder, state }: RenderJob): string => JSON.stringify([form.program.command, folder, state]);
 
-/** Whether it would be run, and may ask for a password or a fingerprint. */
+/** Returns true if the tool would have to run and may ask for a password or a fingerprint. */
 export const wouldAsk = (job: RenderJob, { renderer }: FormTools): boolean =>
   job.form.program.asksUser === true && !renderer.knows(jobKey(job));
 
-/** Has the folder's own program make its configurations: once for each state of the folder. */
+/** Runs the folder's tool to generate its configurations, once for each state of the folder. */
 export function renderForm(job: RenderJob, tools: FormTools, signal: AbortSignal): Promise<Outputs> {
   const isForAll = job.form.program.command.some((word) => word.includes(outputPlaceholder));
   return tools.renderer.keep(

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { stringify } from 'yaml';
 import { type Fields, isFields } from '../../domain/fields.ts';
 
-/** The fields of a schematic, in the order in which the Image Factory writes them. */
+/** The Image Factory writes a schematic's fields in this order. */
 const order = [
   'overlay',
   'image',
@@ -17,13 +17,13 @@ const order = [
 const sortMapEntries = (one: { key: unknown }, other: { key: unknown }): number =>
   order.indexOf(String(one.key)) - order.indexOf(String(other.key));
 
-/** Words that need no quotes in any writer of YAML. */
+/** Returns true for a string that no YAML writer would quote. */
 const isPlain = (value: unknown): boolean =>
   typeof value === 'string' &&
   /^-?[A-Za-z][\w./=,-]*$/.test(value) &&
   !/^(true|false|yes|no|on|off|null|[yn])$/i.test(value);
 
-/** null if one of them is not known here; undefined for none. */
+/** Returns null if any field is unknown, and undefined if no fields remain. */
 function writtenFields(fields: Fields): unknown {
   const entries = Object.entries(fields)
     .map(([key, one]) => [key, order.includes(key) ? written(one) : null] as const)
@@ -32,7 +32,7 @@ function writtenFields(fields: Fields): unknown {
   return entries.length === 0 ? undefined : Object.fromEntries(entries);
 }
 
-/** The value as the factory writes it; undefined for nothing, null if unknown. */
+/** Returns the value as the factory writes it: undefined if it is omitted, and null if that is unknown. */
 function written(value: unknown): unknown {
   if (isFields(value)) return writtenFields(value);
   if (Array.isArray(value) && value.length > 0) return value.every(isPlain) ? value : null;
@@ -41,7 +41,7 @@ function written(value: unknown): unknown {
   return value === null || value === false || Array.isArray(value) ? undefined : null;
 }
 
-/** The id that the Image Factory gives this schematic: a hash of its text. null for one with fields that are not known here. */
+/** Computes the Image Factory's ID for a schematic, a hash of its text. Returns null if it has unknown fields. */
 export function schematicId(schematic: unknown): string | null {
   const made = isFields(schematic) ? writtenFields(schematic) : null;
   if (made === null) return null;

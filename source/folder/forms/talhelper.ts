@@ -20,13 +20,12 @@ import { schematicId } from './schematic-id.ts';
 const mark = /^talconfig\.ya?ml$/;
 const variables = ['talenv.yaml', 'talenv.sops.yaml', 'talenv.yml', 'talenv.sops.yml'];
 const secrets = /^talsecret(?:\.sops)?\.ya?ml$/;
-/** Its default output folder. */
 const output = 'clusterconfig/';
 
-/** Its last version does not support this Talos. */
+/** The last release of talhelper does not support this Talos version. */
 const endedWith = 'v1.14.0';
 
-/** A text, or "@" and the path of a file. */
+/** A patch is either inline text or "@" followed by a file path. */
 function patchAt(files: FormFiles, main: MainFile, ...path: readonly (string | number)[]): Layer {
   const written = main.at(...path);
   if (typeof written !== 'string' || !written.startsWith('@')) return main.patch(...path);
@@ -38,7 +37,7 @@ function patchAt(files: FormFiles, main: MainFile, ...path: readonly (string | n
   return { ...layerOf(file, null, ''), mistake };
 }
 
-/** Early versions had these fields for patches. Only the program knows whether it still applies them, and in which order. */
+/** Early talhelper versions had these patch fields. Only the tool knows if it still applies them, and in what order. */
 function deprecatedAt(main: MainFile, ...path: readonly (string | number)[]): readonly Layer[] {
   return ['inlinePatch', 'configPatches'].flatMap((name) => {
     const place = main.place(...path, name);
@@ -54,7 +53,7 @@ const patchesAt = (files: FormFiles, main: MainFile, ...path: readonly (string |
   ...main.list(...path, 'patches').map((_, index) => patchAt(files, main, ...path, 'patches', index)),
 ];
 
-/** Its own fields, as far as they are in the same place in configurations of all Talos versions that it supports. */
+/** Covers the talhelper fields that map to the same configuration path in every Talos version that it supports. */
 function ownLayer({ main, field, isControlPlane }: Entry): Layer {
   const schedules = main.at('allowSchedulingOnControlPlanes') ?? main.at('allowSchedulingOnMasters');
   const value = {
@@ -68,7 +67,7 @@ function ownLayer({ main, field, isControlPlane }: Entry): Layer {
   return { ...layerOf(main.file, null, ''), documents: [{ kind: 'v1alpha1', name: null, value }] };
 }
 
-/** One machine: its own fields, then those of its group. */
+/** `field` looks in the machine's own fields first, then in those of its group. */
 interface Entry {
   readonly main: MainFile;
   readonly path: readonly ['nodes', number];
@@ -98,7 +97,7 @@ function layersOf(files: FormFiles, entry: Entry): readonly Layer[] {
     ...(isOld ? [ownLayer(entry)] : []),
     ...(main.at(...path, 'overridePatches') === true ? [] : patchesAt(files, main, group)),
     ...patchesAt(files, main, ...path),
-    // Unlike in other tools, those for all nodes come last.
+    // Unlike in other tools, the patches for all nodes come last.
     ...patchesAt(files, main),
   ];
 }
@@ -177,7 +176,7 @@ const refusal: FolderNote = {
   next: 'Put the file back, e.g. from a backup or the history of the repository.',
 };
 
-/** Its patches are texts in a list, where a dollar is written twice. */
+/** Patches in talhelper are strings in a list, with each dollar sign doubled. */
 const asEntry = (patch: string): string =>
   [
     'patches:',
@@ -190,7 +189,6 @@ const asEntry = (patch: string): string =>
     '',
   ].join('\n');
 
-/** A folder of talhelper. */
 export const talhelper: FormDefinition = {
   marks: [mark],
   read(files): FolderForm | null {

@@ -3,14 +3,14 @@ import { type FolderForm, type FormDefinition, type FormNode, filePlaceholder } 
 import { layerOf, plain, wantedWith, withV } from './layer.ts';
 import { type MainFile, readMainFile } from './main-file.ts';
 
-/** The first line of a machine's file. A chart of Helm has none. */
+/** This is the first line of a machine's file. It distinguishes a talm folder from a Helm chart. */
 const modeline = /^#\s*talm:.*\bnodes=\[([^\]]*)\]/m;
 const ending = /\.ya?ml$/;
 
 function nodeIn(file: string, text: string, main: MainFile): FormNode | null {
   const addresses = modeline.exec(text)?.[1];
   if (addresses === undefined) return null;
-  // Its templates come before it: what it says counts.
+  // The machine's file is applied after the templates, so its values win.
   const layer = layerOf(file, plain(text), text);
   const { hostname, role } = factsOf(layer.documents);
   const id = file.replace(/^.*\//, '').replace(ending, '');
@@ -27,7 +27,6 @@ function nodeIn(file: string, text: string, main: MainFile): FormNode | null {
   };
 }
 
-/** A folder of talm. */
 export const talm: FormDefinition = {
   marks: [/^Chart\.yaml$/, /^nodes$/],
   read(files): FolderForm | null {
@@ -39,7 +38,7 @@ export const talm: FormDefinition = {
     return {
       nodes,
       program: {
-        // Never with -I: that overwrites the files of the machines.
+        // Never pass -I, because it overwrites the machines' files.
         command: ['talm', 'template', '--offline', '--full', '-f', filePlaceholder],
         refusal: null,
         lacksNodeFile: true,

@@ -7,7 +7,7 @@ import { schematicId } from './schematic-id.ts';
 
 const mark = /^talstomize\.yaml$/;
 
-/** A file, an address on the web, or the patch itself. */
+/** A patch is a file path, a URL or inline YAML. */
 function patchAt(files: FormFiles, main: MainFile, ...path: readonly (string | number)[]): Layer {
   const written = main.at(...path);
   if (typeof written !== 'string') return main.patch(...path);
@@ -29,7 +29,7 @@ function nodeOf(files: FormFiles, main: MainFile, name: string): FormNode {
   // The installer of the node replaces the shared one.
   const from = main.at(...path, 'installer') === undefined ? [] : path;
   const image = parseImage(main.text(...from, 'installer', 'image') ?? '');
-  // At the top level since 1.0.
+  // Since talstomize 1.0, `talosVersion` is at the top level.
   const talosVersion = main.at('talosVersion') === undefined ? ['installer', 'talosVersion'] : ['talosVersion'];
   const schematic = main.at(...from, 'installer', 'schematic');
   const layers = [
@@ -63,7 +63,7 @@ function nodeOf(files: FormFiles, main: MainFile, name: string): FormNode {
   };
 }
 
-/** Its patches are YAML in a list. */
+/** Patches in talstomize are inline YAML in a list. */
 const asEntry = (patch: string): string =>
   [
     'patches:',
@@ -74,7 +74,6 @@ const asEntry = (patch: string): string =>
     '',
   ].join('\n');
 
-/** A folder of talstomize. */
 export const talstomize: FormDefinition = {
   marks: [mark],
   read(files): FolderForm | null {

@@ -18,20 +18,20 @@ type Role = NonNullable<FormNode['role']>;
 const mark = /^(?:mod\.just|\.?justfile|(?:GNU)?makefile)$/i;
 const template = /\.ya?ml\.j2$/;
 const ending = /\.ya?ml(?:\.j2)?$/;
-/** Its name is an argument: it must not look like an option, or mean anything to a shell. */
+/** The file's name becomes a command argument, so it must not look like an option or be special to a shell. */
 const machine = /^(?:nodes|hosts|machines|control-?planes?|workers?)\/(?:.*\/)?\w[\w.:-]*\.ya?ml(?:\.j2)?$/;
 const recipe = /^(render[\w-]*) +\w+ *:/m;
 
-/** Names of templates for all machines, in the order in which they apply. */
+/** Templates with these names apply to all machines, in this order. */
 const shared = ['cluster', 'machineconfig', 'base', 'common', 'all'];
 
 const stemOf = (file: string): string => file.replace(/^.*\//, '').replace(ending, '');
 const isOfTalosText = (text: string): boolean => /^(?:machine:|cluster:|apiVersion: v1alpha1\b)/m.test(text);
-/** A patch has no token. */
+/** Only a complete configuration has a token. A patch does not. */
 const isWhole = (text = ''): boolean => /^version: /m.test(text) && /^ +token: /m.test(text);
 const roleOfFile = (file: string): Role | null => roleCalled(stemOf(file).replace(/[-_.]?config$/, ''));
 
-/** A target for each machine, as in `render-%`, or one that takes the machine as a variable. */
+/** Looks for a per-machine target such as `render-%`, or for a target that takes the machine as a variable. */
 function makeCommand(text: string): readonly string[] | null {
   const each = /^(render[\w-]*[-/])%\s*:/m.exec(text)?.[1];
   if (each !== undefined) return ['make', '--silent', `${each}${nodePlaceholder}`];
@@ -40,7 +40,7 @@ function makeCommand(text: string): readonly string[] | null {
   return name && variable ? ['make', '--silent', name, `${variable}=${nodePlaceholder}`] : null;
 }
 
-/** How the recipes themselves call the one that prints a configuration: it may be in a module. */
+/** The render recipe may be in a module, so it is called the same way that the recipes call each other. */
 function justCommand(text: string): readonly string[] | null {
   const name = recipe.exec(text)?.[1];
   if (name === undefined) return null;
@@ -49,7 +49,7 @@ function justCommand(text: string): readonly string[] | null {
   return ['just', ...called.split(' ').filter(Boolean), name, nodePlaceholder];
 }
 
-/** What a name stands for if it is named after the role, e.g. ENV.IS_CONTROLPLANE or machine_type: recipes set these for each machine. */
+/** Resolves a variable named after the role, e.g. ENV.IS_CONTROLPLANE or machine_type, which recipes set per machine. */
 function roleValue(name: string, role: Role): NamedValue | null {
   const word = name.replace(/^ENV\./, '');
   if (/^(?:machine|node)?_?(?:type|role)$/i.test(word)) return { role };
@@ -66,13 +66,13 @@ function namesFor(text: string, variables: Names, role: Role | null): Names {
   return new Map([...variables, ...ofRole]);
 }
 
-/** The files of the folder, and its templates that are not those of one machine. */
+/** Holds the folder's files and the templates that do not belong to a single machine. */
 interface Templates {
   readonly files: FormFiles;
   readonly variables: Names;
   readonly forAll: readonly string[];
   readonly forRoles: readonly string[];
-  /** Their names do not say which machines get them. */
+  /** The names of these templates do not show which machines they apply to. */
   readonly unclear: readonly string[];
 }
 
@@ -81,7 +81,7 @@ function layerAt({ files, variables }: Templates, file: string, role: Role | nul
   return layerOf(file, fillTemplate(text, namesFor(text, variables, role)), text);
 }
 
-/** A machine's own template decides its type; else the folder that it is in, or a template for all machines. */
+/** The machine's own template decides its role, or else its folder, its file name or a template for all machines. */
 function statedRole(all: Templates, file: string): Role | null {
   const writtenIn = (name: string): Role | null => factsOf(layerAt(all, name, null).documents).role;
   const folders = file.split('/').slice(0, -1).map(roleCalled);
@@ -113,7 +113,7 @@ function nodeIn(all: Templates, file: string, stated = statedRole(all, file)): F
   };
 }
 
-/** Without files for single machines, a complete template is for all machines of a role. */
+/** If there are no per-machine files, a complete template stands for all machines of a role. */
 function nodesOfRoles(all: Templates): readonly FormNode[] {
   return (['controlplane', 'worker'] as const).flatMap((role) => {
     const names = [...all.forAll, ...all.forRoles.filter((one) => roleOfFile(one) === role)];
@@ -178,7 +178,7 @@ function read(files: FormFiles): FolderForm | null {
   };
 }
 
-/** Templates of Jinja: at the top of the folder, or only in nodes/ beside a recipe of just or make. */
+/** Jinja templates are either at the top of the folder, or only in nodes/ next to a justfile or Makefile. */
 export const templates: readonly FormDefinition[] = [
   { marks: [template], read },
   { marks: [mark, /^nodes$/], read },

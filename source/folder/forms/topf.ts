@@ -9,20 +9,20 @@ import { type MainFile, readMainFile } from './main-file.ts';
 import { schematicId } from './schematic-id.ts';
 
 const mark = /^topf\.ya?ml$/;
-/** topf reads every file with this in its name. */
+/** topf reads every file whose name contains this, not only those that end with it. */
 const patch = /\.ya?ml/;
 const isTemplate = (file: string): boolean => file.endsWith('.tpl');
 
-/** A path in the folder, as its files are named. */
+/** Normalises a path to match the keys of `files`: no leading "./", and a trailing slash. */
 const below = (path: string): string => path.replace(/^\.\/?/, '').replace(/([^/])$/, '$1/');
 
-/** Folders in the order of their names, each with all below it. */
+/** Sorts folders by name, each together with everything inside it. */
 const byPath = (one: string, other: string): number => {
   const [a, b] = [one, other].map((file) => file.replaceAll('/', '\0')) as [string, string];
   return a < b ? -1 : 1;
 };
 
-/** ".Node.Data.disk" and the like, for each text in it. */
+/** Returns a name such as ".Node.Data.disk" for each leaf of the value. */
 function namesFor(prefix: string, value: unknown): readonly (readonly [string, NamedValue])[] {
   if (typeof value !== 'object' || value === null) {
     return value === null || value === undefined ? [] : [[prefix, value as NamedValue]];
@@ -52,7 +52,7 @@ function layersIn(files: FormFiles, folder: string, names: Names): readonly Laye
     .map(([file, text]) => layerOf(file, isTemplate(file) ? fillTemplate(text, names) : plain(text), text));
 }
 
-/** An id, or "@" and the file of a schematic. */
+/** The value is either an ID or "@" followed by the path of a schematic file. */
 function schematicOf(files: FormFiles, written: string | null, names: Names): string | null {
   if (written === null) return emptySchematic;
   if (!written.startsWith('@')) return written;
@@ -98,7 +98,7 @@ function nodeAt(files: FormFiles, main: MainFile, index: number): FormNode | nul
   };
 }
 
-/** Copies left by an editor: topf reads them as patches. */
+/** topf reads the backup copies that editors leave behind as patches. */
 const copies = (nodes: readonly FormNode[]): readonly FolderNote[] =>
   nodes
     .flatMap(({ layers }) => layers.map(({ file }) => file))
@@ -110,7 +110,7 @@ const copies = (nodes: readonly FormNode[]): readonly FolderNote[] =>
       next: 'Delete it, or move it out of the folder.',
     }));
 
-/** It would generate new secrets, and perhaps store them in clear text. */
+/** Without the secrets file, topf would generate new secrets and might store them in clear text. */
 function refusalOf(files: FormFiles, main: MainFile): FolderNote | null {
   const file = (main.text('secretsPath') ?? 'secrets.yaml').replace(/^\.\//, '');
   const isElsewhere = /^(?:\/|\.\.)/.test(file) || main.text('secretsProvider') !== null;
@@ -123,7 +123,6 @@ function refusalOf(files: FormFiles, main: MainFile): FolderNote | null {
   };
 }
 
-/** A folder of topf. */
 export const topf: FormDefinition = {
   marks: [mark],
   read(files): FolderForm | null {
@@ -135,7 +134,7 @@ export const topf: FormDefinition = {
     return {
       nodes,
       program: {
-        // Without the question it would store new secrets if it finds none.
+        // Without --confirm, topf would store new secrets if it finds none.
         command: ['topf', '--confirm=true', 'render', '--output', outputPlaceholder],
         refusal: refusalOf(files, main),
         addsNothing: true,

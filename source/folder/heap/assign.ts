@@ -19,7 +19,7 @@ export interface Evidence {
   readonly answers: PatchAnswers;
   readonly calls: readonly PatchCall[];
   readonly nodes: readonly RunningNode[];
-  /** The configurations that the nodes have, by address. */
+  /** Maps each node's address to its running configuration. */
   readonly running: ReadonlyMap<string, readonly ConfigurationDocument[]>;
 }
 
@@ -28,7 +28,7 @@ const found = (nodes: PatchNodes, kind: Exclude<AssignedBy['kind'], 'recipe'>): 
   by: { kind },
 });
 
-/** The directories and the name, without endings and the word "patch". */
+/** Returns the directory names and the file name, without extensions or the word "patch". */
 const stepsOf = (file: string): readonly string[] =>
   file
     .toLowerCase()
@@ -45,7 +45,7 @@ function groupCalled(word: string): Role | 'all' | null {
 const withAddress = (nodes: readonly RunningNode[], wanted: readonly string[]): readonly RunningNode[] =>
   nodes.filter(({ address, addresses = [] }) => [address, ...addresses].some((one) => wanted.includes(one)));
 
-/** The node of a patch that is for one machine: it has its host name or address, or is named after it. */
+/** Matches a patch to one node if it sets that node's host name or address, or is named after it. */
 function ownNode({ file, documents }: Patch, nodes: readonly RunningNode[]): Found | null {
   const { hostname, addresses } = factsOf(documents);
   const name = hostname !== null && /^[\w.-]+$/.test(hostname) ? firstLabel(hostname) : null;
@@ -58,18 +58,17 @@ function ownNode({ file, documents }: Patch, nodes: readonly RunningNode[]): Fou
   return name === null ? null : found([name], 'hostname');
 }
 
-/** These groups and nodes together. */
 function together(parts: readonly PatchNodes[], nodes: readonly RunningNode[]): PatchNodes {
   const [first, ...others] = new Set(parts.filter((part) => typeof part === 'string'));
   if (first === 'all' || others.length > 0) return 'all';
-  // Without a cluster, a role cannot be written as names.
+  // Without a cluster, a role cannot be expanded into node names.
   if (first && nodes.length === 0) return parts.every((part) => part === first) ? first : 'all';
   const ofRole = nodes.filter(({ role }) => role === first).map(shortNameOf);
   const names = [...new Set([...ofRole, ...parts.filter((part) => typeof part !== 'string').flat()])];
   return first && names.length === ofRole.length ? first : names;
 }
 
-/** The files that an argument means. Of several with its name, that is the one nearest to the top. */
+/** Returns the files that a command argument refers to. If several have that name, the one nearest the top wins. */
 function filesOf(pattern: string, patches: readonly Patch[]): readonly Patch[] {
   const escaped = pattern.replace(/[^\w*]/g, '\\$&').replace(/\*+/g, '[^/]*');
   const ending = new RegExp(`/${escaped}$`);
@@ -77,13 +76,13 @@ function filesOf(pattern: string, patches: readonly Patch[]): readonly Patch[] {
   return pattern.includes('*') ? all : all.toSorted((a, b) => a.file.length - b.file.length).slice(0, 1);
 }
 
-/** One patch in one command. */
+/** Records one use of a patch in a command. */
 interface Use {
   readonly file: string;
   readonly call: PatchCall;
-  /** null if the command does not say. */
+  /** This is null if the command does not name its nodes. */
   readonly nodes: PatchNodes | null;
-  /** `gen config` applies the patches for all first, then those of a role. Other commands patch its output. */
+  /** `gen config` applies the patches for all nodes (0), then those for a role (1). Other commands patch its output (2). */
   readonly stage: number;
 }
 
@@ -95,7 +94,7 @@ function usesIn(call: PatchCall, patches: readonly Patch[], nodes: readonly Runn
   const asked = call.nodes.flatMap((name) =>
     nodes.filter((node) => isRunningNodeCalled(node, name) || node.addresses?.includes(name)),
   );
-  // A command with the patch of one machine is for that machine.
+  // A command that uses one machine's patch is for that machine.
   const only = [...new Set([...own, ...asked.map(shortNameOf)])];
   return call.patches.flatMap(({ pattern, role }) => {
     const group = call.role ?? (call.isGenerate ? 'all' : null);
@@ -125,7 +124,7 @@ function byLayout(file: string): Found | null {
   return groupCalled(target.node) ? null : found([target.node], 'layout');
 }
 
-/** A name such as cp1.yaml or hosts/attic.yaml is that of one machine. */
+/** A name such as cp1.yaml or hosts/attic.yaml indicates a single machine. */
 const isOfOneMachine = ({ file, documents }: Patch): boolean =>
   factsOf(documents).addresses.length > 0 ||
   stepsOf(file).some(
@@ -134,7 +133,7 @@ const isOfOneMachine = ({ file, documents }: Patch): boolean =>
       (/^(?:nodes?|hosts?|machines)$/.test(all[at - 1] ?? '') && groupCalled(step) === null),
   );
 
-/** The role in the path of a patch, as in controlplane.yaml, workers/a.yaml or cp1.yaml; null if it has none. */
+/** Recognises paths such as controlplane.yaml, workers/a.yaml and cp1.yaml. */
 export const roleInPath = (file: string): Role | null =>
   stepsOf(file)
     .map((step) => groupCalled(step.replace(/[-_]?\d+$/, '')))
@@ -148,7 +147,7 @@ function byRole(patch: Patch): Found | null {
   return group ? found(group, 'name') : null;
 }
 
-/** The nodes that already have everything that the patch sets. */
+/** Matches the nodes that already have everything that the patch sets. */
 function byNodes({ documents }: Patch, { nodes, running }: Evidence): Found | null {
   const having = nodes.filter(({ address }) => {
     const own = running.get(address);
@@ -180,12 +179,12 @@ function assign(patch: Patch, uses: readonly Use[], evidence: Evidence): Found {
   if (answer) return found(answer, 'config');
   const said = ownNode(patch, nodes) ?? byRecipe(uses, nodes) ?? byLayout(patch.file);
   if (said) return said;
-  // Its role is not enough: all nodes of that role would get the settings of one.
+  // Matching by role would be wrong here, because all nodes of that role would get one machine's settings.
   if (isOfOneMachine(patch)) return bySimilarName(patch, nodes) ?? byNodes(patch, evidence) ?? found([], 'nothing');
   return byRole(patch) ?? bySimilarName(patch, nodes) ?? byNodes(patch, evidence) ?? byRoleWord(patch);
 }
 
-/** Decides which nodes get each patch. @returns them in the order in which they are applied */
+/** Decides which nodes get each patch, and returns the assignments in the order in which they are applied. */
 export function assignPatches(patches: readonly Patch[], evidence: Evidence): readonly Assignment[] {
   const uses = evidence.calls.flatMap((call) => usesIn(call, patches, evidence.nodes));
   const answered = Object.keys(evidence.answers);

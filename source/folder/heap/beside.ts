@@ -7,7 +7,7 @@ import { isRunningNodeCalled } from '../running.ts';
 import { type Entries, withPatchesBeside } from '../whole.ts';
 import { assignAll, type HeapOptions, patchesAmong } from './read-heap.ts';
 
-/** Complete configurations with the patches beside them. Nodes that share a file are compared each with its own patches. */
+/** Combines complete configurations with the patches next to them. Nodes that share a file each get their own patches. */
 export async function readBeside(
   folder: string,
   whole: Entries,

@@ -14,7 +14,7 @@ import { type PlainFolder, readValues } from '../written-values.ts';
 import { assignPatches } from './assign.ts';
 import { readPatchCalls } from './recipes.ts';
 
-/** Helm values may have a `cluster` too, with other fields. */
+/** Helm values may also have a `cluster` key, but with other fields than these. */
 const clusterFields =
   /^(?:id|secret|token|ca|clusterName|controlPlane|network|apiServer|controllerManager|scheduler|proxy|discovery|etcd|coreDNS|\$patch)$|Manifest|CAs?$|Scheduling|Secret$|^(?:serviceAccount|externalCloudProvider|adminKubeconfig)$/;
 
@@ -26,7 +26,7 @@ function isPatchDocument(document: ConfigurationDocument): boolean {
   return isOfTalos(document) && (isMachine || isCluster);
 }
 
-/** The patches among these files, recognised by their content. One that cannot be read counts if it looks like a patch. */
+/** Recognises patches by their content. An unreadable file counts if it looks like a patch. */
 export function patchesAmong(files: readonly ReadFile[]): readonly ReadFile[] {
   const whole = wholeConfigurations(files).entries.filter(({ problem }) => problem === undefined);
   return files
@@ -37,27 +37,26 @@ export function patchesAmong(files: readonly ReadFile[]): readonly ReadFile[] {
 }
 
 export interface HeapOptions extends Pick<RunningCluster, 'nodes' | 'askAll'> {
-  /** A patch that is only guessed to be for some nodes counts for all of its type, unless the nodes show who has it. */
+  /** If true, a patch whose nodes are only guessed counts for its whole role, unless the nodes show which have it. */
   readonly isCautious?: boolean;
-  /** What config.json says about this folder. */
+  /** These are the patch assignments for this folder from config.json. */
   readonly answers: PatchAnswers;
 }
 
-/** The nodes to which a cautious reader gives a patch: if they are only guessed, all that fit its machine.type. */
+/** If a patch's nodes are only guessed, this assigns it to all nodes that fit its machine.type. */
 export function widened(one: Assignment, patches: readonly Pick<PatchFile, 'file' | 'documents'>[]): Assignment {
   if (!isGuessed(one) || one.by.kind === 'nodes' || one.nodes === 'controlplane') return one;
   const { role } = factsOf(patches.find(({ file }) => file === one.file)?.documents ?? []);
   return { ...one, nodes: role ?? 'all', by: { kind: 'nothing' } };
 }
 
-/** Patches that are not called *.yaml. */
 async function otherPatches(folder: string, signal: AbortSignal): Promise<readonly ReadFile[]> {
   const list = await listFiles(folder, /\.(?:json|patch)$/i, signal);
   const files = 'files' in list ? await createFileReader()(list.files, signal) : [];
   return patchesAmong(files).filter(isGood);
 }
 
-/** The nodes are only asked if the folder leaves something open. */
+/** The nodes' configurations are only read if the folder alone leaves an assignment uncertain. */
 export async function assignAll(
   folder: string,
   patches: Parameters<typeof assignPatches>[0],
@@ -72,7 +71,7 @@ export async function assignAll(
   return assignPatches(patches, { ...evidence, running: await askAll(signal) });
 }
 
-/** Several files with secrets belong to several clusters: only one at the top is taken then. */
+/** Several secrets files belong to several clusters, so in that case only a top-level one is used. */
 function secretsAmong(folder: string, files: readonly ReadFile[]): PlainFolder['secrets'] {
   const all = files.filter(hasSecrets);
   const own = (all.length === 1 ? all[0] : all.find(({ file }) => path.dirname(file) === '.')) ?? brokenSecrets(files);
@@ -90,10 +89,9 @@ function secretsAmong(folder: string, files: readonly ReadFile[]): PlainFolder['
 }
 
 /**
- * A folder of patches: in the standard layout, or with any names and perhaps without secrets.
- *
- * @param unlisted - what is below the folder and could not even be listed
- * @returns null if it has complete configurations instead, or nothing
+ * Reads a folder of patches, either in the standard layout or with arbitrary names and perhaps no secrets.
+ * @param unlisted - errors for the paths in the folder that could not be listed
+ * @returns null if the folder has complete configurations instead, or nothing
  */
 export async function readPatchFolder(
   folder: string,
@@ -130,7 +128,7 @@ export async function readPatchFolder(
   };
 }
 
-/** The program that `talos-tui trust --folder` allows for encrypted files; null if the folder has none. */
+/** Returns the decrypt command that `talos-tui trust --folder` allows, or null if no file is encrypted. */
 export async function commandOfSecrets(folder: string): Promise<readonly string[] | null> {
   const { signal } = new AbortController();
   const list = await listFiles(folder, /\.ya?ml$/i, signal);

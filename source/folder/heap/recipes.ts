@@ -7,25 +7,25 @@ import { type ListedFile, listFiles } from '../list-files.ts';
 type Role = 'controlplane' | 'worker';
 
 export interface PatchArgument {
-  /** The end of its path; it may have `*`. */
+  /** This is the end of the patch's path, and may contain `*`. */
   readonly pattern: string;
-  /** Set by `--config-patch-control-plane` and `--config-patch-worker`. */
+  /** The role comes from `--config-patch-control-plane` or `--config-patch-worker`. */
   readonly role: Role | null;
 }
 
-/** A command with patches in a script, Makefile, Taskfile, justfile or README. These files are only read, never run. */
+/** Describes a command that uses patches in a script, Makefile, Taskfile, justfile or README. These are never run. */
 export interface PatchCall {
   readonly file: string;
   readonly line: number;
   readonly isGenerate: boolean;
-  /** The role of the configuration that it generates or patches, if it names only one. */
+  /** This is the role of the configuration that the command generates or patches, if it names only one. */
   readonly role: Role | null;
-  /** What follows `--nodes`, unless that is a variable. */
+  /** These are the values of `--nodes`, except variables. */
   readonly nodes: readonly string[];
   readonly patches: readonly PatchArgument[];
 }
 
-/** Stands for a value that is only known when the script runs. */
+/** This marker replaces a value that is only known when the script runs. */
 const unknown = '\uFFFD';
 
 const variable = /\$\$?\{(\w+)[^{}]*\}|\$\((\w+)\)|\$\$?(\w+)|\{\{-?\s*\.?(\w+)[^{}]*\}\}|\$?\{\{[^{}]*\}\}/g;
@@ -34,7 +34,7 @@ const loop = /\bfor (\w+) in ([^;]+)/;
 
 type Variables = ReadonlyMap<string, string>;
 
-/** Variables with one value. One that is set to several is unknown. */
+/** A variable that is assigned several different values is treated as unknown. */
 function variablesIn(lines: readonly string[]): Variables {
   const found = new Map<string, string>();
   for (const line of lines) {
@@ -54,7 +54,7 @@ function expand(text: string, variables: Variables, depth = 3): string {
   });
 }
 
-/** Make's `$(foreach patch,$(PATCHES),--config-patch @$(patch))`, written out. */
+/** Expands loops such as `$(foreach patch,$(PATCHES),--config-patch @$(patch))`. */
 const withoutLoops = (text: string, variables: Variables): string =>
   text.replace(/\$\(foreach (\w+), *([^,]*),([^,$]*)\$\(\1\)"?\)/g, (_all, _name, list: string, flag: string) =>
     expand(list.replace(/\$\(wildcard (.*)\)/, '$1'), variables)
@@ -63,7 +63,7 @@ const withoutLoops = (text: string, variables: Variables): string =>
       .join(' '),
   );
 
-/** Commands may continue after a backslash, or in YAML on a line that begins with a flag. */
+/** A command may continue after a backslash or, in YAML, on a line that starts with a flag. */
 function commandsIn(text: string): readonly { readonly line: number; readonly text: string }[] {
   const commands: { line: number; text: string }[] = [];
   for (const [at, line] of text.split(/\r?\n/).entries()) {
@@ -78,7 +78,7 @@ function commandsIn(text: string): readonly { readonly line: number; readonly te
 
 const patchFlag = /(?:^|[\s(])(?:--config-patch(-control-plane|-worker)?|--patch(?:-file)?|-p)[= ]+@?([^\s;)`]+)/g;
 
-/** Without the directories that are unknown. null if the file name is unknown, as in a loop over nodes. */
+/** Drops unknown directories from the path. Returns null if the file name is unknown, as in a loop over nodes. */
 function patternOf(argument: string): string | null {
   const steps = argument.split('/');
   const known = steps.slice(steps.findLastIndex((step) => step.includes(unknown) || /^\.*$/.test(step)) + 1);
@@ -92,7 +92,6 @@ function roleIn(rest: string, isGenerate: boolean): Role | null {
   return isWorker ? 'worker' : 'controlplane';
 }
 
-/** The commands of one file that name patches. */
 export function patchCallsIn(file: string, text: string): readonly PatchCall[] {
   const commands = commandsIn(text);
   const variables = variablesIn(commands.map((one) => one.text));
@@ -121,7 +120,7 @@ async function listed(folder: string, names: RegExp, signal: AbortSignal, levels
   return list && 'files' in list ? list.files : [];
 }
 
-/** The commands in the folder and above it in its repository. Scripts come first: a README also has examples. */
+/** Searches the folder and its parents in the repository. Scripts come first, because a README also has examples. */
 export async function readPatchCalls(folder: string, signal: AbortSignal): Promise<readonly PatchCall[]> {
   const files: ListedFile[] = [...(await listed(folder, recipeFile, signal))];
   for (const above of await upwards(folder)) {

@@ -4,10 +4,10 @@ import { wholeText } from '../parsers.ts';
 import { proxied } from '../reading.ts';
 import { readPart } from '../tabs/part.ts';
 
-/** The unit of /proc/stat (USER_HZ) on amd64 and arm64. */
+/** This is the unit of /proc/stat (USER_HZ) on amd64 and arm64. */
 const ticksPerSecond = 100;
 
-/** The first line of /proc/stat, added up like `get cpustat`, which Talos fills from it. @throws Error without one */
+/** Sums the first line of /proc/stat as Talos does for `get cpustat`. @throws Error if it is missing */
 export function readKernelCpu(text: string): CpuSample {
   const fields = /^cpu +(\d+(?: \d+){4,})\n/.exec(text)?.[1];
   if (fields === undefined) throw new Error('no CPU times in /proc/stat');
@@ -17,10 +17,10 @@ export function readKernelCpu(text: string): CpuSample {
   return { totalSeconds, busySeconds: totalSeconds - idle - iowait };
 }
 
-/** Both need os:admin, like all files. */
+/** Both parts need os:admin, as every file read does. */
 export const meterParts = {
   kernelCpu: readPart(proxied(['read', '/proc/stat'], wholeText(readKernelCpu))),
-  /** Its argument: the path of a file with one line. */
+  /** The argument is the path of a file with a single line. */
   sensorFile: readPart(([path = '']) =>
     proxied(
       ['read', path],

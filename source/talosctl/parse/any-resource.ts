@@ -21,11 +21,11 @@ import { readJsonStream } from './json-stream.ts';
 import { type ResourceReader, text } from './resources.ts';
 import { readCells } from './table.ts';
 
-/* Resources of any type, as the tab and `talos-tui get` show them: the types, a table, one resource, and what changes. */
+/* This file parses resources of any type for the tab and `talos-tui get`: types, tables, YAML and watches. */
 
 /**
- * `get TYPE` of any type: talosctl's own columns, whatever they are. Where a node has no such resource talosctl prints
- * nothing, not even a header: its table is then empty.
+ * Parses `get TYPE` with whatever columns talosctl prints. For a node without such a resource, talosctl prints nothing,
+ * not even a header, so that node's table is empty.
  */
 export const parseResourceTable: Parser<ResourceTable> = (stdout, asked, answered) => {
   const table = readCells(stdout, ['NODE', 'NAMESPACE']);
@@ -41,7 +41,7 @@ export const parseResourceTable: Parser<ResourceTable> = (stdout, asked, answere
   const values = new Map<string, ResourceTable>();
   for (const node of asked) {
     const rows = byNode.get(node);
-    // Cut off within a line: what is missing, and of whom, nobody knows.
+    // If the output is cut off within a line, there is no way to know which node's rows are missing.
     if (isCut || isNoTable || (rows === undefined && (garbage || unnamed || !answered(node)))) continue;
     values.set(node, { columns, rows: rows ?? [] });
   }
@@ -64,7 +64,7 @@ const definitionSpec = z.object({
   sensitivity: z.string().nullish(),
 });
 
-/** `{.status.ready}` and `{@}`; what is more than that is not worked out here. */
+/** Only simple paths such as `{.status.ready}` and `{@}` are supported. */
 const plainPath = /^\{(?:@|\.([\w.]+))\}$/;
 
 function columnOf({ name, jsonPath }: { readonly name: string; readonly jsonPath: string }): PrintColumn {
@@ -72,7 +72,7 @@ function columnOf({ name, jsonPath }: { readonly name: string; readonly jsonPath
   return { title: name.toUpperCase(), path: match ? (match[1] ?? '') : null };
 }
 
-/** `get rd -o json`: the types this node knows, by name. One whose name cannot be asked for is left out. */
+/** Reads a node's resource types from `get rd -o json`, leaving out names that cannot be requested. */
 export const readResourceTypes: ResourceReader<readonly ResourceType[]> = (resources) =>
   resources.flatMap(({ metadata, spec }): readonly ResourceType[] => {
     const name = String(metadata.id);
@@ -90,7 +90,7 @@ export const readResourceTypes: ResourceReader<readonly ResourceType[]> = (resou
     ];
   });
 
-/** Far more than any machine configuration; what is longer is cut. In characters. */
+/** Longer text is truncated. The limit is in characters, and far exceeds any machine configuration. */
 const mostText = 4_000_000;
 
 function objectOf(value: unknown): Readonly<Record<string, unknown>> {
@@ -101,7 +101,7 @@ const isConfiguration = (type: string | null): boolean => type?.startsWith('mach
 
 const plain = { type: null, isRedacted: false, specText: null, hiddenSpecText: null } as const;
 
-/** `get TYPE ID -o yaml`. The spec of a machine configuration is one text, in quotes on one line: it is told apart. */
+/** Parses `get TYPE ID -o yaml`. A machine configuration's spec is one quoted line, so it is extracted. */
 export function readResourceText(printed: string): ResourceText {
   const text = sanitizeText(printed.slice(0, mostText)).trimEnd();
   let type: string | null;
@@ -110,7 +110,7 @@ export function readResourceText(printed: string): ResourceText {
   try {
     const document = parseDocument(text, { logLevel: 'error', prettyErrors: false });
     if (document.errors.length > 0) return { text, ...plain };
-    // Aliases are not followed: a few lines of them can be made to stand for billions.
+    // Aliases are not followed, because a few lines of them can expand to billions.
     const whole = objectOf(document.toJS({ maxAliasCount: 0 }));
     const { type: name, annotations } = objectOf(whole.metadata);
     isRedacted = redactedBy in objectOf(annotations);
@@ -130,17 +130,17 @@ export function readResourceText(printed: string): ResourceText {
   };
 }
 
-/** What a stream has told, with the beginning of an object whose end is still to come. */
+/** Holds the events so far, and in `rest` the start of an object that is not complete yet. */
 export interface WatchRead {
   readonly watch: ResourceWatch;
   readonly rest: string;
-  /** True once talosctl has printed something that is no event. It is not quoted, because resources can hold secrets. */
+  /** This is set once talosctl prints something other than an event. That text may hold secrets, so it is dropped. */
   readonly hasGaps?: true;
 }
 
 export const noWatchRead: WatchRead = { watch: noWatch, rest: '' };
 
-/** An object that is longer is none. In characters. */
+/** An unfinished object with more characters than this is discarded. */
 const mostRest = 4_000_000;
 const mostFields = 500;
 const longestText = 2000;
@@ -172,7 +172,7 @@ function pathBelow(path: string, key: string, isList: boolean): string {
   return path === '' ? name : `${path}.${name}`;
 }
 
-/** The values of a spec with where they stand. */
+/** Lists the values of a spec with their paths. */
 function fieldsOf(spec: unknown): readonly ResourceField[] {
   const fields: ResourceField[] = [];
   function add(path: string, value: unknown, depth: number): void {
@@ -202,12 +202,10 @@ function eventOf(object: unknown): WatchEvent | null {
   return { event, at: Number.isNaN(at) ? null : at, resource: { ...resource, fields } };
 }
 
-/**
- * `get TYPE --watch -o json` of one node: an object an event, first one for each resource there is, as recorded. Pure.
- */
+/** Parses `get TYPE --watch -o json` for one node: one object per event, first one per existing resource. */
 export function readWatch({ watch, rest, hasGaps }: WatchRead, piece: string): WatchRead {
   const all = rest + piece;
-  // talosctl indents its objects: one ends where a line begins with its brace.
+  // talosctl indents its objects, so an object ends at a closing brace at the start of a line.
   const end = all.lastIndexOf('\n}\n');
   const gaps = (isNew: boolean) => (hasGaps || isNew ? ({ hasGaps: true } as const) : {});
   if (end === -1) return { watch, rest: all.length > mostRest ? '' : all, ...gaps(/^\s*[^\s{]/.test(all)) };

@@ -1,20 +1,19 @@
 import * as z from 'zod';
 import { type ResourceReader, text } from './resources.ts';
 
-/** The EFI variable that names systemd-boot's default entry. */
+/** This EFI variable names systemd-boot's default entry. */
 export const defaultEntryPath = '/sys/firmware/efi/efivars/LoaderEntryDefault-4a67b082-0a4c-41cf-b6c7-440b29bb8c4f';
 
 const bootedEntry = z.object({ bootedEntry: text.nullish() });
 
-/** `get bootedentry` (Talos 1.11 and newer); null without systemd-boot. */
+/** Reads `get bootedentry` (Talos 1.11 and newer). Returns null without systemd-boot. */
 export const readBootedEntry: ResourceReader<string | null> = ([first]) =>
   first ? (bootedEntry.parse(first.spec).bootedEntry ?? null) : null;
 
 /**
- * The Talos version in that variable. It has four bytes of attributes, then a name like "Talos-v1.13.4~1.efi" in UTF-16. The
- * boot menu writes the name in lower case.
- *
- * @throws Error if the entry is not one of Talos
+ * The EFI variable has four bytes of attributes, then a name like "Talos-v1.13.4~1.efi" in UTF-16. The boot menu writes
+ * the name in lower case.
+ * @throws Error if the entry is not a Talos entry
  */
 export function readDefaultVersion(variable: string): string {
   const name = variable.slice(4).replaceAll('\0', '');

@@ -1,19 +1,19 @@
 import * as YAML from 'yaml';
 import type { ValueChange } from '../../domain/apply/differences.ts';
 
-/** Quotes nothing: a configuration is full of secrets. */
+/** Parse errors must not quote the text, because a configuration is full of secrets. */
 const quiet = { logLevel: 'silent', prettyErrors: false } as const;
-/** Scalars stay as they are written, e.g. 0600. */
+/** Scalars such as 0600 stay exactly as they are written. */
 const asWritten = { ...quiet, schema: 'failsafe', uniqueKeys: false } as const;
 const written = { indent: 4, lineWidth: 0 } as const;
 
-/** As Talos reads it: texts that look like something else are in quotes. */
+/** Strings that look like another type are quoted, so that Talos reads them as strings. */
 const textOf = (value: unknown): string =>
   YAML.stringify(value, { ...quiet, ...written, compat: 'yaml-1.1', aliasDuplicateObjects: false });
 
 const nodeOf = (value: unknown): unknown => YAML.parseDocument(textOf(value), asWritten).contents;
 
-/** A value that takes the place of another, with the comments of the other. */
+/** The new node inherits the comments of the one that it replaces. */
 function inPlaceOf(old: unknown, value: unknown): unknown {
   const node = nodeOf(value);
   if (!YAML.isNode(node) || !YAML.isNode(old)) return node;
@@ -21,7 +21,7 @@ function inPlaceOf(old: unknown, value: unknown): unknown {
   return Object.assign(node, { comment, commentBefore, spaceBefore });
 }
 
-/** Each alias becomes what it stands for: a change of one place must not reach another. */
+/** Aliases are expanded so that a change in one place does not affect another. */
 function withoutAliases(document: YAML.Document): void {
   YAML.visit(document, { Alias: (_, alias) => (alias.resolve(document)?.clone() as YAML.Node) ?? undefined });
   YAML.visit(document, {
@@ -37,7 +37,7 @@ const isOf = (document: YAML.Document, { kind, name }: Pick<ValueChange, 'kind' 
   return own === kind && (kind === 'v1alpha1' || called === name);
 };
 
-/** Talos takes an empty section for one that is set, so those go that the folder does not have either. */
+/** Talos treats an empty section as set, so emptied sections are removed unless the folder has them too. */
 function remove(document: YAML.Document, path: readonly string[], kept: number): void {
   if (!document.hasIn(path)) return;
   document.deleteIn(path);
@@ -52,7 +52,7 @@ function change(document: YAML.Document, { path, value, kept = path.length }: Va
     return;
   }
   const isMap = (length: number): boolean => YAML.isMap(document.getIn(path.slice(0, length), true));
-  // A field that is there without a value holds nothing.
+  // A parent field that exists without a value cannot hold children, so the nearest map above it is used.
   let held = path.length - 1;
   while (held > 0 && !isMap(held)) held--;
   const inner = path.slice(held + 1).reduceRight<unknown>((one, key) => ({ [key]: one }), value);
@@ -61,9 +61,8 @@ function change(document: YAML.Document, { path, value, kept = path.length }: Va
 }
 
 /**
- * A machine configuration with some values changed. Comments stay, and documents without a change stay as they are.
- *
- * @param text - a configuration that a node has
+ * Changes values in the text of a node's machine configuration. Comments are preserved, and documents without a change
+ * stay as they are.
  */
 export function changedConfiguration(text: string, changes: readonly ValueChange[]): string {
   const documents = [...YAML.parseAllDocuments(text, asWritten)].filter(({ contents }) => contents !== null);

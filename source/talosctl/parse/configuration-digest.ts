@@ -1,7 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { ConfigurationDocument } from '../../domain/drift/difference.ts';
 
-/** Fields in one order, however they are written. */
 function ordered(_: string, value: unknown): unknown {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return value;
   return Object.fromEntries(Object.entries(value).toSorted(([a], [b]) => (a < b ? -1 : 1)));
@@ -12,7 +11,7 @@ function hash(values: readonly unknown[]): string {
   return createHash('sha256').update(texts.join('\n')).digest('hex');
 }
 
-/** Without lists and maps that have nothing in them: Talos drops these when it writes a configuration. */
+/** Talos drops empty lists and maps when it writes a configuration. */
 function withoutEmpty(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(withoutEmpty);
   if (typeof value !== 'object' || value === null) return value;
@@ -22,10 +21,9 @@ function withoutEmpty(value: unknown): unknown {
 }
 
 /**
- * Identifies a machine configuration by its values. The keys in it are long and random, so nobody can guess a value from the digest: it
- * may stand in a journal.
- *
- * @param known - digests of a journal: if one is of this configuration, it is returned. Older versions counted empty lists and maps, too
+ * Identifies a machine configuration by its values. Its long random keys make it impossible to guess a value from the
+ * digest, so the digest may go in a journal. Older versions also hashed empty lists and maps, and such a digest is
+ * returned if it is among the `known` digests of a journal.
  */
 export function digestOf(documents: readonly ConfigurationDocument[], known: readonly string[] = []): string {
   // In the newer documents, an empty list may have a meaning.

@@ -3,23 +3,23 @@ import type { ConfigurationDocument } from '../../domain/drift/difference.ts';
 import { isFields } from '../../domain/fields.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 
-/** Configurations with long manifests in them are some 100 kB; more than this is not read. In characters. */
+/** This limit is in characters. Even configurations with long manifests are only a few hundred kB. */
 const longest = 2_000_000;
 
-/** Why a text is not a machine configuration. Never quotes it, because it contains secrets. */
+/** The reason never quotes the text, because a configuration contains secrets. */
 export interface ConfigurationMistake {
   readonly reason: string;
-  /** From 1; null if it is about the whole text. */
+  /** Lines count from 1. This is null if the error concerns the whole text. */
   readonly line: number | null;
 }
 
 export type ReadDocuments = { readonly documents: readonly ConfigurationDocument[] } | ConfigurationMistake;
 
-/** The text of these documents, as Talos reads it. */
+/** Writes the documents as YAML 1.1, which is how Talos reads them. */
 export const documentsText = (values: readonly unknown[]): string =>
   values.map((value) => YAML.stringify(value, { version: '1.1', lineWidth: 0 })).join('---\n');
 
-/** Rights of a file, e.g. 0600: Talos reads them as octal, with and without an "o". */
+/** Talos reads file modes such as 0600 as octal, with or without an "o". */
 const octal = {
   tag: 'tag:yaml.org,2002:int',
   default: true,
@@ -27,14 +27,14 @@ const octal = {
   resolve: (text: string) => Number.parseInt(text, 8),
 } satisfies YAML.ScalarTag;
 
-/** How a configuration is parsed: errors quote nothing of it. */
+/** With these options, parse errors quote nothing from the configuration. */
 export const yamlOptions = {
   logLevel: 'silent',
   prettyErrors: false,
   customTags: (tags: YAML.Tags) => [octal, ...tags],
 } as const;
 
-/** In words, without a part of the text. */
+/** These messages replace the parser's own, which quote the text. */
 const reasons: Partial<Record<YAML.ErrorCode, string>> = {
   TAB_AS_INDENT: 'a tab is used where YAML needs spaces',
   DUPLICATE_KEY: 'duplicate field',
@@ -48,7 +48,7 @@ const reasonOf = ({ code, message }: YAML.YAMLError): string =>
 const wordOf = (value: unknown): string | null =>
   typeof value === 'string' && value !== '' ? sanitizeLine(value) : null;
 
-/** Fields with texts by free names, as Talos reads them: there, 010 and 1.10 are no numbers. */
+/** Talos reads the values of these maps as strings, so 010 and 1.10 are not numbers there. */
 const texts = /^(?:node)?(?:labels|annotations|taints)$|^(?:sysctls|sysfs|env|extraArgs)$/i;
 
 function keepTexts(document: YAML.Document.Parsed): void {
@@ -62,7 +62,7 @@ function keepTexts(document: YAML.Document.Parsed): void {
   });
 }
 
-/** The documents of a text in YAML, or its first mistake. Documents without a value are left out. */
+/** Returns the documents of a YAML text, or its first error. Empty documents are left out. */
 export function readDocuments(text: string): ReadDocuments {
   if (text.length > longest) return { reason: `longer than ${longest / 1_000_000} million characters`, line: null };
   const counter = new YAML.LineCounter();
@@ -86,17 +86,17 @@ export function readDocuments(text: string): ReadDocuments {
   return { documents };
 }
 
-/** The name of a field, the number of a list entry, or a text that tells the entry from others. */
+/** A segment is a field name, a list index, or a text that identifies a list entry. */
 export type DocumentStep = string | number | { readonly text: string };
 
-/** The number of the entry that is this text, or has it as a field; else the text may be its number. */
+/** Finds the entry that equals this text or has it as a field value. Otherwise the text is used as an index. */
 function entryWith({ items }: YAML.YAMLSeq, text: string): number {
   const is = (value: unknown): boolean => YAML.isScalar(value) && String(value.value) === text;
   const at = items.findIndex((item) => is(item) || (YAML.isMap(item) && item.items.some(({ value }) => is(value))));
   return at >= 0 ? at : Number(text);
 }
 
-/** The field or entry below a part of a document, with where it begins. */
+/** Returns a field or list entry with its start offset. */
 function childOf(parent: unknown, step: DocumentStep): { readonly start: number; readonly value: unknown } | null {
   if (YAML.isSeq(parent)) {
     const entry = parent.items[typeof step === 'object' ? entryWith(parent, step.text) : Number(step)];
@@ -107,7 +107,7 @@ function childOf(parent: unknown, step: DocumentStep): { readonly start: number;
   return pair && YAML.isNode(pair.key) && pair.key.range ? { start: pair.key.range[0], value: pair.value } : null;
 }
 
-/** How many steps of the path are there, and where the last of them begins. */
+/** Returns how many segments of the path exist, and the offset at which the last of them starts. */
 function innermost(contents: YAML.ParsedNode | null, path: readonly DocumentStep[]) {
   let [start, value, depth]: [number, unknown, number] = [contents?.range[0] ?? 0, contents, 0];
   for (const step of path) {
@@ -120,8 +120,8 @@ function innermost(contents: YAML.ParsedNode | null, path: readonly DocumentStep
 }
 
 /**
- * Finds the line that has a field, from 1; of the innermost field that is there if it is missing; null without the document.
- * `at` says which document it is, by kind and name.
+ * Finds the line (from 1) of a field, or of its innermost existing parent. `at` selects the document by kind and name,
+ * and the result is null if there is no such document.
  */
 export type LineFinder = (
   at: Pick<ConfigurationDocument, 'kind' | 'name'>,
@@ -137,13 +137,13 @@ export function createLineFinder(text: string): LineFinder {
       const [kind, name] = [wordOf(one.get('kind')) ?? 'v1alpha1', wordOf(one.get('name'))];
       return kind === at.kind && (at.name === null || name === at.name);
     });
-    // A patch may have several documents for the same one: that with most of the path has it.
+    // A patch may repeat a document, so the one that matches most of the path is used.
     const [best] = same.map(({ contents }) => innermost(contents, path)).sort((a, b) => b.depth - a.depth);
     return best ? counter.linePos(best.start).line : null;
   };
 }
 
-/** The same for a text that is kept: it is parsed when the first line is asked for, and again if memory was short since. */
+/** Parses the text only when the first line is requested, and again if the result was garbage collected. */
 export function lazyLineFinder(text: string): LineFinder {
   let known: WeakRef<LineFinder> | null = null;
   return (...field) => {

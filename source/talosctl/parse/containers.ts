@@ -8,21 +8,21 @@ import { readSize } from './etcd.ts';
 import { messageText, type ResourceReader, text } from './resources.ts';
 import type { Row } from './table.ts';
 
-/** A container of Kubernetes, as `containers -k` lists it. */
+/** Identifies a Kubernetes container, as `containers -k` lists it. */
 export interface ContainerName {
-  /** What `logs -k` takes: `NAMESPACE/POD:CONTAINER`, in newer versions with `:` and the container's hash. */
+  /** `logs -k` takes this ID: `NAMESPACE/POD:CONTAINER`, plus `:` and the container's hash in newer versions. */
   readonly id: string;
-  /** The same for the screen. */
+  /** This is the ID, sanitised for display. */
   readonly name: string;
   readonly isRunning: boolean;
 }
 
-/** A container stands below its pod, which is its sandbox. */
+/** talosctl lists each container below its pod's sandbox, with this prefix. */
 const branch = /^└─ /;
 
 /**
- * Reads a row of `containers -k`. `no container` for a sandbox, which has no log, and for an ID that is not
- * printable: what the screen would show is not what talosctl would have to be given. Null for what is no row of it.
+ * Parses a row of `containers -k`, or returns null for an invalid row. It returns `no container` for a sandbox, which
+ * has no log, and for an unprintable ID, which would be displayed differently from what talosctl needs.
  */
 export function readContainer(row: Row): ContainerName | 'no container' | null {
   const { ID, STATUS } = row;
@@ -36,7 +36,7 @@ export function readContainer(row: Row): ContainerName | 'no container' | null {
 const bytesPerMegabyte = 1_000_000;
 const nanosecondsPerSecond = 1_000_000_000;
 
-/** One row of `talosctl containers [-k]`; null for what is no row of it. */
+/** Parses a row of `talosctl containers [-k]`, or returns null for an invalid row. */
 export function readContainerRow(row: Row): Container | null {
   const { NAMESPACE, ID, IMAGE, PID, STATUS } = row;
   if (ID === undefined || STATUS === undefined || ID === '' || STATUS === '') return null;
@@ -53,7 +53,7 @@ export function readContainerRow(row: Row): Container | null {
   };
 }
 
-/** One row of `talosctl stats [-k]`: MEMORY(MB) with two digits behind the point, CPU in nanoseconds. */
+/** Parses a row of `talosctl stats [-k]`. MEMORY(MB) has two decimals, and CPU is in nanoseconds. */
 export function readContainerUse(row: Row): ContainerUse | null {
   const { ID } = row;
   const memory = Number(row['MEMORY(MB)'] || Number.NaN);
@@ -94,7 +94,7 @@ const containerStatus = z.object({
   state: containerState.nullish(),
   lastState: containerState.nullish(),
 });
-/** A v1.PodStatus, as the kubelet serves it (StaticPodStatusController of Talos); only what is looked at. */
+/** These are the fields that we use of the kubelet's v1.PodStatus (Talos's StaticPodStatusController). */
 const podStatus = z.object({
   phase: text.optional(),
   conditions: z.array(condition).nullish(),
@@ -122,7 +122,7 @@ export const readStaticPods: ResourceReader<readonly StaticPod[]> = (resources) 
     };
   });
 
-/** One row of `talosctl image list`. LABELS came with talosctl 1.13. */
+/** Parses a row of `talosctl image list`. The LABELS column was added in talosctl 1.13. */
 export function readImage(row: Row): ImageName | null {
   const name = sanitizeLine(row.IMAGE ?? '');
   if (name === '') return null;
@@ -131,7 +131,7 @@ export function readImage(row: Row): ImageName | null {
     name,
     digest: sanitizeLine(row.DIGEST ?? ''),
     bytes: readSize(row.SIZE ?? ''),
-    // Go's zero time is of the year 1: nobody has told it.
+    // Go's zero time, in the year 1, means that the creation time is unknown.
     createdAt: createdAt > 0 ? createdAt : null,
     labels: sanitizeLine(row.LABELS ?? '') || null,
   };

@@ -19,7 +19,7 @@ const indentOf = (line: string): number => line.length - line.trimStart().length
 
 const rangeOf = (node: unknown): YAML.Range | null | undefined => (YAML.isNode(node) ? node.range : undefined);
 
-/** Where the last value ends. The range of a block also has the comments after it, and may reach into the next line. */
+/** A block's own range cannot be used, because it includes trailing comments and may reach the next line. */
 function endOf(node: unknown): number {
   if (YAML.isPair(node)) return Math.max(endOf(node.key), endOf(node.value));
   if (YAML.isCollection(node) && !node.flow) return endOf(node.items.at(-1));
@@ -28,7 +28,7 @@ function endOf(node: unknown): number {
 
 const startOf = ({ key }: YAML.Pair): number => rangeOf(key)?.[0] ?? 0;
 
-/** The lines of a field: with the comment above it, and with comments in it. */
+/** Removes the lines of a field, including the comment above it and the comments inside it. */
 function linesOf(text: string, pair: YAML.Pair): TextEdit {
   const from = startOf(pair);
   let start = startOfLine(text, from);
@@ -50,7 +50,7 @@ function linesOf(text: string, pair: YAML.Pair): TextEdit {
   return { start, end, text: '' };
 }
 
-/** Removes a field. Between braces, one comma goes with it. @param gone - all fields that are removed */
+/** Inside braces, one comma is removed with the field. `removed` lists all fields that are being removed. */
 function removalOf(text: string, root: unknown, path: FieldPath, gone: readonly YAML.Pair[]): readonly TextEdit[] {
   const pair = pairAt(root, path);
   const parent = path.length > 1 ? pairAt(root, path.slice(0, -1))?.value : root;
@@ -63,7 +63,7 @@ function removalOf(text: string, root: unknown, path: FieldPath, gone: readonly 
   return [{ start: at === 0 ? startOf(pair) : endOf(parent.items[at - 1]), end: endOf(pair), text: '' }];
 }
 
-/** An alias that stays gets its value if its anchor leaves the document. */
+/** A remaining alias is replaced by its value if its anchor is removed from the document. */
 function orphanedAliases(main: YAML.Document, removals: readonly TextEdit[]): readonly TextEdit[] {
   const isGone = (node: unknown): boolean => {
     const [at = -1] = rangeOf(node) ?? [];
@@ -79,7 +79,7 @@ function orphanedAliases(main: YAML.Document, removals: readonly TextEdit[]): re
   return edits;
 }
 
-/** The fields that go, and those around them that would be left empty. */
+/** Returns the fields to remove, widened to any parent that would be left empty. */
 function goneFrom(main: YAML.Document, places: readonly FieldPath[]): readonly FieldPath[] {
   const gone = new Set(places.map((path) => JSON.stringify(path)));
   const isGone = (path: FieldPath): boolean => {
@@ -95,7 +95,7 @@ function goneFrom(main: YAML.Document, places: readonly FieldPath[]): readonly F
   return [...new Map(topmost.map((path) => [JSON.stringify(path), path])).values()];
 }
 
-/** How the main document is indented; as Talos does if it does not say. */
+/** Detects the main document's indentation, and falls back to the style that Talos uses. */
 function styleOf(text: string): YamlStyle {
   const indent = /^\S+:[^\n]*\n(?:[ \t]*(?:#[^\n]*)?\r?\n)*( +)\S/m.exec(text)?.[1]?.length ?? 4;
   const list = /^( *)[^\s#-][^\n]*:[ \t]*\r?\n( *)- /m.exec(text);
@@ -108,7 +108,7 @@ function styleOf(text: string): YamlStyle {
 
 const keyOf = (kind: unknown, name: unknown): string => `${String(kind)} ${String(name ?? '')}`;
 
-/** Documents of one kind and name become one. */
+/** Documents with the same kind and name are merged into one. */
 function joined(documents: readonly NewDocument[]): readonly NewDocument[] {
   const found = new Map<string, NewDocument>();
   for (const one of documents) {
@@ -118,14 +118,14 @@ function joined(documents: readonly NewDocument[]): readonly NewDocument[] {
   return [...found.values()];
 }
 
-/** The sections that may lose only some of their fields. */
+/** These sections may lose only some of their fields. */
 const sections: readonly FieldPath[] = [
   ...new Set(subsystems.flatMap(({ takes }) => takes.map((place) => place.replace(/\.?[^.]*$/, '')))),
 ]
   .flatMap((place) => place.split('.').map((_, index, steps) => steps.slice(0, index + 1)))
   .concat([[]]);
 
-/** Why the lines of a file cannot be moved; null if they can. */
+/** Returns the reason that a file's lines cannot be moved, or null if they can. */
 export function whyFixed(text: string): string | null {
   if (text.includes('\r\n') && /(?<!\r)\n/.test(text)) return 'the file has mixed line endings';
   const main = [...YAML.parseAllDocuments(text, asWritten)].filter(isMain);
@@ -136,12 +136,12 @@ export function whyFixed(text: string): string | null {
   const aliased = new Set<string>();
   YAML.visit(contents, (_, node) => {
     if (YAML.isAlias(node)) aliased.add(node.source);
-    // That is how YAML reads such an expression, and it would be written in another way.
+    // YAML reads a template expression as a map used as a key, and would write it back differently.
     if (YAML.isPair(node) && YAML.isCollection(node.key)) found.push('the file has {{ … }} without quotes');
   });
   if (found[0] !== undefined) return found[0];
   if (YAML.isMap(contents) && contents.flow) return 'the file is written in one line, or as JSON';
-  // Removing a field from such a section would also change other places, or none.
+  // Removing a field from an aliased or merged section would also change other places, or have no effect.
   const shared = sections.find((path) => {
     const section = path.length === 0 ? contents : pairAt(contents, path)?.value;
     if (!YAML.isMap(section)) return YAML.isAlias(section);
@@ -154,11 +154,11 @@ export function whyFixed(text: string): string | null {
 
 interface Parts {
   readonly edits: readonly TextEdit[];
-  /** New documents, as texts. */
+  /** These are the texts of the new documents. */
   readonly added: readonly string[];
 }
 
-/** Comments that no new document has, as lines, by the document that they belong to. @param removals - all that leaves the main document */
+/** Returns the removed comments that no new document contains, by the document that they belong to. */
 function lostComments(
   text: string,
   main: YAML.Document,
@@ -190,7 +190,7 @@ function lostComments(
       documents[0] ?? first,
     );
   }
-  // Those of the sections around them.
+  // The comments of the surrounding sections go to the first new document.
   keep(removals, first);
   return found;
 }
@@ -232,7 +232,7 @@ function partsFor(text: string, { moves }: FilePlan): Parts {
   return { edits, added };
 }
 
-/** The new documents of a file that is changed by hand. */
+/** Returns the new documents for a file that the user has to change by hand. */
 export function addedText(text: string, { moves }: FilePlan): string {
   const main = [...YAML.parseAllDocuments(text, asWritten)].find(isMain);
   const documents = joined(moves.flatMap((move) => move.documents));
@@ -240,11 +240,11 @@ export function addedText(text: string, { moves }: FilePlan): string {
   return documents.map((one) => documentText(one, old, styleOf(text))).join('---\n');
 }
 
-/** Whether nothing but comments and separators is left of the main document. */
+/** Returns true if only comments and separators are left of the main document. */
 const isEmptyText = (text: string): boolean =>
   text.split('\n').every((line) => /^\s*(?:#.*|---.*|\.\.\.)?\s*$/.test(line));
 
-/** The text of a file with these subsystems in the new form. All else stays as it is, byte by byte. */
+/** Rewrites the planned subsystems of a file in the new form. Everything else is preserved byte for byte. */
 export function rewrite(original: string, plan: FilePlan): string {
   if (plan.moves.length === 0) return original;
   const hasReturns = original.includes('\r\n');

@@ -26,11 +26,11 @@ const diskSpec = z.object({
   readonly: z.boolean().nullish(),
   cdrom: z.boolean().nullish(),
   rotational: z.boolean().nullish(),
-  // pkg/machinery/resources/block/disk.go
+  // See pkg/machinery/resources/block/disk.go in Talos.
   secondary_disks: z.array(text).nullish(),
 });
 
-/** `get disks` (Talos 1.8 and newer). */
+/** Reads `get disks` (Talos 1.8 and newer). */
 export const readDisks: ResourceReader<readonly Disk[]> = (resources) =>
   resources.map(({ metadata, spec }) => {
     const told = diskSpec.parse(spec);
@@ -43,7 +43,7 @@ export const readDisks: ResourceReader<readonly Disk[]> = (resources) =>
       busPath: told.bus_path,
       bytes: told.size ?? null,
       transport: told.transport,
-      // What is false is left out.
+      // Talos omits fields that are false.
       rotational: told.rotational ?? false,
       readOnly: told.readonly ?? false,
       ...(told.cdrom && { isCdrom: true }),
@@ -51,12 +51,12 @@ export const readDisks: ResourceReader<readonly Disk[]> = (resources) =>
     };
   });
 
-/** No odd one hides that a disk fails. */
+/** An invalid number becomes null, so that it cannot hide the fact that a disk is failing. */
 const figure = size.catch(null);
 
-// What is 0 is left out. The fields are those of pkg/machinery/resources/block/smart_status.go.
+// Talos omits fields that are 0. The fields are from pkg/machinery/resources/block/smart_status.go.
 const healthSpec = z.object({
-  // Its name differs between sources of the betas.
+  // The name of this field differs between the beta versions.
   device_type: optional,
   dev_type: optional,
   healthy: z.boolean(),
@@ -66,11 +66,11 @@ const healthSpec = z.object({
   percent_used: figure,
 });
 
-/** `get smartstatuses` (Talos 1.15 and newer). */
+/** Reads `get smartstatuses` (Talos 1.15 and newer). */
 export const readDiskHealth: ResourceReader<readonly DiskHealth[]> = (resources) =>
   resources.flatMap(({ metadata, spec }) => {
     const { data: told } = healthSpec.safeParse(spec);
-    // The health of this disk is unknown then, not that of the others.
+    // An invalid entry is skipped, so that only this disk's health is unknown.
     if (!told) return [];
     return {
       id: sanitizeLine(String(metadata.id)),
@@ -82,7 +82,7 @@ export const readDiskHealth: ResourceReader<readonly DiskHealth[]> = (resources)
     };
   });
 
-/** `get systemdisk` (Talos 1.8 and newer): the id of the disk; null where Talos is not installed. */
+/** Reads the disk ID from `get systemdisk` (Talos 1.8 and newer), or null if Talos is not installed. */
 export const readSystemDisk: ResourceReader<string | null> = ([resource]) =>
   resource ? z.object({ diskID: text }).parse(resource.spec).diskID : null;
 
@@ -94,7 +94,7 @@ const partitionSpec = z.object({
   size,
 });
 
-/** `get discoveredvolumes` (Talos 1.8 and newer): partitions and whole disks, with what is in them. */
+/** Reads `get discoveredvolumes` (Talos 1.8 and newer): partitions and whole disks, with their content. */
 export const readPartitions: ResourceReader<readonly Partition[]> = (resources) =>
   resources.map(({ spec }) => {
     const told = partitionSpec.parse(spec);
@@ -117,7 +117,7 @@ const volumeSpec = z.object({
   errorMessage: optionalMessage,
 });
 
-/** `get volumestatus` (Talos 1.8 and newer). Some have no place of their own: folders, symbolic links. */
+/** Reads `get volumestatus` (Talos 1.8 and newer). Directories and symbolic links have no location. */
 export const readVolumes: ResourceReader<readonly VolumeStatus[]> = (resources) =>
   resources.map(({ metadata, spec }) => {
     const told = volumeSpec.parse(spec);
@@ -134,7 +134,6 @@ export const readVolumes: ResourceReader<readonly VolumeStatus[]> = (resources) 
     };
   });
 
-/** A disk, and whether Talos is installed on it. */
 interface DiskRow {
   readonly disk: Disk;
   readonly isSystem: boolean;
@@ -145,14 +144,14 @@ function told(cell: string | undefined): string | null {
   return word === '' || word === '-' ? null : word;
 }
 
-/** What `talosctl disks` tells in one table. */
+/** Holds the table that `talosctl disks` prints. */
 export interface DiskTable {
   readonly disks: readonly Disk[];
-  /** The id of the disk that Talos is installed on; null where none is marked. */
+  /** This is the ID of the disk that Talos is installed on, or null if none is marked. */
   readonly systemDisk: string | null;
 }
 
-/** One row of `talosctl disks` (before 1.9); null when it cannot be one. */
+/** Parses a row of `talosctl disks` (before 1.9), or returns null for an invalid row. */
 export function readDiskRow(row: Row): DiskRow | null {
   const path = sanitizeLine(row.DEV ?? '');
   if (!path.startsWith('/dev/')) return null;
@@ -188,7 +187,7 @@ function bytes(cell: string | undefined): number | null {
   return gigabytes === null ? null : Math.round(gigabytes * gigabyte);
 }
 
-/** One row of `talosctl mounts`; null when it cannot be one. */
+/** Parses a row of `talosctl mounts`, or returns null for an invalid row. */
 export function readMount(row: Row): Mount | null {
   const place = sanitizeLine(row['MOUNTED ON'] ?? '');
   if (place === '') return null;
@@ -201,7 +200,7 @@ export function readMount(row: Row): Mount | null {
   };
 }
 
-/** Where Talos mounts them (pkg/machinery/constants in its source). */
+/** The mount points are from pkg/machinery/constants in Talos. */
 const ownVolumes: Readonly<Record<string, OwnVolume>> = {
   '/var/lib/etcd': 'ETCD',
   '/var/lib/containerd': 'CRI',
@@ -209,23 +208,22 @@ const ownVolumes: Readonly<Record<string, OwnVolume>> = {
   '/var/log': 'LOG',
 };
 
-/** @throws Error when its numbers cannot be read */
+/** @throws Error if the mount's sizes are unknown */
 function roomOf({ place, totalBytes, availableBytes }: Mount): Room {
   if (totalBytes === null || availableBytes === null) throw new Error(`the size of ${place}`);
   return { totalBytes, availableBytes };
 }
 
 /**
- * The room on EPHEMERAL, which is mounted on /var, and on volumes of their own below it; null where it is not mounted.
- *
- * @throws Error when its numbers cannot be read.
+ * Returns the space on EPHEMERAL (/var) and on separate volumes below it, or null if it is not mounted.
+ * @throws Error if the sizes cannot be read
  */
 export function ephemeralOf(mounts: readonly Mount[]): EphemeralRoom | null {
   const mount = mounts.find(({ place }) => place === '/var');
   if (!mount) return null;
   const volumes = mounts.flatMap((one) => {
     const name = ownVolumes[one.place];
-    // A folder of EPHEMERAL that is mounted once more has no room of its own.
+    // A directory of EPHEMERAL that is mounted a second time has no space of its own.
     return name && one.device !== mount.device ? [{ name, ...roomOf(one) }] : [];
   });
   return { ...roomOf(mount), ...(volumes.length > 0 && { volumes }) };

@@ -12,27 +12,25 @@ import {
   type TextEdit,
 } from './secret-placeholders.ts';
 
-/** A configuration for an editor. */
 export interface EditableConfiguration {
-  /** With its comments, and a placeholder for each secret, e.g. `<secret machine.token>`. */
+  /** The text keeps its comments, and has a placeholder for each secret, e.g. `<secret machine.token>`. */
   readonly text: string;
   readonly secrets: PlaceholderSecrets;
 }
 
-/** In characters. */
 const longestStep = 60;
 
-/** Line ends as YAML reads them, and no byte order mark. */
+/** Converts line endings to those that YAML reads, and removes a byte order mark. */
 export const withPlainLines = (text: string): string => text.replace(/^\uFEFF/, '').replace(/\r\n?/g, '\n');
 
 const nameIn = (value: unknown): string | null =>
   isFields(value) && typeof value.name === 'string' && !value.name.includes(hiddenMark) ? value.name : null;
 
-/** Whether all of a value may be shown. */
+/** A value may be shown if redaction left it unchanged and it does not look like a placeholder. */
 const isSame = (value: unknown, shown: unknown): boolean =>
   Object.is(value, shown) && !resemblesPlaceholder(String(value));
 
-/** Collects the secrets of a text under names of their own, with the edits that hide them. */
+/** Collects the secrets of a text under unique names, along with the edits that hide them. */
 function createCollector(text: string) {
   const secrets = new Map<string, HiddenValue>();
   const edits = new Map<number, TextEdit>();
@@ -50,7 +48,7 @@ function createCollector(text: string) {
     if (!edits.has(start)) edits.set(start, { start, end, text: by() });
   }
 
-  /** A block stays one, with the placeholder as its only line. */
+  /** A block scalar remains a block, with the placeholder as its only line. */
   function hideBlock(value: string, start: number, end: number, path: readonly string[]): boolean {
     if (!/^\S/.test(value)) return false;
     const source = text.slice(start, end);
@@ -60,16 +58,16 @@ function createCollector(text: string) {
     return true;
   }
 
-  /** @param shown - what may be shown of it */
+  /** `redacted` is the value with its secret parts hidden. */
   function hide(scalar: YAML.Scalar, shown: unknown, path: readonly string[]): void {
     const [start, end] = scalar.range ?? [0, 0];
     if (start === end) return;
     const { value, type } = scalar;
     if (type === 'BLOCK_LITERAL' && typeof value === 'string' && hideBlock(value, start, end, path)) return;
-    // A block ends with its last line.
+    // A block's range includes its final line break, which must be preserved.
     const source = text.slice(start, end);
     const rest = source.endsWith('\n') ? '\n' : '';
-    // The name of a variable may be shown: NAME=value.
+    // In NAME=value, the variable's name may be shown.
     const name = typeof shown === 'string' ? shown.replace(hiddenMark, '') : '';
     if (/^\w+=$/.test(name) && typeof value === 'string' && value.startsWith(name)) {
       const hidden = { value: value.slice(name.length), source: null };
@@ -85,7 +83,7 @@ function createCollector(text: string) {
 
 type Collector = ReturnType<typeof createCollector>;
 
-/** Hides each value of a document that differs in `shown`, its version without secrets. */
+/** Hides each value of a document that differs from `redacted`, its version without secrets. */
 function hideIn(document: YAML.Document, shown: unknown, kind: readonly string[], { hide }: Collector): void {
   function walkField({ key, value }: YAML.Pair, there: unknown, path: readonly string[]): void {
     const name = YAML.isScalar(key) ? String(key.value ?? '') : null;
@@ -94,7 +92,7 @@ function hideIn(document: YAML.Document, shown: unknown, kind: readonly string[]
       walk(value, there[name], [...path, name]);
       return;
     }
-    // The name is a secret itself.
+    // The field's name is itself a secret.
     walk(key, undefined, [...path, 'name']);
     walk(value, undefined, [...path, 'value']);
   }
@@ -115,8 +113,8 @@ function hideIn(document: YAML.Document, shown: unknown, kind: readonly string[]
 }
 
 /**
- * A node's configuration as its user may edit it: all that is hidden on the screen is a placeholder, also in comments.
- * `withSecrets` puts the values back.
+ * Prepares a node's configuration for editing. Everything that is hidden on screen becomes a placeholder, even in
+ * comments. `withSecrets` puts the values back.
  */
 export function editable(whole: string): EditableConfiguration | ConfigurationMistake {
   const text = withPlainLines(whole);

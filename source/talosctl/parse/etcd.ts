@@ -9,15 +9,15 @@ const alarmPattern = /(?:memberID:(\d+) )?\balarm:([A-Z]+)\s*/g;
 const noId = /^0+$/;
 const isFlag = (cell: string | undefined): boolean => cell === 'true' || cell === 'false';
 
-/** As talosctl prints member ids: sixteen lower-case hexadecimal digits. */
+/** Formats a member ID as talosctl prints it, with sixteen lower-case hexadecimal digits. */
 export function normalizeId(id: string): string {
   return id.toLowerCase().padStart(16, '0');
 }
 
 /**
- * The ERRORS cell: alarms as `memberID:DECIMAL alarm:NAME`, anything else in words. A member reports every
- * alarm it knows, also those of others, so each is given with its member (etcd 3.5 and 3.6, status handler).
- * The member id 0 is left out: see `isOfNoMember`.
+ * The ERRORS cell has alarms as `memberID:DECIMAL alarm:NAME`, and other errors as free text. A member also reports the
+ * alarms of others, so each alarm names its member (status handler of etcd 3.5 and 3.6). The member ID 0 is omitted
+ * from the text; see `isOfNoMember`.
  */
 export function readErrorsCell(cell: string): Pick<EtcdStatus, 'alarms' | 'errors'> {
   const alarms = [...cell.matchAll(alarmPattern)].map((match) => ({
@@ -28,10 +28,10 @@ export function readErrorsCell(cell: string): Pick<EtcdStatus, 'alarms' | 'error
   return { alarms, errors: rest === '' ? [] : [rest] };
 }
 
-/** Powers of 1000, as go-humanize calls them. */
+/** These are powers of 1000, named as in go-humanize. */
 const units = ['B', 'kB', 'MB', 'GB', 'TB', 'PB', 'EB'];
 
-/** As in "59 MB" or "5.9 kB"; null for anything else. */
+/** Parses a size such as "59 MB" or "5.9 kB" into bytes. Returns null for anything else. */
 export function readSize(cell: string): number | null {
   const [, amount, unit] = /^(\d+(?:\.\d+)?) ([kMGTPE]?B)$/.exec(cell) ?? [];
   if (amount === undefined || unit === undefined) return null;
@@ -39,8 +39,8 @@ export function readSize(cell: string): number | null {
 }
 
 /**
- * "59 MB" and "21 MB (36.16%)". The share has two more digits than the rounded amounts have, so that it is what tells
- * how much is in use; of an empty database there is none (NaN).
+ * Parses "59 MB" and "21 MB (36.16%)". The bytes in use are computed from the percentage, because it has two more
+ * digits than the rounded sizes. For an empty database, the percentage is NaN.
  */
 function readSizes(row: Row): Pick<EtcdStatus, 'dbBytes' | 'inUseBytes'> {
   const dbBytes = readSize(row['DB SIZE'] ?? '');
@@ -57,7 +57,7 @@ function readVersionCell(cell: string | undefined): string | null {
   return sanitizeLine(cell ?? '') || null;
 }
 
-/** One row of `talosctl etcd status`; null when it cannot be one. */
+/** Parses a row of `talosctl etcd status`, or returns null for an invalid row. */
 export function readEtcdStatus(row: Row): EtcdStatus | null {
   const memberId = row.MEMBER ?? '';
   const leader = row.LEADER ?? '';
@@ -66,7 +66,7 @@ export function readEtcdStatus(row: Row): EtcdStatus | null {
   if (!hexId.test(memberId) || !hexId.test(leader) || !Number.isSafeInteger(raftTerm + raftAppliedIndex)) {
     return null;
   }
-  // Without these columns, it would look like a voter without alarms.
+  // Without these columns, the member would look like a voter without alarms.
   if (!isFlag(row.LEARNER) || row.ERRORS === undefined) return null;
   return {
     memberId: normalizeId(memberId),
@@ -82,7 +82,7 @@ export function readEtcdStatus(row: Row): EtcdStatus | null {
   };
 }
 
-/** One row of `talosctl etcd members`; null when it cannot be one. An unstarted member has no name. */
+/** Parses a row of `talosctl etcd members`, or returns null if invalid. An unstarted member has no name. */
 export function readEtcdMember(row: Row): EtcdMember | null {
   const id = row.ID ?? '';
   if (!hexId.test(id) || !isFlag(row.LEARNER)) return null;
@@ -102,7 +102,7 @@ function hostsOf(urls = ''): readonly string[] {
     .filter((host) => host !== null);
 }
 
-/** A host may become an argument of talosctl (`-n`), so that only what is an address or a plain name is one. */
+/** Only an IP address or a plain name is accepted, because the host may be passed to talosctl's `-n`. */
 function hostOfUrl(url: string): string | null {
   if (!URL.canParse(url)) return null;
   const host = new URL(url).hostname.replace(/^\[|\]$/g, '');

@@ -4,12 +4,12 @@ import { type Parsed, type Parser, sortByNode } from '../parsers.ts';
 import { unescapedCell } from './table.ts';
 
 /**
- * `list -l PATH` and `usage PATH` (cmd/talosctl/cmd/talos/{list,diskusage}.go). Names stand there as they are, be it with
- * blanks or line breaks, so that a row is known by what stands before its name. `list` has UID and GID in every
- * version, LABEL in the newer ones; `usage` has NODE unless one node was asked of a talosctl from 1.14 on.
+ * This file parses `list -l PATH` and `usage PATH` (cmd/talosctl/cmd/talos/{list,diskusage}.go). Names are printed raw,
+ * even with spaces or line breaks, so a row is recognised by the columns before its name. `list` always has UID and
+ * GID, and LABEL in newer versions. `usage` has NODE, except for a single node with talosctl 1.14 or newer.
  */
 
-/** By the first letter of the mode, as Go's `FileMode.String` writes it. */
+/** The letters are those that Go's `FileMode.String` writes first. */
 const kinds: Readonly<Record<string, FileKind>> = {
   '-': 'file',
   d: 'folder',
@@ -19,12 +19,12 @@ const kinds: Readonly<Record<string, FileKind>> = {
   S: 'socket',
 };
 
-/** A set user or group ID, a sticky bit and the like stand before the rights of a file, and are no kind of their own. */
+/** A leading setuid, setgid or sticky flag still means a regular file. */
 const kindOf = (mode: string): FileKind => kinds[mode[0] ?? ''] ?? (/^[ugt]/.test(mode) ? 'file' : 'other');
 
 const monthNames = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec'];
 
-/** "Dec 18 01:33:30" of the last half year, else "Dec 18 2025 01:33"; in the local zone, as talosctl prints it. */
+/** talosctl prints local time, as "Dec 18 01:33:30" within the last half year, or else "Dec 18 2025 01:33". */
 function readMoment(text: string, now: number): number | null {
   const [, name = '', day, , year, time = ''] = /^(\w{3}) +(\d+) ((\d{4}) )?([\d:]+)$/.exec(text) ?? [];
   const month = monthNames.indexOf(name);
@@ -33,12 +33,12 @@ function readMoment(text: string, now: number): number | null {
   const inYear = (one: number): number => new Date(one, month, Number(day), hours, minutes, seconds).getTime();
   if (year !== undefined) return inYear(Number(year));
   const today = new Date(now);
-  // No more than half a year from now: in January, December was last year.
+  // The date is within half a year of now, so in January, December means last year.
   const months = today.getMonth() - month;
   return inYear(today.getFullYear() + (months > 6 ? 1 : months < -6 ? -1 : 0));
 }
 
-/** A name for one line, and whether it is the real one. */
+/** Returns a name that fits on one line, and whether it is the exact name. */
 function readName(raw: string): Pick<FileEntry, 'name' | 'isWhole'> {
   const isWhole = raw !== '' && !raw.includes('\n') && !raw.includes('\ufffd') && sanitizeText(raw) === raw;
   return isWhole ? { name: raw, isWhole } : { name: sanitizeLine(raw), isWhole };
@@ -49,7 +49,7 @@ interface Piece<T> {
   readonly value: T;
 }
 
-/** What stands below the header; the rest of a name with a line break in it belongs to the row before. */
+/** A line that is not a row continues the previous row's name, which contains a line break. */
 function readRows<T>(
   lines: readonly string[],
   read: (line: string) => Piece<T> | null,
@@ -65,7 +65,7 @@ function readRows<T>(
   return pieces;
 }
 
-/** The lines from the header on; null where none stands there, or where the last line is cut off. */
+/** Returns the lines from the header on, or null if there is no header or the last line is cut off. */
 function tableIn(stdout: string, header: RegExp): readonly string[] | null {
   if (!stdout.endsWith('\n')) return null;
   const lines = stdout.slice(0, -1).split('\n');
@@ -87,7 +87,7 @@ function byNode<T, V>(
 const entryRow =
   /^(\S+) +([A-Za-z?-]+[r-][w-][x-][r-][w-][x-][r-][w-][x-]) +(\d+) +(\d+) +(-?\d+) +(\w{3} [ \d]\d (?:\d\d:\d\d:\d\d|\d{4} \d\d:\d\d)) {3}(.*)$/;
 
-/** Label and name, below their titles; behind a name with a line break the columns stand elsewhere. */
+/** The label and name align with their headings, except after a name with a line break. */
 function readTail(line: string, rest: string, header: string): readonly [string, string] {
   const labelAt = header.indexOf('LABEL');
   const nameAt = header.lastIndexOf('NAME');
@@ -120,7 +120,7 @@ function readEntry(line: string, header: string, now: number): Piece<FileEntry> 
   return { node, value };
 }
 
-/** `list -l PATH`: of a folder the first row is itself, as ".". */
+/** Parses `list -l PATH`. For a folder, the first row is the folder itself, named ".". */
 export const parseFolder: Parser<Folder> = (...told) => {
   const [stdout, , , now] = told;
   const [header = '', ...lines] = tableIn(stdout, /^NODE +MODE .*NAME$/) ?? [];
@@ -135,7 +135,7 @@ export const parseFolder: Parser<Folder> = (...told) => {
   });
 };
 
-/** `usage -d N PATH`: the folders below it by their paths from there on, and itself as "." at the end. */
+/** Parses `usage -d N PATH`, which lists subfolders by relative path, and the folder itself last as ".". */
 export const parseUsage: Parser<Usage> = (...told) => {
   const [header = '', ...lines] = tableIn(told[0], /^(NODE +)?SIZE +NAME$/) ?? [];
   const row = header.startsWith('NODE') ? /^(\S+) {3,}(\d+) {3,}(.*)$/ : /^()(\d+) {3,}(.*)$/;

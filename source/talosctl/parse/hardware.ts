@@ -14,11 +14,11 @@ import { first, type ResourceReader, text } from './resources.ts';
 import type { Row } from './table.ts';
 
 /*
- * SystemInformations, Processors and MemoryModules of hardware.talos.dev. Processors are not recorded: their fields are
- * those of pkg/machinery/resources/hardware/processor.go of Talos.
+ * This file reads SystemInformations, Processors and MemoryModules of hardware.talos.dev. There is no recorded output
+ * for Processors, so their fields are from Talos's pkg/machinery/resources/hardware/processor.go.
  */
 
-/** null where the firmware says nothing, or says so in as many words. */
+/** A missing value, or a firmware placeholder such as "Not Specified", becomes null. */
 const told = text
   .nullish()
   .transform((one) =>
@@ -82,7 +82,7 @@ export const readMemoryModules: ResourceReader<readonly MemoryModule[]> = (resou
 export const readTimeStatus: ResourceReader<TimeStatus> = (resources) =>
   z.object({ synced: z.boolean(), syncDisabled: z.boolean().default(false) }).parse(first(resources).spec);
 
-/** "0.52 0.58 0.59 2/1213 40112": proc(5). @throws Error for anything else */
+/** Parses a line such as "0.52 0.58 0.59 2/1213 40112" (see proc(5)). @throws Error for anything else */
 export function readLoadAverage(line: string): LoadAverage {
   const [one, five, fifteen] = line.trim().split(/\s+/).map(Number);
   if (one === undefined || five === undefined || fifteen === undefined || !(one + five + fifteen >= 0)) {
@@ -94,24 +94,23 @@ export function readLoadAverage(line: string): LoadAverage {
 const word = text.nullish().transform((one) => one ?? '');
 const spec = z.object({ class: word, subclass: word, vendor: word, product: word });
 
-/** `get pcidevices`. */
 export const readCards: ResourceReader<readonly Card[]> = (resources) =>
   resources.map((resource) => {
     const { class: kind, subclass, vendor, product } = spec.parse(resource.spec);
     return { kind: kind || subclass, vendor, product };
   });
 
-/** As Go prints a time: "2026-11-23 05:02:59.291100497 +0000 UTC"; zeros at the end of the fraction are left out. */
+/** Go prints a time as "2026-11-23 05:02:59.291100497 +0000 UTC", without trailing zeros in the fraction. */
 const goTime = /^(\d{4}-\d\d-\d\d) (\d\d:\d\d:\d\d)(?:\.(\d{1,9}))? ([+-]\d\d)(\d\d)\b/;
 
-/** In ms since the epoch, in two parts, for a fraction of a ms would be lost in the sum; null for no time. */
+/** The time is in ms since the epoch, split in two because the sum would lose fractions of a ms. */
 function readTime(cell: string | undefined): { readonly seconds: number; readonly fraction: number } | null {
   const [, date, time, digits = '', hours, minutes] = goTime.exec(cell ?? '') ?? [];
   const seconds = Date.parse(`${date}T${time}${hours}:${minutes}`);
   return Number.isNaN(seconds) ? null : { seconds, fraction: Number(digits.padEnd(9, '0')) / 1e6 };
 }
 
-/** A row of `talosctl time`; null for one that is none. */
+/** Parses a row of `talosctl time`, or returns null for an invalid row. */
 export function readTimeCheck(row: Row): TimeCheck | null {
   const [own, server] = [readTime(row['NODE-TIME']), readTime(row['NTP-SERVER-TIME'])];
   const name = sanitizeLine(row['NTP-SERVER'] ?? '');
@@ -121,9 +120,7 @@ export function readTimeCheck(row: Row): TimeCheck | null {
 
 const mebibyte = 1024 * 1024;
 
-/**
- * One row of `talosctl memory`, whose numbers are MiB. "USED" holds the page cache, so used is total − available.
- */
+/** `talosctl memory` prints MiB. Its "USED" includes the page cache, so used is total minus available here. */
 export function readMemory(row: Row): Memory | null {
   const total = Number(row.TOTAL);
   const available = Number(row.AVAILABLE);

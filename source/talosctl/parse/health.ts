@@ -2,23 +2,22 @@ import type { HealthStep } from '../../domain/health/types.ts';
 import { sanitizeLine, sanitizeMessage } from '../../text/sanitize.ts';
 import { essence } from '../failures.ts';
 
-/** More steps than any version has. */
+/** No version of talosctl has this many steps. */
 const mostSteps = 100;
-/** talosctl lists each node that delays a step; the first ones are enough. */
+/** talosctl lists each node that delays a step, but the first few are enough. */
 const mostWords = 4;
 const longestMessage = 300;
 const longestLine = 4096;
 
-/** The progress of `talosctl health`, which it prints to standard error. */
+/** Parses the progress that `talosctl health` prints to standard error. */
 export interface HealthProgress {
-  /** Takes what was printed, in pieces of any length. */
+  /** Accepts output in chunks of any length. */
   push(text: string): void;
-  /** The steps so far. */
   steps(): readonly HealthStep[];
 }
 
 const stepLine = /^waiting for (.+?): (.*)$/;
-/** What ends the list; it is no part of the last step's message. */
+/** Such a line ends the list, and is not part of the last step's message. */
 const endLine = /^(healthcheck error: |rpc error: |error )/;
 const countLine = /^\d+ errors? occurred:$/;
 
@@ -26,7 +25,7 @@ function messageOf(words: readonly string[]): string | null {
   return words.length === 0 ? null : words.join('; ').slice(0, longestMessage);
 }
 
-/** `waiting for NAME: ...`, then OK, SKIP (there is nothing to check) or what it waits for, in one line or several. */
+/** A step is `waiting for NAME: ...`, then OK, SKIP (nothing to check) or lines on what it is waiting for. */
 export function createHealthProgress(): HealthProgress {
   const steps = new Map<string, HealthStep>();
   let open = '';

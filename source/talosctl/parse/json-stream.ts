@@ -1,23 +1,23 @@
 import type { FirstState } from '../../domain/node.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 
-/** Far more than any answer has; what prints more is not talosctl. */
+/** This is far more than any real talosctl response has. */
 const mostObjects = 100_000;
 
-/** What stands in a run of JSON objects printed one after another: `get -o json`, `version --json`. */
+/** Holds the JSON objects that `get -o json` or `version --json` print one after another. */
 interface JsonStream {
   readonly objects: readonly unknown[];
-  /** True when something stood there that is no complete object: garbage, or an answer cut half-way. */
+  /** This is true if the text also contained garbage or a truncated object. */
   readonly broken: boolean;
 }
 
 /**
- * A string, or a brace outside of one. Where the text is cut within a string, that string goes to the end: were
- * it no match, each way to split it would be tried, and thirty characters would be enough to hang the program.
+ * The closing quote is optional so that a truncated string matches to the end. Otherwise the pattern would backtrack
+ * through every way to split it, and thirty characters would be enough to hang the program.
  */
 const token = /"[^"\\]*(?:\\.[^"\\]*)*"?|[{}]/gs;
 
-/** The index behind the object that opens at `start`, or -1 when it never closes. */
+/** Returns the index just after the object that opens at `start`, or -1 if it never closes. */
 function endOfObject(text: string, start: number): number {
   let depth = 0;
   token.lastIndex = start;
@@ -29,8 +29,8 @@ function endOfObject(text: string, start: number): number {
 }
 
 /**
- * Reads concatenated objects, pretty-printed or one a line. Never throws: whole objects before and after a
- * broken one are kept.
+ * Parses concatenated objects, pretty-printed or one per line. It never throws, and returns the complete objects before
+ * and after a broken one.
  */
 export function readJsonStream(text: string): JsonStream {
   const objects: unknown[] = [];
@@ -62,8 +62,8 @@ interface Printed {
 }
 
 /**
- * `get machinestatus -o json` for the first picture, by address: zod, which reads the rest (resources.ts), is not loaded
- * by then. What is not as expected is left out.
+ * Parses `get machinestatus -o json` by address, for the first frame. It avoids zod, which resources.ts uses, because
+ * zod is not loaded yet. Unexpected objects are skipped.
  */
 export function readFirstStates(stdout: string): ReadonlyMap<string, FirstState> {
   const states = new Map<string, FirstState>();

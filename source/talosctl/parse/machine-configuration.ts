@@ -7,18 +7,18 @@ import { sanitizeLine, sanitizeMessage, sanitizeText } from '../../text/sanitize
 import { digestOf } from './configuration-digest.ts';
 import { unquoted } from './configuration-text.ts';
 
-/** Configurations with long manifests in them are some 100 kB; more than this is not read. In characters. */
+/** Longer text is not parsed. Even configurations with long manifests are only a few hundred kB. */
 const longest = 1_000_000;
 
 /** Errors and warnings are never printed, because they quote the text, which contains secrets. */
 const options = { logLevel: 'error', prettyErrors: false, uniqueKeys: false } as const;
 
-/** Talos takes a number or a truth value without quotes as text. */
+/** Talos reads an unquoted number or boolean as a string. */
 const words = z.union([z.string(), z.number(), z.boolean()]).transform(String);
 const optional = words.nullish();
 const address = z.object({ ip: optional, vip: z.object({ ip: optional }).nullish() });
 
-/** Only what is read is described: the rest may come and go. */
+/** Only the fields that are used are described, so that the others are free to change. */
 const v1alpha1 = z.object({
   machine: z
     .object({
@@ -50,23 +50,23 @@ const v1alpha1 = z.object({
 });
 
 const document = z.looseObject({ kind: optional, name: optional });
-/** Talos 1.14 and newer: takes the place of `.machine.install`. */
+/** In Talos 1.14 and newer, this replaces `.machine.install`. */
 const unattendedInstall = z.object({
   installer: z.object({ image: optional }).nullish(),
   provisioning: z.object({ diskSelector: z.object({ match: optional }).nullish() }).nullish(),
 });
-/** Talos 1.14 and newer: takes the place of `.cluster.controlPlane.endpoint`. */
+/** In Talos 1.14 and newer, this replaces `.cluster.controlPlane.endpoint`. */
 const kubernetesCluster = z.object({ endpoint: optional });
-/** Takes the place of `.cluster.controlPlane.localAPIServerPort`. */
+/** This replaces `.cluster.controlPlane.localAPIServerPort`. */
 const apiServer = z.object({ apiPort: z.number().nullish() });
-/** Takes the place of `.cluster.proxy`. */
+/** This replaces `.cluster.proxy`. */
 const kubernetesProxy = z.object({ mode: optional });
-/** Takes the place of a file for containerd. */
+/** This replaces a containerd configuration file in `.machine.files`. */
 const containerdSettings = z.object({ content: optional });
-/** Take the place of `vip` of an interface; the address is their name. */
+/** These documents replace an interface's `vip`, and have the address as their name. */
 const virtualAddressKinds = ['Layer2VIPConfig', 'HCloudVIPConfig'];
 
-/** The documents of a machine configuration: printed as one text, or as the mapping itself. */
+/** talosctl prints the spec either as one string or as the mapping itself. */
 function documentsOf(printed: unknown): readonly unknown[] {
   const spec = unquoted(printed);
   if (typeof spec !== 'string') return [spec];
@@ -84,7 +84,7 @@ function virtualAddressesOf(main: z.infer<typeof v1alpha1>, others: readonly z.i
   return [...new Set(addresses)];
 }
 
-/** The kernel modules and extension services that it sets up, and whether kube-proxy uses IPVS, which needs a module. */
+/** IPVS is reported with the kernel modules and extension services, because it needs a kernel module. */
 function modulesOf(
   { machine, cluster }: z.infer<typeof v1alpha1>,
   others: readonly z.infer<typeof document>[],
@@ -102,8 +102,8 @@ function modulesOf(
 }
 
 /**
- * Sections that have moved in version 4 of containerd's configuration, which Talos 1.15 has: in their old place they are ignored. And the
- * runtime `nvidia`, which is gone.
+ * These sections have moved in version 4 of containerd's configuration (Talos 1.15), and are ignored in their old
+ * place. The `nvidia` runtime has been removed.
  */
 const oldContainerd =
   /^\s*(?:(\[\s*(?:metrics|grpc|ttrpc)\s*\])|(metrics|grpc|ttrpc)\.|(default_runtime_name)\s*=\s*["']nvidia["'])/gm;
@@ -128,7 +128,7 @@ const asDocuments = (fields: readonly z.infer<typeof document>[]) =>
 const shown = (value: string | null | undefined): string | null => (value ? sanitizeLine(value) : null);
 
 function readSpec(documents: readonly unknown[]): MachineConfiguration {
-  // No machine runs without one: an empty one would say that it has no virtual address, and the like.
+  // No machine runs without a configuration, and an empty one would wrongly suggest that nothing is set.
   if (documents.length === 0) throw new Error('no document');
   const others = documents.map((one) => document.parse(one));
   const main = v1alpha1.parse(documents.find((_, index) => !others[index]?.kind) ?? {});
@@ -162,14 +162,13 @@ function readSpec(documents: readonly unknown[]): MachineConfiguration {
   };
 }
 
-/** One configuration of a node. */
 export interface PrintedConfiguration {
   readonly node: string | null;
-  /** True for the one that is kept, which the next boot uses (Talos 1.10 and newer); the other one is in use. */
+  /** This is true for the saved configuration that the next boot uses (Talos 1.10 and newer), not the active one. */
   readonly isOnDisk: boolean;
-  /** null where it cannot be read: nothing may be said about why, as it would quote the configuration. */
+  /** This is null if parsing failed. No reason is given, because it would quote the configuration. */
   readonly value: MachineConfiguration | null;
-  /** Identifies its values, and says when it was written; missing if it cannot be read. */
+  /** This identifies the values and says when they were written. It is absent if parsing failed. */
   readonly revision?: { readonly digest: string; readonly updatedAt: number | null };
 }
 
@@ -194,7 +193,7 @@ function readOne(text: string): PrintedConfiguration {
   }
 }
 
-/** `get machineconfig -o yaml`: one or two documents a node; what stands within one is indented or quoted. */
+/** `get machineconfig -o yaml` prints one or two resources per node, whose content is indented or quoted. */
 export function readConfigurations(stdout: string): readonly PrintedConfiguration[] {
   return stdout
     .split(/^---$/m)

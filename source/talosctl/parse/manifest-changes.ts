@@ -1,19 +1,20 @@
 import { sanitizeLine, sanitizeMessage } from '../../text/sanitize.ts';
 
-/** What `talosctl upgrade-k8s` does to the objects of the manifests, e.g. to "Namespace/storage". */
+/** Lists the manifest objects, such as "Namespace/storage", that `talosctl upgrade-k8s` changes. */
 export interface ManifestChanges {
   readonly created: readonly string[];
   readonly changed: readonly string[];
   readonly deleted: readonly string[];
-  /** Lines that were not understood. Each may stand for any change. */
+  /** These lines were not understood, so each may stand for any change. */
   readonly unknown: readonly string[];
 }
 
 type Action = Exclude<keyof ManifestChanges, 'unknown'>;
 
 /**
- * A dry run says `Pruned`, and a real run `deleted` (siderolabs/go-kubernetes: kubernetes/ssa/diff.go and cli/cli.go). For nodes before
- * Talos 1.13 the lines are those of kubernetes/manifests/cli.go, and nothing is deleted.
+ * A dry run prints `Pruned`, and a real run `deleted` (kubernetes/ssa/diff.go and cli/cli.go in
+ * siderolabs/go-kubernetes). Before Talos 1.13, the lines come from kubernetes/manifests/cli.go, and nothing is
+ * deleted.
  */
 const actions = new Map<string, Action | null>([
   ['created', 'created'],
@@ -38,7 +39,7 @@ function withoutDiffs(lines: readonly string[]): readonly string[] {
   });
 }
 
-/** The part about manifests in the output of `upgrade-k8s`; null if it has none. */
+/** Parses the manifests section of the `upgrade-k8s` output, or returns null if there is none. */
 export function readManifestChanges(stdout: string): ManifestChanges | null {
   const lines = stdout.split(/\r?\n/);
   const start = lines.findIndex((line) => heading.test(line));

@@ -15,13 +15,11 @@ import { type ResourceReader, text } from './resources.ts';
 import type { Row } from './table.ts';
 
 /*
- * AddressStatuses, LinkStatuses, RouteStatuses, ResolverStatuses and TimeServerStatuses of net.talos.dev. Recorded of a machine that told
- * little; what more there may be is from pkg/machinery/resources/network/*_status.go of Talos.
+ * This file reads the address, link, route, resolver and time server statuses of net.talos.dev. The recorded output is
+ * sparse, so further fields are from Talos's pkg/machinery/resources/network/*_status.go.
  */
 
-/** Empty where it is not told. */
 const word = text.nullish().transform((one) => one ?? '');
-/** null where it is not told, or empty. */
 const orNull = text.nullish().transform((one) => one || null);
 const count = z
   .number()
@@ -33,7 +31,7 @@ const texts = z
   .nullish()
   .transform((list) => list ?? []);
 
-/** Flags are one text: "permanent,noprefixroute". */
+/** Flags are printed as one string, such as "permanent,noprefixroute". */
 const flags = word.transform((one) => one.split(/[,|]/).filter(Boolean));
 
 const addressSpec = z.object({ address: text, linkName: word, family: word, scope: word, flags });
@@ -57,7 +55,7 @@ const neighborSpec = z.object({
     .nullish(),
 });
 
-/** `get lldpneighborstatus` (Talos 1.15 and newer): one for each link. */
+/** Reads `get lldpneighborstatus` (Talos 1.15 and newer), which has one resource per link. */
 export const readNeighbors: ResourceReader<readonly Neighbor[]> = (resources) =>
   resources.flatMap(({ metadata, spec }) =>
     (neighborSpec.parse(spec).neighbors ?? []).map(({ chassisID, systemName, portID, vlans }) => ({
@@ -68,7 +66,7 @@ export const readNeighbors: ResourceReader<readonly Neighbor[]> = (resources) =>
     })),
   );
 
-/** Above what any link has: the kernel's "unknown" is −1, or the highest number of 32 bits. In Mbit/s. */
+/** No real link is this fast. The kernel reports an unknown speed as −1 or as the largest 32-bit number. */
 const topSpeed = 10_000_000;
 
 const linkSpec = z.object({
@@ -102,7 +100,7 @@ export const readLinks: ResourceReader<readonly Link[]> = (resources) =>
       hasCarrier: linkState,
       mac: hardwareAddr,
       speedMegabits: speed,
-      // Without a speed it is what the field is set to from the start: "Half".
+      // Without a speed, the duplex field just holds its initial value, "Half".
       duplex: speed === null || duplex === 'Unknown' ? null : duplex,
       masterIndex: masterIndex === 0 ? null : masterIndex,
       ...(otherNames.length === 0 ? {} : { otherNames }),
@@ -114,7 +112,7 @@ const routeSpec = z.object({
   gateway: orNull,
   outLinkName: orNull,
   priority: count,
-  // A table without a name is a number.
+  // A table without a name is printed as a number.
   table: z
     .union([text, z.number().transform(String)])
     .nullish()
@@ -154,7 +152,7 @@ const timeServerSpec = z.object({ timeServers: texts });
 export const readTimeServers: ResourceReader<TimeServers> = (resources) =>
   resources.flatMap(({ spec }) => timeServerSpec.parse(spec).timeServers);
 
-/** "192.168.1.101:2379", ":::50000", "0.0.0.0:*": behind the last colon is the port, and 0 is any. */
+/** Parses "192.168.1.101:2379", ":::50000" or "0.0.0.0:*". The port follows the last colon, and 0 means any. */
 function readEndpoint(cell: string): Endpoint | null {
   const [, address = '', port = ''] = /^(\S+):(\d{1,5}|\*)$/.exec(cell) ?? [];
   if (address === '') return null;
@@ -162,15 +160,15 @@ function readEndpoint(cell: string): Endpoint | null {
   return { address: sanitizeLine(address), port: number === 0 ? null : number };
 }
 
-/** "1834/kubelet"; a hyphen where it is not known. */
+/** The cell looks like "1834/kubelet", or is a hyphen if the program is unknown. */
 function readProgram(cell: string): Connection['program'] {
   const [, pid = '', name = ''] = /^(\d{1,10})\/(.*)$/.exec(cell) ?? [];
   return pid === '' ? null : { pid: Number(pid), name: sanitizeLine(name) };
 }
 
 /**
- * One row of `talosctl netstat`, with or without `--programs`; null for what is no row of it. `--programs` is not recorded:
- * cmd/talosctl/cmd/talos/netstat.go.
+ * Parses a row of `talosctl netstat`, or returns null for an invalid row. There is no recorded output for `--programs`,
+ * so that column follows cmd/talosctl/cmd/talos/netstat.go.
  */
 export function readConnection(row: Row): Connection | null {
   const protocol = sanitizeLine(row.Proto ?? '');
@@ -190,7 +188,7 @@ export function readConnection(row: Row): Connection | null {
   };
 }
 
-/** Bytes, packets, errors, drops and four more in each direction. */
+/** Each direction has bytes, packets, errors, drops and four more counters. */
 const perDirection = 8;
 
 function trafficOf(numbers: readonly number[]): Traffic {
@@ -212,14 +210,13 @@ function readLine(line: string): readonly DeviceCounters[] {
 }
 
 /**
- * /proc/net/dev, a line a device. Not recorded; its format is the kernel's (`dev_seq_printf_stats`, net/core/net-procfs.c),
- * the same for all versions of Talos here.
- *
- * @throws Error for another text
+ * Parses /proc/net/dev, which has one line per device. There is no recorded output, but the kernel's format
+ * (`dev_seq_printf_stats`, net/core/net-procfs.c) is the same in all supported Talos versions.
+ * @throws Error for any other text
  */
 export function readDeviceCounters(text: string): readonly DeviceCounters[] {
   const devices = text.split('\n').flatMap(readLine);
-  // Every machine has a loopback.
+  // Every machine has at least a loopback device.
   if (devices.length === 0) throw new Error('no device in /proc/net/dev');
   return devices;
 }

@@ -3,18 +3,17 @@ import { type Content, type FieldPath, Moved } from '../../domain/convert/old-fo
 import type { NewDocument } from '../../domain/convert/subsystem.ts';
 import { isFields } from '../../domain/fields.ts';
 
-/** Every value is a text as it was written: nothing is spelled in another way. */
+/** Every value is read as the string that was written, so that nothing is reformatted. */
 export const asWritten = { schema: 'failsafe', logLevel: 'silent', prettyErrors: false } as const;
 
-/** How the file is indented. */
 export interface YamlStyle {
   readonly indent: number;
   readonly indentSeq: boolean;
-  /** `[ a ]` instead of `[a]`. */
+  /** If true, lists are written as `[ a ]` instead of `[a]`. */
   readonly flowCollectionPadding: boolean;
 }
 
-/** In quotes if YAML would read it as anything else, in the old version, too. */
+/** A string is quoted if YAML 1.1 or 1.2 would read it as anything else. */
 function scalarOf(value: string | number | boolean): YAML.Scalar {
   const scalar = new YAML.Scalar(String(value));
   const isPlain =
@@ -31,7 +30,7 @@ function scalarOf(value: string | number | boolean): YAML.Scalar {
   return scalar;
 }
 
-/** The name and value at this path; undefined if there are none. */
+/** Returns the key and value at this path, or undefined if there are none. */
 export function pairAt(root: unknown, path: FieldPath): YAML.Pair | undefined {
   const parent = path.slice(0, -1).reduce<unknown>((node, step) => {
     if (YAML.isSeq(node)) return node.items[Number(step)];
@@ -41,7 +40,7 @@ export function pairAt(root: unknown, path: FieldPath): YAML.Pair | undefined {
   return YAML.isMap(parent) ? parent.items.find(({ key }) => String(key) === String(path.at(-1))) : undefined;
 }
 
-/** A value, and the comment above the name that it had. */
+/** For a moved value, this also returns the comment that was above its old key. */
 function nodeFor(
   content: Content,
   old: unknown,
@@ -70,7 +69,7 @@ function mapOf(fields: Readonly<Record<string, Content | undefined>>, old: unkno
     if (above) key.commentBefore = above;
     map.items.push(new YAML.Pair(key, node));
   }
-  // Without fields, it is written as {}.
+  // An empty map is written as {}.
   map.flow = map.items.length === 0;
   return map;
 }
@@ -81,11 +80,10 @@ const textOf = (map: YAML.YAMLMap, style: YamlStyle): string => {
   return document.toString({ ...style, lineWidth: 0 });
 };
 
-/** The fields of a new document, as lines. */
 export const documentFieldsText = ({ content }: NewDocument, old: unknown, style: YamlStyle): string =>
   textOf(mapOf(content, old), style);
 
-/** A new document, without the line that begins it. */
+/** Formats a new document without the leading `---` line. */
 export function documentText(document: NewDocument, old: unknown, style: YamlStyle): string {
   const { kind, name, content } = document;
   return textOf(mapOf({ apiVersion: 'v1alpha1', kind, ...(name !== null && { name }), ...content }, old), style);

@@ -4,7 +4,7 @@ import { clip } from '../../text/width.ts';
 
 const longest = 100;
 
-/** The first line of output that no parser understands, in quotes, so that people can see and report it. */
+/** Quotes the first line of output that no parser understands, so that users can see and report it. */
 export function quoteOutput(output: string): string {
   const line = sanitizeLine(
     output

@@ -3,7 +3,7 @@ import { sanitizeLine } from '../../text/sanitize.ts';
 import { readSize } from './etcd.ts';
 import type { Row } from './table.ts';
 
-/** One row of `talosctl processes`; null for what is no row of it. */
+/** Parses a row of `talosctl processes`, or returns null for an invalid row. */
 export function readProcess(row: Row): Process | null {
   const pid = Number(row.PID);
   const threads = Number(row.THREADS);
@@ -23,8 +23,8 @@ export function readProcess(row: Row): Process | null {
 }
 
 /**
- * The parent of a process: the fourth field of /proc/PID/stat. The name in brackets before it may hold anything, also
- * brackets and blanks (proc(5)). null for what is no such line, and for a process without a parent.
+ * The parent is the fourth field of /proc/PID/stat. The name in parentheses before it may contain anything, even
+ * parentheses and spaces (proc(5)). Returns null for an invalid line or a process without a parent.
  */
 export function readParent(stat: string): number | null {
   const [, , parent] = stat.slice(stat.lastIndexOf(')')).split(' ');

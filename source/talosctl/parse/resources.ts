@@ -10,8 +10,8 @@ import { sanitizeLine, sanitizeMessage } from '../../text/sanitize.ts';
 import { normalizeId } from './etcd.ts';
 
 /**
- * The Kubernetes version in a kubelet image's tag, with its v. null for a digest or a mirror's own tag:
- * the version is then unknown, never guessed.
+ * Returns the Kubernetes version in a kubelet image's tag, with its "v". For a digest or a mirror's own tag it returns
+ * null, because the version is never guessed.
  */
 export function versionOfImage(image: string): string | null {
   if (image.includes('@')) return null;
@@ -20,7 +20,7 @@ export function versionOfImage(image: string): string | null {
   return parsed && `v${parsed.version}`;
 }
 
-/** One object of `get TYPE -o json`: only what is read is described; the rest may come and go. */
+/** Only the fields of `get TYPE -o json` that are used are described, so that the others are free to change. */
 const envelope = z.object({
   node: z.string().optional(),
   metadata: z.object({
@@ -34,22 +34,22 @@ const envelope = z.object({
 
 export type Resource = z.infer<typeof envelope>;
 
-/** The object as a resource, or null when it is none. */
+/** Returns null if the object is not a resource. */
 export function asResource(object: unknown): Resource | null {
   const parsed = envelope.safeParse(object);
   return parsed.success ? parsed.data : null;
 }
 
-/** Converts the resources of one type from one node into a value; throws a ZodError for unexpected data. */
+/** Converts one node's resources of one type into a value. It throws a ZodError for unexpected data. */
 export type ResourceReader<T> = (resources: readonly Resource[]) => T;
 
-/** An external text, sanitised. */
+/** External text is sanitised as it is parsed. */
 export const text = z.string().transform(sanitizeLine);
 
-/** An external message, sanitised and without secrets. */
+/** External messages are also stripped of secrets. */
 export const messageText = z.string().transform(sanitizeMessage);
 
-/** The one resource of a type that a node has one of. @throws Error without any. */
+/** Returns the resource of a type that a node has only one of. @throws Error if there is none */
 export function first(resources: readonly Resource[]): Resource {
   const [resource] = resources;
   if (!resource) throw new Error('no resource');
@@ -80,10 +80,10 @@ export const readMachineStatus: ResourceReader<MachineStatus> = (resources) => {
   };
 };
 
-/** `init` is the first control plane of old clusters: a control plane like any other since. */
+/** `init` is the first control plane of an old cluster, and now counts as an ordinary control plane. */
 const machineType = z.enum(['controlplane', 'worker', 'init', 'unknown']);
 
-/** @returns null for a machine in maintenance mode, which has no type yet. */
+/** Returns null for a machine in maintenance mode, which has no type yet. */
 export function roleOf(type: string): Role | null {
   const parsed = machineType.safeParse(type);
   if (!parsed.success || parsed.data === 'unknown') return null;
@@ -102,7 +102,7 @@ export const readHostname: ResourceReader<string> = (resources) =>
 export const readIdentity: ResourceReader<string> = (resources) =>
   z.object({ nodeId: text }).parse(first(resources).spec).nodeId;
 
-/** `get kubeletspec`, and from 1.14 on `get kubeletstatus`: the image carries the version. */
+/** Reads the version from the image in `get kubeletspec`, or from 1.14 on in `get kubeletstatus`. */
 export const readKubernetesVersion: ResourceReader<string | null> = (resources) =>
   versionOfImage(z.object({ image: text }).parse(first(resources).spec).image);
 
@@ -126,14 +126,14 @@ const extensionSpec = z.object({
     extraInfo: z.string().nullish(),
   }),
 });
-/** Rows that are no extensions (docs/dev/talos.md, "Reading"). */
+/** These rows are listed as extensions but are not real ones (docs/dev/talos.md, "Reading"). */
 const virtualExtensions = new Set(['schematic', 'modules.dep']);
 
-/** Whether the id is the hash of this text, and nothing in the text could confuse a terminal. */
+/** Returns true if the ID is the hash of this text, and nothing in the text could confuse a terminal. */
 export const isSchematicOf = (id: string | null, contents: string): boolean =>
   createHash('sha256').update(contents).digest('hex') === id && !/[^\n\P{C}]/u.test(contents);
 
-/** An Image Factory adds a row with the id of the schematic, its own address and, since Talos 1.7, the text. */
+/** An Image Factory adds a row with the schematic's ID, its own address and, since Talos 1.7, the text. */
 export const readExtensions: ResourceReader<Extensions> = (resources) => {
   const rows = resources.map((resource) => extensionSpec.parse(resource.spec).metadata);
   const { version: schematic = null, author, extraInfo } = rows.find((row) => row.name === 'schematic') ?? {};
@@ -197,7 +197,7 @@ export const readMembers: ResourceReader<readonly Member[]> = (resources) =>
 export const readClusterName: ResourceReader<string> = (resources) =>
   z.object({ clusterName: text }).parse(first(resources).spec).clusterName;
 
-/** Not recorded with one in it: pkg/machinery/resources/runtime/diagnostic.go. */
+/** No recorded output has a diagnostic, so this follows pkg/machinery/resources/runtime/diagnostic.go. */
 const spec = z.object({
   message: messageText,
   details: z

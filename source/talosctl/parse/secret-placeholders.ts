@@ -2,32 +2,31 @@ import * as YAML from 'yaml';
 import { isSecretKey } from '../../domain/tabs/resources.ts';
 import { looksSecret } from '../../domain/tabs/secrets.ts';
 
-/* How an editor shows a configuration without its secrets: placeholders, also in comments. */
+/* For editing, the secrets of a configuration are replaced by placeholders, even in comments. */
 
-/** A value that is not shown in an editor. */
+/** Holds a secret that a placeholder stands for in the editor. */
 export interface HiddenValue {
   readonly value: unknown;
-  /** How it was written, if that fits on one line. */
+  /** This is the value as it was written, or null if that takes more than one line. */
   readonly source: string | null;
 }
 
-/** What stands behind each placeholder, by its name. Never show, log or write it. */
+/** Maps each placeholder's name to its secret. Never show, log or save it. */
 export type PlaceholderSecrets = ReadonlyMap<string, HiddenValue>;
 
-/** Plain text for YAML at any place: names have no other characters than these. */
+/** Names are limited to these characters, so that a placeholder is plain text anywhere in YAML. */
 export const placeholders = /<secret ([\w./-]+)>/g;
 
 export const placeholderOf = (name: string): string => `<secret ${name}>`;
 
 const partOfOne = /<\s*secret|\bsecret\s+[\w./-]+>/i;
 
-/** Whether a text could be taken for a placeholder, or for a part of one. */
+/** Returns true if a text could be mistaken for a placeholder, or for part of one. */
 export const resemblesPlaceholder = (text: string): boolean => partOfOne.test(text);
 
-/** Fewer characters than these are no trace of a placeholder. */
 const fewest = 4;
 
-/** Whether an edited value has a placeholder that is not whole, e.g. `<secret machine.tok`. */
+/** Returns true if an edited value contains an incomplete placeholder, such as `<secret machine.tok`. */
 export function hasBrokenPlaceholder(value: string, secrets: PlaceholderSecrets): boolean {
   const rest = value.replace(placeholders, '').trim();
   if (partOfOne.test(rest)) return true;
@@ -38,19 +37,18 @@ export function hasBrokenPlaceholder(value: string, secrets: PlaceholderSecrets)
   });
 }
 
-/** A part of a text. */
 interface Part {
   readonly start: number;
   readonly end: number;
 }
 
-/** The comments of a text in YAML, each without its line's end. */
+/** The ranges exclude the line break. */
 export function commentsOf(text: string): readonly Part[] {
   const comments: Part[] = [];
   let at = 0;
   let isScalar = false;
   for (const token of new YAML.Lexer().lex(text)) {
-    // Marks of the lexer: they are not in the text.
+    // The lexer emits these markers, but they are not in the text.
     if (/^[\x02\x18\x1f]$/.test(token)) {
       isScalar = token === '\x1f';
       continue;
@@ -62,10 +60,10 @@ export function commentsOf(text: string): readonly Part[] {
   return comments;
 }
 
-/** Shorter values are only found as whole words, because they are in many others. */
+/** Shorter secrets are matched only as whole words, because they occur inside many other words. */
 const shortest = 8;
 
-/** Whether a comment quotes one of these values, or a line of one. */
+/** The matcher returns true if a comment quotes one of these secrets, or a line of one. */
 function createQuoteFinder(hidden: readonly HiddenValue[]): (comment: string) => boolean {
   const lines = new Set(hidden.flatMap(({ value }) => String(value).split('\n')).map((line) => line.trim()));
   lines.delete('');
@@ -76,25 +74,24 @@ function createQuoteFinder(hidden: readonly HiddenValue[]): (comment: string) =>
     long.some((value) => comment.includes(value));
 }
 
-/** A field that is commented out, up to its value. */
+/** This matches a commented-out field up to its value. */
 const field = /^#[#\s-]*["']?([\w.-]+)["']?:(?:\s+|$)/;
 
 /** `authorizationConfig` and the like hold settings, not secrets. */
 const isSecretField = (key: string): boolean => isSecretKey(key) && !key.endsWith('Config');
 
 /**
- * The parts of comments that hold a secret or look like one. A field that is commented out keeps its name.
- *
- * @param hidden - the secrets of the text
+ * Finds the parts of comments that hold one of the `hidden` secrets, or look like a secret. A commented-out field keeps
+ * its name.
  */
 export function secretComments(text: string, hidden: readonly HiddenValue[]): readonly Part[] {
   const quotes = createQuoteFinder(hidden);
   const isSecret = (part: string): boolean =>
     quotes(part) || resemblesPlaceholder(part) || part.split(/["'\s]+/).some(looksSecret) || looksSecret(part);
-  /** How far in the secret field above is: lines that are further in belong to it. */
+  /** This is the indent of the secret field above. Lines that are indented further belong to it. */
   let above = Number.POSITIVE_INFINITY;
 
-  /** Where the secret in a comment begins; null if it has none. */
+  /** Returns null if the comment has no secret. */
   function secretIn(comment: string): number | null {
     const [name = '', key = ''] = field.exec(comment) ?? [];
     const indent = /^#\s*(?:- +)*/.exec(comment)?.[0].length ?? 0;
@@ -111,7 +108,6 @@ export function secretComments(text: string, hidden: readonly HiddenValue[]): re
   });
 }
 
-/** A part of a text that is replaced. */
 export interface TextEdit {
   readonly start: number;
   readonly end: number;
@@ -120,16 +116,16 @@ export interface TextEdit {
 
 export interface EditedText {
   readonly text: string;
-  /** The line before the edits that a line of the new text comes from; both count from 1. */
+  /** Maps a line of the new text to the original line that it comes from. Both count from 1. */
   readonly lineBefore: (line: number) => number;
 }
 
 const countBreaks = (text: string): number => text.split('\n').length - 1;
 
-/** Replaces the parts, in any order. One that begins within another is left out. */
+/** The edits may be in any order. An edit that starts inside another is skipped. */
 export function applyEdits(text: string, edits: readonly TextEdit[]): EditedText {
   const parts: string[] = [];
-  /** Where each replaced part begins in the new text, and how many lines it has more than before. */
+  /** This records the line at which each edit starts in the new text, and how many lines it adds. */
   const moves: { readonly line: number; readonly breaks: number; readonly more: number }[] = [];
   let [at, line] = [0, 1];
   for (const edit of edits.toSorted((one, other) => one.start - other.start)) {

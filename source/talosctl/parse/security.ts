@@ -32,7 +32,7 @@ const stateSpec = z.object({
   pcrSigningKeyFingerprint: optional,
 });
 
-/** `get securitystate`, with all that it tells. */
+/** Reads all fields of `get securitystate`. */
 export const readSecurity: ResourceReader<SecurityState> = (resources) => {
   const spec = stateSpec.parse(first(resources).spec);
   return {
@@ -46,11 +46,11 @@ export const readSecurity: ResourceReader<SecurityState> = (resources) => {
   };
 };
 
-/** `get cmdline` (Talos 1.11 and newer). */
+/** Reads `get cmdline` (Talos 1.11 and newer). */
 export const readKernelProtection: ResourceReader<KernelProtection> = (resources) =>
   kernelProtection(readKernelArguments(resources));
 
-/** `read /proc/cmdline`. */
+/** Parses the output of `read /proc/cmdline`. */
 export const kernelProtectionOf = (line: string): KernelProtection => kernelProtection(kernelWords(line));
 
 const nameOf = ({ metadata }: Resource): string => sanitizeLine(String(metadata.id));
@@ -63,10 +63,10 @@ const volumeSpec = z.object({
   encryptionFailedSyncs: list,
 });
 
-/** Talos cannot encrypt these: a machine boots from them, or finds in them how the others are encrypted. */
+/** A machine boots from these partitions, or learns from them how the others are encrypted. */
 const neverEncrypted = ['EFI', 'BIOS', 'BOOT', 'META'];
 
-/** `get volumestatus` (Talos 1.8 and newer): partitions and disks; folders are as encrypted as what they are in. */
+/** Reads partitions and disks from `get volumestatus` (Talos 1.8+). Directories inherit their encryption. */
 export const readEncryption: ResourceReader<readonly VolumeEncryption[]> = (resources) =>
   resources.flatMap((resource) => {
     const spec = volumeSpec.parse(resource.spec);
@@ -84,7 +84,7 @@ export const readEncryption: ResourceReader<readonly VolumeEncryption[]> = (reso
 
 const mountSpec = z.object({ encrypted: z.boolean(), encryptionProviders: list });
 
-/** `get mounts` of a Talos before 1.8: what is mounted of its own partitions. */
+/** Before Talos 1.8, `get mounts` lists which of Talos's own partitions are mounted. */
 export const readMountEncryption: ResourceReader<readonly VolumeEncryption[]> = (resources) =>
   resources.flatMap((resource) => {
     const { encrypted, encryptionProviders } = mountSpec.parse(resource.spec);

@@ -3,23 +3,22 @@ import { sanitizeLine, sanitizeMessage } from '../../text/sanitize.ts';
 import { firstLineOf, type Row, readDuration } from './table.ts';
 
 /**
- * Talos never checks these (internal/app/machined/pkg/system/services): 1.7.7 and 1.8.0 to 1.8.3 say "Fail" of them once
- * they were started.
+ * Talos never health-checks these services (internal/app/machined/pkg/system/services), but 1.7.7 and 1.8.0 to 1.8.3
+ * report "Fail" for them once they have started.
  */
 const unchecked = /^(ext-|dashboard$)/;
 
 const healths: readonly Service['health'][] = ['OK', 'Fail', '?'];
 
-/** LAST CHANGE is the time since, as in "2m3s ago". */
+/** LAST CHANGE holds an age, such as "2m3s ago". */
 function changedAt(cell: string, now: number): number | null {
   const age = cell.endsWith(' ago') ? readDuration(cell.slice(0, -4)) : null;
   return age === null ? null : now - age;
 }
 
 /**
- * One row of `talosctl service`; null when the row is none (a piece of a message with a line break).
- *
- * @param now - when it was read, in ms since the epoch.
+ * Parses a row of `talosctl service`, or returns null for an invalid row, such as part of a multi-line message. `now`
+ * is the time of reading, in ms since the epoch.
  */
 export function readService(row: Row, now: number): Service | null {
   const id = sanitizeLine(row.SERVICE ?? '');
@@ -35,15 +34,15 @@ export function readService(row: Row, now: number): Service | null {
   };
 }
 
-/** Three columns, whatever is in them: a row that is not understood must not vanish in the message above it. */
+/** Any three columns start a row, so that an unrecognised row is not absorbed into the message above it. */
 const rowStart = /^\S+ {3,}\S+ {3,}\S/;
 
-/** Of one message: the first ones say enough. */
+/** The first lines of a message say enough. */
 const mostLines = 10;
 
 /**
- * `talosctl service` with each message on one line: one that lists errors goes over several. What was cut off within a
- * line stays a line of its own: whose it is cannot be told.
+ * Puts each message of `talosctl service` on one line, because a list of errors spans several. A truncated last line
+ * stays separate, because there is no way to know which row it belongs to.
  */
 export function withWholeMessages(text: string): string {
   const lines = text.split('\n');
@@ -60,22 +59,20 @@ export function withWholeMessages(text: string): string {
   return [...whole.map((parts) => parts.join(' ')), last].join('\n');
 }
 
-/** One event of a service, as `talosctl service ID` lists them. */
+/** Describes one event of a service, as `talosctl service ID` lists it. */
 export interface ServiceEvent {
-  /** As in Running, Preparing, Waiting. */
+  /** Examples are Running, Preparing and Waiting. */
   readonly state: string;
   readonly message: string;
-  /** In ms since the epoch, give or take a second; null where it is not told. */
+  /** This is in ms since the epoch, accurate to about a second, or null if it is not reported. */
   readonly at: number | null;
 }
 
 const event = /^(?:EVENTS)?\s+\[([^\]]*)\]: (.*?)(?: \(([^()]*) ago\))?$/;
 
 /**
- * The events of one service, the newest first: the rows behind EVENTS of `talosctl service ID`. What is no row of it is
- * passed over: a message may hold line breaks.
- *
- * @param now - when it was read, in ms since the epoch: the events have ages.
+ * Parses the EVENTS rows of `talosctl service ID`, newest first. Other lines are skipped, because a message may contain
+ * line breaks. Events have ages, so `now` must be the time of reading, in ms since the epoch.
  */
 export function readServiceEvents(stdout: string, now: number): readonly ServiceEvent[] {
   return stdout.split('\n').flatMap((line) => {

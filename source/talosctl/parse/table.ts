@@ -1,15 +1,15 @@
-/** One row of a talosctl table, by column name; a column that the table does not have is undefined. */
+/** Holds a row's cells by column name. A column that the table lacks is undefined. */
 export type Row = Readonly<Record<string, string | undefined>>;
 
-/** As 1.15 and newer write characters that cannot be printed: below 256 with two digits, bytes that are no UTF-8 as well. */
+/** talosctl 1.15 and newer escape unprintable characters. Codes below 256 and invalid UTF-8 get two digits. */
 const escapes = /\\x([0-9a-f]{2})|\\u([0-9a-f]{4})|\\U(00(?:0[0-9a-f]|10)[0-9a-f]{4})/g;
-/** What Go prints as it is (unicode.IsPrint). */
+/** Go prints these characters unescaped (unicode.IsPrint). */
 const printable = /[\p{L}\p{M}\p{N}\p{P}\p{S} ]/u;
 const firstNoAscii = 0x80;
 
 /**
- * A cell as the node sent it. From 1.15 on talosctl escapes cells in any case, also with `asSent`. A backslash of the
- * text itself is not marked, so that an escape for a character that can be printed is text.
+ * Restores a cell as the node sent it. From 1.15 on, talosctl escapes cells even with `rawOutputEnvironment`. Literal
+ * backslashes are not escaped, so an escape for a printable character must be literal text.
  */
 export function unescapedCell(cell: string): string {
   if (!cell.includes('\\')) return cell;
@@ -21,7 +21,7 @@ export function unescapedCell(cell: string): string {
   });
 }
 
-/** Of a message of several lines, older ones print the others as lines of their own, which are passed over. */
+/** Older talosctl versions print a message's further lines separately, and those are skipped too. */
 export const firstLineOf = (cell: string): string => unescapedCell(cell).split('\n', 1).join();
 
 interface Column {
@@ -29,19 +29,17 @@ interface Column {
   readonly start: number;
 }
 
-/** Column names may hold one space (RAFT INDEX); columns are at least three spaces apart, in every version. */
+/** Column names may contain single spaces (RAFT INDEX). Columns are three or more apart in every version. */
 function readHeader(line: string): readonly Column[] {
   return [...line.matchAll(/\S+(?: \S+)*/g)].map((match) => ({ name: match[0], start: match.index }));
 }
 
 /**
- * Reads a table that talosctl printed with Go's tabwriter: cells begin below their column's name. Cells are
- * counted in code points, as tabwriter does. Lines before the header (warnings) are skipped. The rest of a
- * message that holds a line break comes out as a row that makes no sense: who reads the rows passes it over.
- *
- * @param firstColumns - names that the header must begin with, any of them first (NODE is missing in some
- * single-node answers).
- * @returns null when no header stands there: talosctl printed something else, or nothing.
+ * Parses a table printed by Go's tabwriter, whose cells start below their headings and are measured in code points.
+ * Warnings before the header are skipped. The rest of a multi-line message becomes a meaningless row that callers must
+ * skip.
+ * The header must start with one of `firstColumns` (some single-node output lacks NODE). Returns null if there is no
+ * header.
  */
 export function readTable(text: string, firstColumns: readonly string[]): readonly Row[] | null {
   const lines = text.split('\n');
@@ -58,16 +56,15 @@ export function readTable(text: string, firstColumns: readonly string[]): readon
     });
 }
 
-/** No two columns of talosctl are closer than that. */
+/** No two columns of talosctl are closer than this. */
 const gap = 2;
 
-/** True where every cell of the line begins below its heading. */
 function isBelow(line: string, [, ...others]: readonly Column[]): boolean {
   const cell = cellsOf(line);
   return others.every(({ start }) => cell(start - gap, start).trim() === '');
 }
 
-/** Behind a message with a line break tabwriter sets its columns again, by what stands in them from there on. */
+/** After a message with a line break, tabwriter recomputes its column widths from the remaining rows. */
 function setAnew(line: string, header: readonly Column[]): readonly Column[] {
   const cells = [...line.matchAll(/\S+(?: {1,2}\S+)*/g)].slice(0, header.length);
   if (cells.length < header.length) return header;
@@ -82,14 +79,14 @@ function readRow(line: string, columns: readonly Column[]): Row {
   );
 }
 
-/** Slices by code points. Most lines have one code unit for each, and need not be taken apart. */
+/** Most lines have one code unit per code point, and need not be split into an array. */
 function cellsOf(line: string): (start: number, end: number | undefined) => string {
   if (!/[\ud800-\udfff]/.test(line)) return (start, end) => line.slice(start, end);
   const characters = Array.from(line);
   return (start, end) => characters.slice(start, end).join('');
 }
 
-/** The same with the cells in their order, for a table whose columns are not known: two may have the same name. */
+/** Returns the cells in order, for a table with unknown columns, two of which may have the same name. */
 export function readCells(
   text: string,
   firstColumns: readonly string[],
@@ -118,7 +115,7 @@ const unitMs: Readonly<Record<string, number>> = {
   ns: 0.000_001,
 };
 
-/** A duration as Go prints it ("51h59m46s", "1.5s"), in ms; null for any other text. */
+/** Parses a duration such as "51h59m46s" or "1.5s" into ms. Returns null for any other text. */
 export function readDuration(text: string): number | null {
   if (text === '0' || text === '0s') return 0;
   if (!/^(\d+(\.\d+)?(h|m|s|ms|µs|us|ns))+$/.test(text)) return null;

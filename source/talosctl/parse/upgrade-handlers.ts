@@ -12,14 +12,14 @@ type ClientKind =
   | 'awaits ready'
   | 'uncordon';
 
-/** An installer may print anything, also what looks like talosctl's own words: they are its, as long as it runs. */
+/** While the installer runs, even lines that look like talosctl's count as its output. Returns true if so. */
 function isOfInstaller(told: ToldOutput, words: string): boolean {
   if (told.steps.running() !== 'install' || told.generation === 'legacy') return false;
   told.steps.say('install', words);
   return true;
 }
 
-/** What talosctl does by itself, from 1.13 on. */
+/** Handles the work that talosctl does itself, from 1.13 on. */
 export function clientHandlers(told: ToldOutput): Handlers<ClientKind> {
   return {
     pulled({ words }, at) {
@@ -84,7 +84,7 @@ type NodeKind =
   | 'ready'
   | 'post check';
 
-/** Phases of a legacy upgrade that are no part of stopping (machined's sequence "Upgrade", and the recordings). */
+/** Other phases of a legacy upgrade count as stopping (from machined's "Upgrade" sequence and recordings). */
 const phaseSteps: Readonly<Record<string, StepName>> = {
   drain: 'drain',
   upgrade: 'install',
@@ -94,7 +94,7 @@ const phaseSteps: Readonly<Record<string, StepName>> = {
   reboot: 'reboot',
 };
 
-/** Of a shutdown and a reset (machined's sequences of these names, and the recordings): before etcd is left, pods are stopped. */
+/** Pods are stopped before etcd is left (from machined's shutdown and reset sequences, and recordings). */
 const phasesOfEnd: Readonly<Record<string, StepName>> = {
   storeShutdown: 'drain',
   drain: 'drain',
@@ -112,7 +112,7 @@ function stepOfEnd(told: ToldOutput, phase: string): StepName {
   return step === 'drain' && !told.command.isDrained ? 'stop' : step;
 }
 
-/** The step that a phase belongs to while the node has not gone down. */
+/** Returns the step that a phase belongs to, before the node has gone down. */
 function stepOfPhase(told: ToldOutput, phase: string): StepName {
   const { command, generation } = told;
   if (isEnd(told)) return stepOfEnd(told, phase);
@@ -125,7 +125,7 @@ function phaseBeforeDown(told: ToldOutput, phase: string, action: string, at: nu
   const isLast = step === 'install' || step === 'leave' || (step === 'drain' && !isEnd(told));
   if (action !== 'STOP') told.steps.begin(step, at);
   else if (isLast) told.steps.finish(step, at);
-  // What follows the installation is called differently from version to version.
+  // The phase after the installation has a different name in each version.
   if (action === 'STOP' && step === 'install') told.steps.begin('reboot', at);
 }
 
@@ -134,8 +134,8 @@ function bootEvent(told: ToldOutput, name: string, action: string, at: number): 
 }
 
 /**
- * The node was asked to go down, and goes. Before that, "unavailable" is trouble of the network; after it talosctl is
- * told all events again, also those of the boot before.
+ * "unavailable" means that the node is going down only if it was told to, and before that it is a network problem.
+ * Afterwards talosctl receives all events again, including those of the previous boot.
  */
 function goDown(told: ToldOutput, words: string, at: number): void {
   const isGoing = told.steps.hasBegun('reboot') || told.isSequenceDone;
@@ -143,7 +143,7 @@ function goDown(told: ToldOutput, words: string, at: number): void {
   say(told, words);
 }
 
-/** What the node does, as talosctl follows it: the same in both generations. */
+/** Handles the node's own events as talosctl follows them, in both legacy and client-driven upgrades. */
 export function nodeHandlers(told: ToldOutput): Handlers<NodeKind> {
   return {
     request({ isAccepted, words }, at) {
@@ -163,7 +163,7 @@ export function nodeHandlers(told: ToldOutput): Handlers<NodeKind> {
         return;
       }
       addProblem(told, error);
-      // The node ends the phase before it tells that it has failed, and then boots the system that it had.
+      // The node ends the phase before it reports the failure, and then boots its previous system.
       if (told.generation === 'legacy' && isInstallerFailure(error)) {
         told.steps.refute('install', at);
         return;

@@ -1,12 +1,11 @@
 import { sanitizeMessage } from '../../text/sanitize.ts';
 
-/** `name:"services" reason:"etcd not running"`, with `\"` inside. Between the two are one or two spaces. */
+/** This matches `name:"services" reason:"etcd not running"`, with one or two spaces and escaped quotes. */
 const condition = /name:"[^"]*" {1,2}reason:"((?:[^"\\]|\\.)*)"/g;
 
 /**
- * The machine's status in a line of `talosctl upgrade`, short: `BOOTING, waits for: etcd not running`.
- *
- * @param unmet - the unmet conditions as Go prints them.
+ * Shortens the machine status in a `talosctl upgrade` line to "BOOTING, waiting for: etcd not running". `unmet` holds
+ * the unmet conditions as Go prints them.
  */
 function stageWords(stage: string, ready: string, unmet: string): string {
   if (ready === 'true') return `${stage}, ready`;
@@ -14,16 +13,16 @@ function stageWords(stage: string, ready: string, unmet: string): string {
   return reasons.length === 0 ? `${stage}, not ready` : `${stage}, waiting for: ${reasons.join('; ')}`;
 }
 
-/** What the node's machined is at. */
+/** Describes a phase or sequence event from the node's machined. */
 interface NodeEvent {
   readonly name: string;
   readonly action: string;
   readonly words: string;
 }
 
-/** What one line of the output of `talosctl upgrade` or `reboot` means. `words` is the line without its node. */
+/** This is a parsed line of `talosctl upgrade` or `reboot`. `words` is the line without its node prefix. */
 export type UpgradeLine =
-  /** The node leads, not talosctl. */
+  /** In a legacy upgrade, the node drives the steps instead of talosctl. */
   | { readonly kind: 'legacy' }
   | { readonly kind: 'pulled'; readonly words: string }
   | { readonly kind: 'installer'; readonly words: string }
@@ -40,14 +39,14 @@ export type UpgradeLine =
     }
   | { readonly kind: 'uncordon'; readonly isDone: boolean; readonly words: string }
   | { readonly kind: 'awaits ready'; readonly words: string }
-  /** The node is asked to act, or (`isAccepted`) has said that it does. */
+  /** The node is being requested to act, or with `isAccepted` has accepted the request. */
   | { readonly kind: 'request'; readonly isAccepted: boolean; readonly words: string }
   | ({ readonly kind: 'phase' } & NodeEvent)
   | ({ readonly kind: 'sequence'; readonly error: string | null } & NodeEvent)
   | { readonly kind: 'stage'; readonly stage: string; readonly words: string }
   | { readonly kind: 'detail'; readonly words: string }
   | { readonly kind: 'unavailable'; readonly words: string }
-  /** Looks like an error and is none: the node goes down as it was told to. */
+  /** This line looks like an error, but the node is only going down as requested. */
   | { readonly kind: 'going down'; readonly words: string }
   | { readonly kind: 'ready'; readonly words: string }
   | { readonly kind: 'post check'; readonly words: string }
@@ -56,7 +55,7 @@ export type UpgradeLine =
 
 type Rule = readonly [pattern: RegExp, read: (match: readonly string[], words: string) => UpgradeLine];
 
-/** Behind `"NODE": `, from the tracker of actions (siderolabs/talos, cmd/talosctl/pkg/talos/action/node.go). */
+/** These follow `"NODE": ` and come from the action tracker (Talos, cmd/talosctl/pkg/talos/action/node.go). */
 const trackerRules: readonly Rule[] = [
   [/^rpc error: /, (_, text) => ({ kind: 'error', text })],
   // Despite its text, talosctl prints this when the sequence starts.
@@ -68,7 +67,7 @@ const trackerRules: readonly Rule[] = [
   [/^actor ID: /, (_, words) => ({ kind: 'request', isAccepted: true, words })],
   [/^phase: (\S+) action: (\S+)/, ([, name = '', action = ''], words) => ({ kind: 'phase', name, action, words })],
   [
-    // The names stand the wrong way round: `code` holds the message.
+    // talosctl swaps the two labels, so `code` holds the message.
     /^sequence: (\S+) action: (\S+)(?: error: \[code: (.*) message: .*\])?/,
     ([, name = '', action = '', error], words) => ({
       kind: 'sequence',
@@ -95,12 +94,12 @@ const trackerRules: readonly Rule[] = [
   [/^post check passed$/, (_, words) => ({ kind: 'post check', words })],
 ];
 
-/** Behind `NODE: `: what talosctl 1.13 and newer does by itself (its upgrade.go and nodedrain.go). */
+/** These follow `NODE: ` and report the work of talosctl 1.13 and newer (its upgrade.go and nodedrain.go). */
 const clientRules: readonly Rule[] = [
   [/^pulled image /, (_, words) => ({ kind: 'pulled', words })],
   [/^upgrade completed$/, () => ({ kind: 'installer ended', code: 0 })],
   [
-    // From 1.14 on with words behind some codes, as in "7 (installation error)".
+    // From 1.14 on, some codes are followed by a description, as in "7 (installation error)".
     /^upgrade failed with exit code (-?\d{1,10})(?: \(.*\))?$/,
     ([, code]) => ({ kind: 'installer ended', code: Number(code) }),
   ],
@@ -131,16 +130,16 @@ const clientRules: readonly Rule[] = [
   [/^waiting for node to become Ready$/, (_, words) => ({ kind: 'awaits ready', words })],
   [/^uncordoning node$/, (_, words) => ({ kind: 'uncordon', isDone: false, words })],
   [/^node uncordoned$/, (_, words) => ({ kind: 'uncordon', isDone: true, words })],
-  // Behind an optional time, and not the exit code, which the next line tells.
+  // Any other line is installer output with an optional time. The exit code is skipped: the next line has it.
   [/^(?:\d{4}\/\d\d\/\d\d \d\d:\d\d:\d\d )?((?!Exit code: ).*)$/, ([, words = '']) => ({ kind: 'installer', words })],
 ];
 
-/** Lines of talosctl itself. The warnings (version skew, deprecated flags) are harmless. */
+/** These lines come from talosctl itself. Its warnings (version skew, deprecated flags) are harmless. */
 const ownRules: readonly Rule[] = [
   [/^New upgrade API is not available|^WARNING: Forcing use of legacy/, () => ({ kind: 'legacy' })],
   [/^Signal received, aborting/, () => ({ kind: 'aborted' })],
   [/^(?:error |error: |Error: |ERROR: |rpc error: )/, (_, text) => ({ kind: 'error', text })],
-  // `--wait=false`: a table on standard output, of which only this row says something.
+  // With `--wait=false`, talosctl prints a table to standard output, of which only this row matters.
   [/^\S*[^\s:] Upgrade request received /, (_, words) => ({ kind: 'request', isAccepted: true, words })],
 ];
 
@@ -152,17 +151,17 @@ function firstOf(rules: readonly Rule[], text: string): UpgradeLine | null {
   return null;
 }
 
-/** A name is no longer than this (DNS), which also bounds the search for its end. */
+/** A DNS name has at most 255 characters, which also bounds the search for its end. */
 const trackerLine = /^"[^"]{1,255}": (.*)$/;
 const clientLine = /^[^\s"]{1,255}: (.*)$/;
 
-/** A line without its node, where one message of the installer has several. */
+/** Parses a further line of a multi-line installer message, which has no node prefix. */
 export function readInstallerLine(line: string): UpgradeLine | null {
   const text = sanitizeMessage(line);
   return text === '' || clientLine.test(text) ? null : firstOf(clientRules.slice(-1), text);
 }
 
-/** What this line means; null for one that means nothing: harmless, empty, not understood. */
+/** Returns null for a line that is harmless, empty or not understood. */
 export function readUpgradeLine(line: string): UpgradeLine | null {
   const text = sanitizeMessage(line);
   const own = firstOf(ownRules, text);

@@ -2,7 +2,7 @@ import { kubectlLine, talosctlLine } from '../../domain/command-line.ts';
 import type { Eviction, ToldProblem, ToldProblemKind } from '../../domain/run/progress.ts';
 import { classify, essence } from '../failures.ts';
 
-/** More of them say nothing new. */
+/** Further problems would say nothing new. */
 const mostProblems = 20;
 const longestText = 4096;
 const longestMessage = 300;
@@ -13,16 +13,16 @@ interface Told {
   readonly wasBegun: boolean;
 }
 
-/** What talosctl said went wrong. */
+/** Collects the errors that talosctl reports. */
 export interface UpgradeProblems {
-  /** @param wasBegun - false: the node has not been touched yet. */
+  /** `wasBegun` is false if the node has not been touched yet. */
   add(kind: ToldProblemKind, text: string, wasBegun: boolean): void;
-  /** The error that was added last goes on on a line of its own. */
+  /** Appends a continuation line to the error that was added last. */
   goOn(text: string): void;
   all(): readonly ToldProblem[];
 }
 
-/** In the order in which they are tried; matched loosely, for the words of a server differ from version to version. */
+/** The first match wins. The patterns are loose, because server messages differ between versions. */
 const kinds: readonly (readonly [pattern: RegExp, kind: ToldProblemKind])[] = [
   [/code = PermissionDenied|not authorized/, 'permission'],
   [/pull(ing)? (upgrade )?image|installer image|resolve reference|manifest unknown/, 'image'],
@@ -32,12 +32,11 @@ const kinds: readonly (readonly [pattern: RegExp, kind: ToldProblemKind])[] = [
   [/\betcd\b/, 'etcd'],
 ];
 
-/** Of the sequence of a node before Talos 1.13: its task "upgrade" is the installer. */
+/** Before Talos 1.13, the installer is the task "upgrade" in the node's sequence. */
 const failedInstaller = /task "upgrade" failed: (?:task "upgrade" failed: )?(.*)$/;
 
 export const isInstallerFailure = (text: string): boolean => failedInstaller.test(text);
 
-/** Which kind of problem an error of talosctl is. */
 export function problemKindOf(text: string): ToldProblemKind {
   if (isInstallerFailure(text)) return 'install';
   const found = kinds.find(([pattern]) => pattern.test(text));
@@ -45,11 +44,11 @@ export function problemKindOf(text: string): ToldProblemKind {
   return classify(text).connection ? 'connection' : 'other';
 }
 
-/** A partition for booting that was made for smaller images (siderolabs/talos#12551). */
+/** An old boot partition may have been sized for smaller images (siderolabs/talos#12551). */
 const spaceHint = (): string =>
   `the boot partition of nodes installed long ago can be too small for this image: see \`${talosctlLine('get', 'discoveredvolumes', '-n', 'NODE')}\``;
 
-/** talosctl tells only its exit code. */
+/** talosctl reports only the installer's exit code. */
 const kernelLogHint = "the installer's output is in the node's kernel log until it reboots";
 
 const hints = (): Readonly<Record<ToldProblemKind, string | null>> => ({
@@ -74,20 +73,20 @@ const wrappings: readonly RegExp[] = [
   /^(?:error draining nodes: )?error draining node "[^"]{1,255}": (?:failed to drain node "[^"]{1,255}": )?/,
 ];
 
-/** Without what talosctl and gRPC have wrapped around it, and the backslashes of the quotes in it. */
+/** Removes the prefixes that talosctl and gRPC add, and the backslashes that escape quotes. */
 function unwrapped(text: string): string {
   const bare = wrappings.reduce((so, pattern) => essence(so.replace(pattern, '')), essence(text));
   return bare.replaceAll('\\', '');
 }
 
-/** `cannot pull IMAGE: not found`: the long chain between the image and the reason repeats the image. */
+/** Shortens the error to `cannot pull IMAGE: not found`, because the chain in between repeats the image. */
 function imageMessage(text: string): string {
   const image = /image "([^"]{1,500})"/.exec(text)?.[1];
   const reason = text.slice(text.lastIndexOf(': ') + 2);
   return image === undefined ? unwrapped(text) : `cannot pull ${image}: ${reason}`;
 }
 
-/** talosctl was ended while it drained the node: that says nothing about the pods. */
+/** If talosctl was killed during the drain, the error says nothing about the pods. */
 const isInterrupted = ({ kind, text }: Told): boolean => kind === 'drain' && text.includes('context canceled');
 
 function messageOf(told: Told): string {
@@ -132,28 +131,28 @@ export function createUpgradeProblems(): UpgradeProblems {
   };
 }
 
-/** More pods than a node has by default (110), and few enough to keep. */
+/** This is more than a node's default pod limit (110), and few enough to hold in memory. */
 const mostPods = 500;
 const longestReason = 300;
-/** Two names of DNS, the longest that Kubernetes takes. */
+/** A key consists of two DNS names of the maximum length that Kubernetes accepts. */
 const longestKey = 2 * 253 + 1;
 
-/** The pods that a drain has asked to go. */
+/** Tracks the pods that a drain is evicting. */
 export interface Evictions {
   ask(namespace: string, name: string, at: number): void;
-  /** It is gone. */
+  /** Removes a pod that is gone. */
   remove(namespace: string, name: string): void;
   refuse(namespace: string, name: string, reason: string, at: number): void;
   /** Finds the pods that were not evicted, and why, in the error that ended the drain. */
   readError(text: string, at: number): void;
-  /** The node is drained, so no pod blocks it any more. */
+  /** Call this once the node is drained, because no pod blocks it any more. */
   clear(): void;
   left(): readonly Eviction[];
 }
 
 /**
- * How kubectl's drain names the pods (k8s.io/kubectl, pkg/drain/drain.go): `error when evicting pods/"web" -n "default": …`
- * and `error when waiting for pod "web" in namespace "default" to terminate: …`. Several stand in one line.
+ * kubectl's drain (k8s.io/kubectl, pkg/drain/drain.go) names pods as `error when evicting pods/"web" -n "default": …`
+ * or `error when waiting for pod "web" in namespace "default" to terminate: …`. One line may contain several.
  */
 const named =
   /error when evicting pods?\/"([^"]{1,253})" -n "([^"]{1,253})"(?: \([^()]*\))?: |error when waiting for pod "([^"]{1,253})" in namespace "([^"]{1,253})" to terminate: /g;

@@ -5,17 +5,17 @@ import { readInstallerLine, readUpgradeLine, type UpgradeLine } from './upgrade-
 import { createEvictions, createUpgradeProblems, problemKindOf } from './upgrade-problems.ts';
 import { addProblem, createUpgradeSteps, type Handlers, isTouched, type ToldOutput } from './upgrade-steps.ts';
 
-/** Lines of talosctl, put together to steps. */
+/** Assembles talosctl's lines into steps. */
 interface UpgradeReading {
   read(line: string, at: number): void;
-  /** The rest of an error that takes more than a line. */
+  /** Takes a continuation line of a multi-line error. */
   goOn(text: string): void;
-  /** @param unfinished - what talosctl's last lines began with. */
+  /** `unfinished` holds talosctl's incomplete last lines. */
   end(unfinished: readonly string[], at: number): void;
   progress(): ToldProgress;
 }
 
-/** What an error says about the step it ends. Most others leave open what became of the node. */
+/** Fails the step that an error points to. Most other errors leave open what happened to the node. */
 function failBy(told: ToldOutput, text: string, at: number): void {
   const kind = problemKindOf(text);
   if (kind === 'image' || /^error pulling upgrade image: /.test(text)) told.steps.fail('pull', at);
@@ -30,7 +30,7 @@ function failBy(told: ToldOutput, text: string, at: number): void {
 function ownHandlers(told: ToldOutput, startedAt: number): Handlers<'legacy' | 'aborted' | 'error'> {
   return {
     legacy() {
-      // Said before anything else happens; later it is not talosctl's word.
+      // talosctl prints this before anything else happens, so a later line like it is not talosctl's own.
       if (isTouched(told) || told.generation === 'legacy') return;
       told.generation = 'legacy';
       told.steps = createUpgradeSteps({ ...told.command, generation: 'legacy' }, startedAt);
@@ -79,7 +79,7 @@ function createUpgradeReading(command: FollowedCommand, startedAt: number): Upgr
     },
     end(unfinished, at) {
       for (const line of unfinished) {
-        // Half an error still says what went wrong; half a name or half a step says something else.
+        // Half an error still says what went wrong, but half a name or step would mislead.
         const read = readUpgradeLine(line);
         if (read?.kind === 'error') handle(read, at);
       }
@@ -96,36 +96,32 @@ function createUpgradeReading(command: FollowedCommand, startedAt: number): Upgr
   };
 }
 
-/** talosctl's own lines are shorter; an installer may print anything. In characters. */
+/** talosctl's own lines have fewer characters than this, but an installer may print anything. */
 const longestLine = 8192;
 
-/** Follows the output of `talosctl upgrade` or `reboot`, while it comes in or from a file. */
+/** Follows the output of `talosctl upgrade` or `reboot`, either live or from a file. */
 interface UpgradeProgress {
-  /**
-   * Takes what was printed, in pieces of any length.
-   *
-   * @param at - when it was read, in ms: the times of the steps are taken from it.
-   */
+  /** Accepts output in chunks of any length. `at` is the time of reading in ms, which becomes the steps' time. */
   push(stream: 'stdout' | 'stderr', text: string, at: number): void;
-  /** talosctl is gone: what it has begun to print is taken, and no step runs any more. */
+  /** Call this when talosctl has exited. It flushes the incomplete lines and ends any running step. */
   end(at: number): void;
   progress(): ToldProgress;
 }
 
-/** @param at - when talosctl was started, in ms. */
+/** `at` is the time at which talosctl was started, in ms. */
 export function createUpgradeProgress(command: FollowedCommand, at: number): UpgradeProgress {
   const open = { stdout: '', stderr: '' };
   const reading = createUpgradeReading(command, at);
 
   function read(line: string, now: number): void {
-    // Errors of several parts go on on lines that are indented; nothing else is.
+    // Only the continuation lines of a multi-part error are indented.
     if (/^[\t ]/.test(line)) reading.goOn(sanitizeMessage(line));
     else reading.read(line, now);
   }
 
   return {
     push(stream, text, now) {
-      // A carriage return also ends a line, because a progress bar uses them.
+      // A carriage return also ends a line, because progress bars use them.
       const lines = (open[stream] + text).split(/[\r\n]/);
       open[stream] = (lines.pop() ?? '').slice(0, longestLine);
       for (const line of lines) read(line.slice(0, longestLine), now);

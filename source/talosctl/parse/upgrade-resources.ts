@@ -3,13 +3,12 @@ import type { BootSecurity, BootVolume, FactorySchematic } from '../../domain/pr
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { first, type ResourceReader, text } from './resources.ts';
 
-/** `get securitystate`. */
+/** Reads the boot-related fields of `get securitystate`. */
 export const readSecurityState: ResourceReader<BootSecurity> = (resources) => {
   const spec = z.object({ secureBoot: z.boolean(), bootedWithUKI: z.boolean().nullish() }).parse(first(resources).spec);
   return { secureBoot: spec.secureBoot, bootedWithUki: spec.bootedWithUKI ?? null };
 };
 
-/** The words of a kernel's command line. */
 export function kernelWords(line: string): readonly string[] {
   return line
     .split(/\s+/)
@@ -17,7 +16,7 @@ export function kernelWords(line: string): readonly string[] {
     .filter((word) => word !== '');
 }
 
-/** `get cmdline` (Talos 1.11 and newer). */
+/** Reads `get cmdline` (Talos 1.11 and newer). */
 export const readKernelArguments: ResourceReader<readonly string[]> = (resources) =>
   kernelWords(z.object({ cmdline: z.string() }).parse(first(resources).spec).cmdline);
 
@@ -27,12 +26,12 @@ const volumeSpec = z.object({
   size: z.number().nonnegative(),
 });
 
-/** Talos keeps these on the disk it boots from, and on no other. */
+/** Talos keeps these partitions on the disk that it boots from, and on no other. */
 const ownLabels = ['META', 'STATE'];
 
 /**
- * `get discoveredvolumes` (Talos 1.8 and newer): the partitions that are booted from. Another disk may have an EFI
- * partition, too (of another system): only a disk with Talos' own partitions counts, where there is one.
+ * Reads the boot partitions from `get discoveredvolumes` (Talos 1.8 and newer). Another disk may have another system's
+ * EFI partition, so only a disk with Talos's own partitions counts, if there is one.
  */
 export const readBootVolumes: ResourceReader<readonly BootVolume[]> = (resources) => {
   const volumes = resources.map(({ spec }) => volumeSpec.parse(spec));
@@ -49,7 +48,7 @@ const optional = z
   .nullish()
   .transform((value) => (value ? sanitizeLine(value) : null));
 
-/** `get imagefactoryschematics` (Talos 1.14 and newer). */
+/** Reads `get imagefactoryschematics` (Talos 1.14 and newer). */
 export const readFactory: ResourceReader<FactorySchematic | null> = (resources) => {
   const [resource] = resources;
   if (!resource) return null;
@@ -57,7 +56,7 @@ export const readFactory: ResourceReader<FactorySchematic | null> = (resources) 
   return { id: spec.schematicId, flavor: spec.flavor, apiUrl: spec.apiUrl };
 };
 
-/** `get info`: what tells this cluster from every other, whatever it is called. */
+/** Reads the ID from `get info`, which distinguishes this cluster from all others, whatever its name. */
 export const readClusterId: ResourceReader<string> = (resources) => {
   const { clusterId } = z.object({ clusterId: text }).parse(first(resources).spec);
   if (clusterId === '') throw new Error('the cluster has no id');

@@ -9,29 +9,29 @@ import {
 import type { UpgradeLine } from './upgrade-lines.ts';
 import { type Evictions, problemKindOf, type UpgradeProblems } from './upgrade-problems.ts';
 
-/** More than a line on the screen takes. In characters. */
+/** This is more characters than fit on one line of the screen. */
 const longestWords = 300;
 
-/** The steps of one command. None ever goes back: what has ended stays as it ended. */
+/** Tracks the steps of one command. A step never goes back to an earlier state. */
 interface UpgradeSteps {
-  /** The step runs; those before it have ended. Does nothing for one that has begun, or that there is not. */
+  /** Starts a step and ends those before it. Does nothing if the step has already started or does not exist. */
   begin(name: StepName, at: number): void;
   finish(name: StepName, at: number): void;
   fail(name: StepName, at: number): void;
-  /** It has failed, although it was told to be over. */
+  /** Marks a step as failed even though it was reported as finished. */
   refute(name: StepName, at: number): void;
   say(name: StepName, words: string): void;
-  /** The step that runs: the last of them, if there are several. */
+  /** Returns the running step, or the last of them if there are several. */
   running(): StepName | null;
   hasBegun(name: StepName): boolean;
   hasEnded(name: StepName): boolean;
   wordsOf(name: StepName): string | null;
-  /** talosctl has ended, so no step is running. */
+  /** Call this when talosctl has exited, because no step is running any more. */
   close(at: number): void;
   all(): readonly ProgressStep[];
 }
 
-/** @param at - when the command was started, and with it its first step. */
+/** `at` is the time at which the command, and so its first step, was started. */
 export function createUpgradeSteps(command: FollowedCommand, at: number): UpgradeSteps {
   const order = stepNamesOf(command);
   const steps = new Map<StepName, ProgressStep>(
@@ -46,7 +46,7 @@ export function createUpgradeSteps(command: FollowedCommand, at: number): Upgrad
   }
 
   function endEarlier(name: StepName, now: number): void {
-    // talosctl also uncordons after a drain that failed, or a node that did not come back: it proves nothing.
+    // The uncordon proves nothing, because talosctl also does it after a failed drain or a lost node.
     if (name === 'uncordon') return;
     for (const earlier of order.slice(0, Math.max(0, order.indexOf(name)))) {
       if (stateOf(earlier) === 'running') change(earlier, { state: 'done', endedAt: now });
@@ -91,35 +91,33 @@ export function createUpgradeSteps(command: FollowedCommand, at: number): Upgrad
 
 type LineOf<Kind extends UpgradeLine['kind']> = Extract<UpgradeLine, { readonly kind: Kind }>;
 
-/** The handler for each kind of line. */
 export type Handlers<Kinds extends UpgradeLine['kind']> = {
   readonly [Kind in Kinds]: (line: LineOf<Kind>, at: number) => void;
 };
 
-/** The state from all lines so far. The handlers change it. */
+/** The line handlers accumulate their results in this mutable state. */
 export interface ToldOutput {
   readonly command: FollowedCommand;
   readonly evictions: Evictions;
   readonly problems: UpgradeProblems;
   steps: UpgradeSteps;
   generation: Generation;
-  /** The node has said that it acts. */
+  /** This is true once the node has accepted the request. */
   isAccepted: boolean;
-  /** talosctl has lost the node on its way down. It prints no event of a new boot before that. */
+  /** This is true once talosctl has lost the node as it went down. No event of a new boot comes before that. */
   wasLost: boolean;
   isPostCheckPassed: boolean;
   isSequenceDone: boolean;
-  /** The line before was an error, which may go on. */
+  /** This is true if the previous line was an error, which may continue on the next. */
   isErrorOpen: boolean;
 }
 
-/** Whether more than the first step has begun, which runs from the start: what is said before that is a refusal. */
+/** The first step runs from the start, so only a later one counts. An error before that is a refusal. */
 export function isTouched({ isAccepted, steps }: ToldOutput): boolean {
   const [, ...later] = steps.all();
   return isAccepted || later.some(({ state }) => state !== 'waiting');
 }
 
-/** Adds to the step that runs what talosctl says meanwhile. */
 export function say(told: ToldOutput, words: string): void {
   const running = told.steps.running();
   if (running) told.steps.say(running, words);

@@ -9,7 +9,7 @@ const schema = z.object({
   platform: z.object({ name: text.optional() }).nullish(),
 });
 
-/** One line of `version --json`, with the node as it names it (≥1.14 names none), or null when it is none. */
+/** Parses one object of `version --json`, or returns null if it is invalid. From 1.14 on, it names no node. */
 export function readVersion(object: unknown): { node: string | null; value: VersionInfo } | null {
   const parsed = schema.safeParse(object);
   if (!parsed.success) return null;

@@ -12,23 +12,23 @@ import {
   type TextEdit,
 } from './secret-placeholders.ts';
 
-/** In quotes, as every reader of YAML takes it. */
+/** Quotes a string so that every YAML parser reads it the same way. */
 const quoted = (text: string): string =>
   JSON.stringify(text).replace(
     /[\x7f-\x9f\u2028\u2029\ufeff]/g,
     (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`,
   );
 
-/** NAME=value, which needs no quotes. */
+/** This matches a NAME=value pair that needs no quotes. */
 const plainVariable = /^[A-Za-z_]\w*=[\w.:/+=@%~-]*(?<!:)$/;
 
 const textOf = (secret: HiddenValue | undefined): string =>
   typeof secret?.value === 'string' ? secret.value : (secret?.source ?? '');
 
-/** What can stand in a block as it is. */
+/** This matches text that can appear unchanged in a block scalar. */
 const fitsBlock = /^[^\s\x7f-\x9f\u2028\u2029\ufeff](?:[\t\n\x20-\x7e\xa0-\u2027\u202a-\ufefe\uff00-\uffff]*[^\s])?$/;
 
-/** The lines of a block, each value as far in as they are; null if a value has characters that no block can have. */
+/** Each secret is indented like the block. Returns null if one has characters that a block cannot hold. */
 function blockLines(lines: string, secrets: PlaceholderSecrets): string | null {
   const indent = /^\n*( *)/.exec(lines)?.[1] ?? '';
   let fits = true;
@@ -40,15 +40,15 @@ function blockLines(lines: string, secrets: PlaceholderSecrets): string | null {
   return fits ? text : null;
 }
 
-/** A scalar with its secrets, as YAML. */
+/** Returns the edit that rewrites a scalar with its secrets filled in. */
 function editOf(scalar: YAML.Scalar<string>, text: string, isInline: boolean, secrets: PlaceholderSecrets): TextEdit {
   const [start, end] = scalar.range ?? [0, 0];
-  // A block ends with its last line.
+  // A block's range includes its final line break, which must be preserved.
   const rest = text.slice(start, end).endsWith('\n') ? '\n' : '';
   const name = /^<secret ([^>]*)>$/.exec(scalar.value)?.[1];
   const whole = name === undefined ? undefined : secrets.get(name);
   if (whole?.source != null) {
-    // Within brackets, these characters would end a value without quotes.
+    // Inside brackets, these characters would end an unquoted value.
     const needsQuotes = isInline && /^[^"'].*[,[\]{}]/.test(whole.source);
     return { start, end, text: `${needsQuotes ? quoted(textOf(whole)) : whole.source}${rest}` };
   }
@@ -61,7 +61,7 @@ function editOf(scalar: YAML.Scalar<string>, text: string, isInline: boolean, se
   return { start, end, text: `${plainVariable.test(value) ? value : quoted(value)}${rest}` };
 }
 
-/** Why the placeholders in a value cannot be replaced; null if they can. */
+/** Returns the reason that a value's placeholders cannot be replaced, or null if they can. */
 function whyNot(value: string, secrets: PlaceholderSecrets): string | null {
   const unknown = [...value.matchAll(placeholders)].find(([, name = '']) => !secrets.has(name));
   if (unknown) return `${unknown[0]} does not exist: write it as it was, or type the value itself`;
@@ -70,8 +70,8 @@ function whyNot(value: string, secrets: PlaceholderSecrets): string | null {
 }
 
 /**
- * The edited configuration with the secrets of `editable` in the places of their placeholders, also in comments. All else stays as
- * it is, except for line ends and a byte order mark. Never quotes a secret.
+ * Puts the secrets from `toEditableConfiguration` back in place of their placeholders, even in comments. Everything
+ * else is preserved, except line endings and a byte order mark. Errors never quote a secret.
  */
 export function withSecrets(edited: string, secrets: PlaceholderSecrets): EditedText | ConfigurationMistake {
   const text = withPlainLines(edited);

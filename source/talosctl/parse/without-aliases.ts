@@ -3,7 +3,7 @@ import * as YAML from 'yaml';
 export const isMergeKey = ({ key }: YAML.Pair): boolean =>
   YAML.isScalar(key) && key.type === 'PLAIN' && key.value === '<<';
 
-/** Fields that a map has itself win over merged ones, and earlier merged ones over later ones. */
+/** A map's own fields override merged ones, and earlier merged fields override later ones. */
 function mergedFields(pairs: readonly YAML.Pair[]): YAML.Pair[] {
   const names = new Set(pairs.filter((pair) => !isMergeKey(pair)).map(({ key }) => String(key)));
   return pairs.flatMap((pair) => {
@@ -15,7 +15,7 @@ function mergedFields(pairs: readonly YAML.Pair[]): YAML.Pair[] {
   });
 }
 
-/** A copy with aliases and merge keys written out, and without anchors: these do not reach into another document. */
+/** Aliases and merge keys are expanded and anchors dropped, because they do not work across documents. */
 export function withoutAliases(node: unknown, document: YAML.Document): unknown {
   if (YAML.isPair(node)) return new YAML.Pair(withoutAliases(node.key, document), withoutAliases(node.value, document));
   if (!YAML.isNode(node)) return node;
@@ -31,7 +31,7 @@ export function withoutAliases(node: unknown, document: YAML.Document): unknown 
   return copy;
 }
 
-/** The value of an alias in one line, which fits wherever the alias does. */
+/** Writes an alias's value on one line, so that it fits wherever the alias does. */
 export function aliasText(alias: YAML.Alias, document: YAML.Document): string {
   const textOf = (node: unknown): string => {
     if (YAML.isPair(node)) return `${textOf(node.key)}: ${textOf(node.value)}`;
@@ -39,7 +39,7 @@ export function aliasText(alias: YAML.Alias, document: YAML.Document): string {
     if (YAML.isSeq(node)) return `[${node.items.map(textOf).join(', ')}]`;
     if (!YAML.isScalar(node)) return 'null';
     const text = String(node.value);
-    // Numbers and switches must stay without quotes.
+    // Numbers and booleans must stay unquoted.
     const isPlain = node.type === 'PLAIN' && /^[\w.+/~-]*$/.test(text);
     return isPlain ? text || 'null' : JSON.stringify(text);
   };

@@ -18,8 +18,8 @@ import { defaultVersionReader } from '../survey-client.ts';
 import { readPart } from './part.ts';
 
 /*
- * What only the doctor reads. The fields are from pkg/machinery/resources of Talos: kubespan/peer_status.go,
- * runtime/oom_action.go, network/dns_upstream.go, network/link_spec.go, network/operator_spec.go.
+ * Only the doctor reads these resources. Their fields come from Talos's pkg/machinery/resources:
+ * kubespan/peer_status.go, runtime/oom_action.go and network/{dns_upstream,link_spec,operator_spec}.go.
  */
 
 const peer = z.object({ label: text, state: text, lastHandshakeTime: z.string().nullish() });
@@ -69,13 +69,16 @@ export const readSharedAddresses: ResourceReader<readonly SharedAddress[]> = (re
 
 const prism = z.object({ endpoints: z.array(z.object({ host: text, port: z.number() })).nullish() });
 
-/** The machine config has secrets. Talos lists its endpoint first for KubePrism, even if that is off (k8s/kubeprism_endpoints.go). */
+/**
+ * This avoids reading the machine config, which has secrets. Talos lists the cluster endpoint first for KubePrism, even
+ * if KubePrism is off (k8s/kubeprism_endpoints.go).
+ */
 const readClusterEndpoint: ResourceReader<string | null> = (resources) => {
   const [first] = resources.flatMap(({ spec }) => prism.parse(spec).endpoints ?? []);
   return first ? `${first.host.includes(':') ? `[${first.host}]` : first.host}:${first.port}` : null;
 };
 
-/** The last lines of a log, by node: "192.168.1.101: LINE". */
+/** Groups log lines of the form "192.168.1.101: LINE" by node. */
 export const parseLogLines: Parser<readonly string[]> = (stdout, asked, answered) => {
   const pieces = stdout.split('\n').flatMap((line) => {
     const [, node, words] = /^(\S+): (.*)$/.exec(line) ?? [];
@@ -87,7 +90,7 @@ export const parseLogLines: Parser<readonly string[]> = (stdout, asked, answered
   return { values, unreadable: new Map(), unnamed, garbage: garbage || isNoLog };
 };
 
-/** When the configuration was changed last, by the node's clock: its name, and below it the date. */
+/** Parses when each configuration last changed, by the node's clock. Each date is on the line below its node. */
 export const parseConfigurationDates: Parser<number | null> = (stdout, asked) => {
   const pieces = [...stdout.matchAll(/^(\S+)\n"?([^"\n]+)"?$/gm)].map(([, node, at]) => ({
     node,
@@ -98,7 +101,7 @@ export const parseConfigurationDates: Parser<number | null> = (stdout, asked) =>
   return { values, unreadable: new Map(), unnamed, garbage };
 };
 
-/** `service ID`: one block for each node that has the service. */
+/** Parses `talosctl service ID`, which prints one block for each node that has the service. */
 const parseServiceHistories: Parser<ServiceHistory> = (stdout, asked, _, now) => {
   const blocks = stdout.split(/^(?=NODE )/m).filter((block) => block.trim() !== '');
   const pieces = blocks.map((block) => {
@@ -112,13 +115,13 @@ const parseServiceHistories: Parser<ServiceHistory> = (stdout, asked, _, now) =>
   return { values, unreadable: new Map(), unnamed, garbage };
 };
 
-/** Only its date is printed, because the configuration has secrets. */
+/** Only the date is printed, because the configuration has secrets. */
 const configurationDate = ['get', 'machineconfig', 'v1alpha1', '-o', 'jsonpath={.node}{.metadata.updated}'];
 
 const logOf = (service: string, lines: number) =>
   readPart(proxied(['logs', service, '--tail', String(lines)], parseLogLines));
 
-/** Enough to reach the error above a stack or a usage text. */
+/** This many lines are enough to reach the error above a stack trace or a usage text. */
 const witnessTail = ['--tail', '300'];
 
 export const doctorParts = {
@@ -137,12 +140,12 @@ export const doctorParts = {
   }),
   etcdLog: logOf('etcd', 200),
   kubeletLog: logOf('kubelet', 50),
-  /** Its argument: the ID of a service. */
+  /** These two parts take a service ID. */
   serviceLog: readPart(([id = '']) => proxied(['logs', id, ...witnessTail], parseLogLines)),
   serviceHistory: readPart(([id = '']) => proxied(['service', id], parseServiceHistories)),
-  /** Their argument: the ID of a container of Kubernetes. */
+  /** These two parts take the ID of a Kubernetes container. */
   containerLog: readPart(([id = '']) => proxied(['logs', '-k', id, ...witnessTail], parseLogLines)),
   containerLogEnd: readPart(([id = '']) => proxied(['logs', '-k', id, '--tail', '1'], parseLogLines)),
-  /** Since the last boot, whole: talosctl cannot print only its end and stop. */
+  /** This reads the whole log since the last boot, because talosctl cannot print just its tail and exit. */
   kernelLog: readPart(proxied(['dmesg'], parseLogLines)),
 } as const;

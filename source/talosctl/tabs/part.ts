@@ -1,44 +1,46 @@
 import type { Reader } from '../reading.ts';
 
-/** Minors of Talos that know it, as "1.8": from the first on, and before the second. A node of another version is not asked. */
+/** The Talos minor versions, such as "1.8", that support a part. Nodes outside the range are not queried. */
 export interface Versions {
   readonly since?: string;
   readonly before?: string;
 }
 
 /**
- * One reading that a tab of the node screen is made of. `words` are what stands behind the command each time: a path, a
- * type of resource. They come from the user: a parser need not look at them, the arguments are passed as they are.
+ * One reading that a tab of the node screen shows. `args`, such as a path or a resource type, come from the user and
+ * are appended to the command unchanged. The parser does not need to inspect them.
  */
 export interface ReadPart<T> extends Versions {
   readonly kind: 'read';
   readonly reader: (words: readonly string[]) => Reader<T>;
-  /** What it tells holds for so long, in ms: a tab that reads faster leaves it out meanwhile, but for `r`. */
+  /** A tab that polls faster skips this part until its value is this old, unless the user presses `r`. */
   readonly holdsMs?: number;
-  /** How long it may take, in ms, where that is longer than any other reading. */
+  /** This overrides the default timeout for a slow reading. */
   readonly timeoutMs?: number;
 }
 
-/** One that goes on by itself while it is looked at: what it prints is folded into one value. */
+/** A part that streams while it is visible. Its output is folded into one value. */
 export interface StreamPart<T> extends Versions {
   readonly kind: 'stream';
   readonly command: (words: readonly string[]) => readonly string[];
-  /** Before anything was printed. */
   readonly initial: T;
-  /** Pure. @param text - a piece of standard output, cut anywhere but within a character; the value remembers its rest */
+  /**
+   * Folds a chunk of stdout into the value without side effects. A chunk may end anywhere except inside a character, so
+   * the value must retain the unparsed rest.
+   */
   take(value: T, text: string): T;
 }
 
-/** What is read of each item of another part, one call an item: all that was told is folded into one value. Pure. */
+/** A part that makes one call per item of another part. Pure functions fold the results into one value. */
 export interface EachPart<T> extends Versions {
   readonly kind: 'each';
-  /** The name of the part whose items they are. */
+  /** The name of the part that provides the items. */
   readonly of: string;
   readonly initial: T;
-  /** The word of each item that is there, and the value without those that are gone. */
+  /** Returns the value without the items that are gone, and the IDs of the items that are still to be read. */
   begin(value: T, items: unknown): { readonly value: T; readonly missing: readonly string[] };
   readonly reader: (words: readonly string[]) => Reader<unknown>;
-  /** @param told - null where this one could not be read: it is gone, or hidden */
+  /** @param result - null if the item could not be read because it is gone or hidden */
   put(value: T, word: string, told: unknown): T;
 }
 

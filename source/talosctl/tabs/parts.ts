@@ -45,7 +45,7 @@ import { doctorParts } from './doctor-parts.ts';
 import { type EachPart, type Part, readPart, type StreamPart } from './part.ts';
 
 const configurationParts = {
-  /** Always by its id: there are two, and the other is what is kept for the next boot. For os:admin only. */
+  /** The ID is needed because a second resource holds the config for the next boot. This needs os:admin. */
   machineConfiguration: readPart(
     proxied(['get', 'machineconfig', 'v1alpha1', '-o', 'yaml'], wholeText(readConfigurationText)),
   ),
@@ -60,13 +60,13 @@ const containerParts = {
 } as const;
 
 const diagnosticParts = {
-  /** A node that finds nothing wrong has none. */
+  /** A healthy node has no diagnostics. */
   diagnostics: readPart(resource('diagnostics', readDiagnostics, 'null-when-none'), { since: '1.8' }),
 } as const;
 
-/** From here on disks are resources, and what is on them is told. */
+/** Since this version, disks and their contents are available as resources. */
 const toldSince = '1.8';
-/** Disks are seldom changed, what is mounted fills up. In ms. */
+/** Disks rarely change, unlike the usage of the file systems on them. */
 const diskHoldsMs = 5 * 60_000;
 const ofDisks = { since: toldSince, holdsMs: diskHoldsMs } as const;
 
@@ -80,13 +80,13 @@ export const diskParts = {
     since: '1.15',
     holdsMs: diskHoldsMs,
   }),
-  /** From talosctl 1.9 on it is refused, with its own words. */
+  /** talosctl 1.9 and newer refuse this command with an error message of their own. */
   diskTable: readPart(proxied(['disks'], parseDisks), { before: toldSince, holdsMs: diskHoldsMs }),
 } as const;
 
 const events: StreamPart<EventsRead> = {
   kind: 'stream',
-  // Talos keeps the last 1000 of a boot; so many tell what has happened lately.
+  // Talos retains the last 1000 events of a boot, and 100 are enough to show recent activity.
   command: () => ['events', '--tail', '100'],
   initial: noEventsRead,
   take: readEvents,
@@ -94,21 +94,19 @@ const events: StreamPart<EventsRead> = {
 
 const eventParts = { events } as const;
 
-/** Talos looks at every file below the folder, on disk: a big /var takes minutes. In ms. */
+/** Talos visits every file below the folder on disk, which takes minutes for a big /var. */
 const usageTimeoutMs = 15 * 60_000;
-/** It costs the machine so much that it is not done again by itself while one looks around. In ms. */
+/** The scan is expensive for the machine, so it is not repeated automatically while the user browses. */
 const usageHoldsMs = 60 * 60_000;
 
 /**
- * Talos counts slashes, so that what is in `/` is of the level of `/` itself (DiskUsage,
+ * Talos measures depth by counting slashes, so the entries of `/` have the same depth as `/` itself (DiskUsage in
  * internal/app/machined/internal/server/v1alpha1/v1alpha1_server.go).
  */
 const levelsOf = (path: string): string => String(path === '/' ? usageLevels - 1 : usageLevels);
 
 const fileParts = {
-  /** Its argument: a path. */
   list: readPart(([path = '/']) => proxied(['list', '-l', path], parseFolder)),
-  /** Its argument: a path. */
   usage: readPart(([path = '/']) => proxied(['usage', '-d', levelsOf(path), path], parseUsage), {
     holdsMs: usageHoldsMs,
     timeoutMs: usageTimeoutMs,
@@ -116,11 +114,11 @@ const fileParts = {
 } as const;
 
 const imageParts = {
-  /** Its argument: the namespace of containerd, `cri` or `system`. */
+  /** The argument is a containerd namespace, `cri` or `system`. */
   images: readPart(([namespace = 'cri']) => proxied(['image', 'list', '--namespace', namespace], parseImages)),
 } as const;
 
-/** What is set once, and changes with the machine configuration or a lease. */
+/** These settings change only with the machine configuration or a lease. */
 const setOnce = { holdsMs: 60_000 } as const;
 
 export const networkParts = {
@@ -133,13 +131,13 @@ export const networkParts = {
   routes: readPart(resource('routes', readRoutes, 'null-when-none'), setOnce),
   resolvers: readPart(resource('resolvers', readResolvers, 'null-when-none'), setOnce),
   timeServers: readPart(resource('timeservers', readTimeServers, 'null-when-none'), setOnce),
-  /** All sockets, also those that listen. A word `--programs` has talosctl say whose they are. */
+  /** This lists all sockets, including listening ones. The argument `--programs` adds their processes. */
   connections: readPart((words) => proxied(['netstat', '--all', ...words], parseConnections)),
-  /** For os:admin only, like all files; talosctl has nothing else that tells of traffic. */
+  /** Reading a file needs os:admin, but talosctl has no other source of traffic counters. */
   deviceCounters: readPart(proxied(['read', '/proc/net/dev'], wholeText(readDeviceCounters))),
 } as const;
 
-/** A machine is not rebuilt while it is looked at. */
+/** Hardware does not change while the user is viewing it. */
 const hardwareHolds = { holdsMs: 10 * 60_000 } as const;
 
 export const overviewParts = {
@@ -147,25 +145,25 @@ export const overviewParts = {
     resource('systeminformation', hardware.readSystemInformation, 'null-when-none'),
     hardwareHolds,
   ),
-  /** By its full name: `cpus` means cpustats, too, and is refused. */
+  /** The full name is needed because `cpus` also matches cpustats and is refused as ambiguous. */
   processors: readPart(
     resource('processors.hardware.talos.dev', hardware.readProcessors, 'null-when-none'),
     hardwareHolds,
   ),
   memoryModules: readPart(resource('memorymodules', hardware.readMemoryModules, 'null-when-none'), hardwareHolds),
   timeStatus: readPart(resource('timestatus', hardware.readTimeStatus), { holdsMs: 60_000 }),
-  /** Each time the node asks its time server, which is not ours to be asked often. Its argument: that server. */
+  /** Each check makes the node query a third-party time server, so checks should be rare. */
   timeCheck: readPart(([server]) => proxied(['time', ...(server ? [`--check=${server}`] : [])], parseTimeCheck), {
     holdsMs: 5 * 60_000,
   }),
-  /** For os:admin only, like all files. */
+  /** Reading a file needs os:admin. */
   loadAverage: readPart(proxied(['read', '/proc/loadavg'], wholeText(hardware.readLoadAverage))),
 } as const;
 
-/** Each parent costs a start of talosctl: of a machine with more processes than this, not all are placed. */
+/** Each lookup starts talosctl once, so processes beyond this number get no parent. */
 const mostParents = 400;
 
-/** talosctl's table has no parent: it stands in /proc, of one process a call, for os:admin. */
+/** talosctl's table lacks the parent, so it is read from /proc, which needs os:admin and a call per process. */
 const processParents: EachPart<Parents> = {
   kind: 'each',
   of: 'processes',
@@ -199,28 +197,27 @@ const resourceWatch: StreamPart<WatchRead> = {
 };
 
 export const resourceParts = {
-  /** All types there are, by name. */
   resourceTypes: readPart(resource('rd', readResourceTypes)),
-  /** Its argument: a type. */
+  /** The argument is a resource type. */
   resourceTable: readPart((words) => ({
     command: ['get', ...words],
     fan: 'sequential',
     parse: parseResourceTable,
   })),
-  /** Its arguments: a type and an ID. */
+  /** The arguments are a resource type and an ID. */
   resource: readPart((words) => ({
     command: ['get', ...words, '-o', 'yaml'],
     fan: 'sequential',
     parse: wholeText(readResourceText),
   })),
-  /** Its argument: a type. */
+  /** The argument is a resource type. */
   resourceWatch,
 } as const;
 
 const securityParts = {
   securityState: readPart(resource('securitystate', security.readSecurity)),
   kernelProtection: readPart(resource('cmdline', security.readKernelProtection), { since: '1.11' }),
-  /** For os:admin only, like all files. */
+  /** Reading a file needs os:admin. */
   kernelProtectionFile: readPart(proxied(['read', '/proc/cmdline'], wholeText(security.kernelProtectionOf)), {
     before: '1.11',
   }),
@@ -230,7 +227,7 @@ const securityParts = {
   }),
 } as const;
 
-/** `service ID` of one node: what it is, and its events. */
+/** Parses the events from the `talosctl service ID` output of one node. */
 const parseServiceEvents: Parser<readonly ServiceEvent[]> = (stdout, asked, answered, now) => {
   const [node] = asked;
   const events = readServiceEvents(stdout, now);
@@ -245,11 +242,10 @@ const parseServiceEvents: Parser<readonly ServiceEvent[]> = (stdout, asked, answ
 };
 
 export const serviceParts = {
-  /** For the service with the ID in its argument. */
   serviceEvents: readPart(([id = '']) => proxied(['service', id], parseServiceEvents)),
 } as const;
 
-/** Resources of the type in its argument, whatever they are. Their specs may have secrets. */
+/** This reads the raw resources of any type. Their specs may contain secrets. */
 const derivedParts = {
   derived: readPart(([type = '']) =>
     resource(
@@ -260,7 +256,6 @@ const derivedParts = {
   ),
 } as const;
 
-/** Everything that the tabs of the node screen are made of, by name. */
 export const parts = {
   ...overviewParts,
   ...diskParts,
@@ -283,32 +278,32 @@ export const parts = {
 export type PartName = keyof typeof parts;
 export type PartValue<K extends PartName> = (typeof parts)[K] extends Part<infer T> ? T : never;
 
-/** A requested part. */
 export interface WantedPart {
   readonly part: PartName;
   readonly words: readonly string[];
 }
 
-/** A part, whatever its value. */
 export function partOf(name: PartName): Part<unknown> {
   return parts[name];
 }
 
-/** What it is given beyond what every reading has. */
 export function limitsOf(name: PartName): { readonly timeoutMs?: number } {
   const part = partOf(name);
   return part.kind === 'read' && part.timeoutMs !== undefined ? { timeoutMs: part.timeoutMs } : {};
 }
 
-/** Its talosctl command, without whom to ask and as whom. */
+/** Returns the part's talosctl command without the target and identity flags. */
 export function commandOf({ part, words }: WantedPart): readonly string[] {
   const own = partOf(part);
   return own.kind === 'stream' ? own.command(words) : own.reader(own.kind === 'each' ? ['PID'] : words).command;
 }
 
-/** What the tabs of the node screen are made of; part of the client. */
+/** The client methods that the tabs of the node screen need. */
 export interface PartsClient {
-  /** A part that is read; its value is that of its name (`PartValue`). @throws Error for one that is a stream */
+  /**
+   * Reads a part, whose value has the type `PartValue`.
+   * @throws Error if the part is a stream
+   */
   readPart(wanted: WantedPart, nodes: readonly string[], via: Via): Promise<Reading<unknown>>;
 }
 
@@ -316,11 +311,11 @@ interface PartsClientOptions {
   read<T>(reader: Reader<T>, asked: readonly string[], via: Via): Promise<Reading<T>>;
 }
 
-/** `talosctl time` asks this server unless the machine configuration has another. It ignores one from DHCP. */
+/** `talosctl time` queries this server unless the machine config sets another. It ignores servers from DHCP. */
 const defaultTimeServer = 'time.cloudflare.com';
 
 export function createPartsClient({ read }: PartsClientOptions): PartsClient {
-  /** Makes each node ask the time server that it uses anyway. */
+  /** Makes each node query the time server that it already uses. */
   async function checkTime(nodes: readonly string[], via: Via): Promise<Reading<unknown>> {
     const servers = await read(parts.timeServers.reader([]), nodes, via);
     const groups = Map.groupBy(servers.values.keys(), (node) => servers.values.get(node)?.[0] ?? defaultTimeServer);
