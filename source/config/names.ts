@@ -2,7 +2,7 @@ import { distance } from 'fastest-levenshtein';
 import { AppError } from '../text/errors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 
-const longest = 80;
+const maxShownValueLength = 80;
 /** Matches PEM, 40 or more base64 characters (except a plain hex digest), and a password in a URL. */
 const secret = /-----BEGIN|(?<![\w+])(?![0-9a-f]+(?![\w+]))[\w+]{40,}|:\/\/[^/\s]*:[^/\s]*@/i;
 
@@ -18,7 +18,9 @@ export function showValue(value: unknown): string {
   const text = JSON.stringify(value) ?? String(value);
   if (secret.test(text)) return 'a value that is not shown because it looks like a secret';
   const characters = [...sanitizeLine(text.replaceAll(invisible, escaped))];
-  return characters.length > longest ? `${characters.slice(0, longest).join('')}…` : characters.join('');
+  return characters.length > maxShownValueLength
+    ? `${characters.slice(0, maxShownValueLength).join('')}…`
+    : characters.join('');
 }
 
 /**

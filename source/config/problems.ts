@@ -83,7 +83,7 @@ export function allowedIn(schema: KeySchema): string {
 }
 
 /** Further problems are only counted. */
-const most = 20;
+const maxReportedProblems = 20;
 
 /**
  * Returns one line per zod issue, with the key, the actual value, and the allowed values or a suggested key. The lines
@@ -91,7 +91,7 @@ const most = 20;
  */
 export function describeProblems(issues: readonly z.core.$ZodIssue[], value: unknown): string[] {
   const lines = issues.flatMap((issue) => describeIssue(issue, value)).map(sanitizeLine);
-  return limitLines(lines, most);
+  return limitLines(lines, maxReportedProblems);
 }
 
 function describeIssue(issue: z.core.$ZodIssue, root: unknown): string[] {

@@ -7,19 +7,19 @@ import { sanitizeLine } from '../text/sanitize.ts';
 
 const mebibyte = 1024 * 1024;
 /** This is far more than any configuration needs, but keeps a wrong path from filling the memory. */
-const mostMebibytes = 1;
+const defaultMaxMebibytes = 1;
 
 /** The text of a file, or the reason it could not be read and a remedy. */
 export type FileText = { readonly text: string } | { readonly problem: string; readonly hint: string };
 
 /** Returns null if the file does not exist. Pipes, oversized files and binary files are rejected. */
-export async function readTextFile(path: string, most = mostMebibytes): Promise<FileText | null> {
+export async function readTextFile(path: string, maxMebibytes = defaultMaxMebibytes): Promise<FileText | null> {
   try {
-    return { text: await read(path, most) };
+    return { text: await read(path, maxMebibytes) };
   } catch (error) {
     const code = (error as NodeJS.ErrnoException).code;
     if (code === 'ENOENT' || code === 'ENOTDIR') return null;
-    const [problem, hint] = reasons(error as NodeJS.ErrnoException, most);
+    const [problem, hint] = reasons(error as NodeJS.ErrnoException, maxMebibytes);
     return { problem, hint };
   }
 }
@@ -30,20 +30,24 @@ export async function readTextFile(path: string, most = mostMebibytes): Promise<
  * @throws AppError `configuration` if the file is unreadable, too large, not text or not a regular file (a pipe would
  * be empty when talosctl reads the talosconfig again)
  */
-export async function readConfigurationFile(path: string, what: string, most = mostMebibytes): Promise<string | null> {
-  const found = await readTextFile(path, most);
+export async function readConfigurationFile(
+  path: string,
+  what: string,
+  maxMebibytes = defaultMaxMebibytes,
+): Promise<string | null> {
+  const found = await readTextFile(path, maxMebibytes);
   if (found === null || 'text' in found) return found?.text ?? null;
   const message = `The ${what} ${sanitizeLine(path)} cannot be read: ${found.problem}.`;
   throw new AppError('configuration', message, found.hint);
 }
 
-async function read(path: string, most: number): Promise<string> {
+async function read(path: string, maxMebibytes: number): Promise<string> {
   // Without O_NONBLOCK, opening a pipe waits until somebody writes to it.
   const handle = await open(path, constants.O_RDONLY | constants.O_NONBLOCK);
   try {
     const { size, isFile } = await handle.stat().then((stat) => ({ size: stat.size, isFile: stat.isFile() }));
     if (!isFile) throw Object.assign(new Error('no file'), { code: 'no-file' });
-    if (size > most * mebibyte) throw Object.assign(new Error('too large'), { code: 'too-large' });
+    if (size > maxMebibytes * mebibyte) throw Object.assign(new Error('too large'), { code: 'too-large' });
     const decoded = decodeText(await handle.readFile());
     if ('text' in decoded) return decoded.text;
     throw Object.assign(new Error(decoded.problem), { code: 'no-text' });
@@ -52,13 +56,13 @@ async function read(path: string, most: number): Promise<string> {
   }
 }
 
-function reasons(error: NodeJS.ErrnoException, most: number): [string, string] {
+function reasons(error: NodeJS.ErrnoException, maxMebibytes: number): [string, string] {
   switch (error.code) {
     case 'no-file':
     case 'EISDIR':
       return ['it is not a regular file', 'Use a file, not a directory or a pipe.'];
     case 'too-large':
-      return [`it is larger than ${most} MiB`, 'Check that it is the right file.'];
+      return [`it is larger than ${maxMebibytes} MiB`, 'Check that it is the right file.'];
     case 'no-text':
       return [error.message, 'Save it as UTF-8.'];
     case 'EACCES':

@@ -25,8 +25,8 @@ const programWithArguments = z
 
 const path = matching(/^[^\u0000-\u001f\u007f]{1,4096}$/, 'a path (not empty, no control characters)');
 
-function seconds(shortest: number, longest: number, standard: number, meaning: string) {
-  return z.number().min(shortest).max(longest).default(standard).describe(meaning);
+function seconds(min: number, max: number, standard: number, meaning: string) {
+  return z.number().min(min).max(max).default(standard).describe(meaning);
 }
 
 const day = 86_400;

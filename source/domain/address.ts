@@ -11,10 +11,10 @@ export function hostOf(text: string): string {
   const bracketed = /^\[([^\]]+)\]/.exec(bare)?.[1];
   const isBareIpv6 = bracketed === undefined && bare.split(':').length > 2;
   const host = bracketed ?? (isBareIpv6 ? bare : bare.replace(/:\d+$/, ''));
-  return host.includes(':') ? shortest(host) : host.toLowerCase();
+  return host.includes(':') ? compressIpv6(host) : host.toLowerCase();
 }
 
-function shortest(ipv6: string): string {
+function compressIpv6(ipv6: string): string {
   const url = `http://[${ipv6}]`;
   return URL.canParse(url) ? new URL(url).hostname.slice(1, -1) : ipv6.toLowerCase();
 }

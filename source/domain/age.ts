@@ -30,7 +30,7 @@ export function lateness(answeredAt: number | null, now: number): string | null 
   if (answeredAt === null || now - answeredAt <= lateAfter) return null;
   const age = now - answeredAt;
   if (age >= day) return formatWholeUnit(age);
-  return lateSteps.find(([least]) => age >= least)?.[1] ?? null;
+  return lateSteps.find(([minAgeMs]) => age >= minAgeMs)?.[1] ?? null;
 }
 
 /** Returns ms since the epoch, or null for a missing time and for Go's year 1, which means "never". */

@@ -4,7 +4,7 @@ import { lastValue } from './loaded.ts';
 import type { NodeRecord } from './node.ts';
 
 /** Talos updates its CPU statistics every 30 s, and responses take time, so ignore smaller differences. */
-const leastMs = 2 * minute;
+const minClockSkewMs = 2 * minute;
 /** With at least this many nodes, trust the majority: this computer's clock may be the wrong one. */
 const majorityFrom = 3;
 
@@ -22,7 +22,7 @@ function differenceOf(node: NodeRecord, usual: number): number {
   const ahead = aheadMs(node);
   if (ahead === null) return node.clockDifferenceMs;
   const difference = ahead - usual;
-  if (Math.abs(difference) < leastMs) return 0;
+  if (Math.abs(difference) < minClockSkewMs) return 0;
   // Small changes are timing noise. Reusing the old value avoids creating a new node object.
   const isAsBefore = Math.abs(difference - node.clockDifferenceMs) < minute;
   return isAsBefore ? node.clockDifferenceMs : difference;

@@ -242,16 +242,16 @@ export function placeChanges(changes: readonly PastChange[], nodes: readonly Nod
   });
 }
 
-export const longestStepMs = 30 * minute;
+export const maxStepDurationMs = 30 * minute;
 /** A configuration is dated by the machine's clock, but a command by this computer's. */
 const clockErrorMs = 20_000;
 
 /** Returns true if this change gave the machine a new configuration at the given time. */
 export function explainsConfiguration(change: PastChange, address: string, at: number): boolean {
   const isAround = (from: number, to: number): boolean => at > from - clockErrorMs && at < to + clockErrorMs;
-  if (change.kind === 'manifests') return isAround(change.at, change.endedAt ?? change.at + longestStepMs);
+  if (change.kind === 'manifests') return isAround(change.at, change.endedAt ?? change.at + maxStepDurationMs);
   if (change.node !== address) return false;
-  if (change.kind === 'install') return isAround(change.at, change.at + longestStepMs);
+  if (change.kind === 'install') return isAround(change.at, change.at + maxStepDurationMs);
   if (change.kind !== 'configure') return false;
   const end = change.endedAt ?? change.at + minute;
   // The end of a trial changes the configuration back.

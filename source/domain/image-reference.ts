@@ -27,7 +27,7 @@ export interface Installer {
 /** This is the hash of the schematic without extensions, kernel arguments or overlay. */
 export const emptySchematic = '376567988ad370138ad8b2698212367b8edcb69b5fd68c80be1f2ec7d603b4ba';
 
-const longest = 512;
+const maxReferenceLength = 512;
 /** These patterns follow the grammar in reference.go of the distribution project. */
 const component = /[a-z0-9]+(?:(?:[._]|__|-+)[a-z0-9]+)*/.source;
 const host =
@@ -40,7 +40,7 @@ const remainder = new RegExp(
 
 /** Returns null for an invalid reference, e.g. one with a URL scheme, spaces or capitals in its path. */
 export function parseImage(text: string): ImageReference | null {
-  if (text.length > longest) return null;
+  if (text.length > maxReferenceLength) return null;
   const slash = text.indexOf('/');
   const first = text.slice(0, Math.max(0, slash));
   // As in Docker, the first part is a registry if it has a dot or a port, or is "localhost".

@@ -89,12 +89,12 @@ export function addressHints(nodes: readonly NodeRecord[], lists: Lists): Addres
   return {
     shared: sharedHosts(lists),
     etcdHosts: new Set((lists.etcdMembers ?? []).flatMap(({ hosts }) => hosts.map(hostOf))),
-    near: [...new Set(near.map(({ address }) => hostOf(address)))].slice(0, mostNear),
+    near: [...new Set(near.map(({ address }) => hostOf(address)))].slice(0, maxNearbyHosts),
   };
 }
 
 /** Large clusters may have hundreds of named nodes in a few networks. */
-const mostNear = 32;
+const maxNearbyHosts = 32;
 
 const isReachable = ({ contact, sources }: NodeRecord): boolean =>
   contact.state === 'answering' || sources.includes('endpoint');

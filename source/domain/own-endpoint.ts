@@ -21,7 +21,7 @@ export function isForeignEndpoint(endpoint: string, nodes: readonly NodeRecord[]
 }
 
 /** Each endpoint that does not respond costs a few seconds. */
-const mostInstead = 2;
+const maxFallbackEndpoints = 2;
 
 /**
  * Returns control planes to use instead of a shared endpoint, because a virtual IP can move during a command. The list
@@ -49,5 +49,5 @@ export function endpointsInstead(
   if (isOfNode) return [];
   return [...new Set(able.flatMap((node) => addressesOf(node).own ?? []))]
     .filter((one) => isAddress(hostOf(one)) && one !== target)
-    .slice(0, mostInstead);
+    .slice(0, maxFallbackEndpoints);
 }

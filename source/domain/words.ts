@@ -28,8 +28,8 @@ export const joinFirst = (names: readonly string[], max: number): string =>
 export const listed = (names: readonly string[]): string => joinFirst(names, names.length > 4 ? 3 : 4);
 
 /** Returns "a, b, c", or "a, b and 3 others" if there are more than `maxItems`. */
-export function someOf(texts: readonly string[], most: number): string {
-  const left = texts.length - most;
+export function someOf(texts: readonly string[], maxItems: number): string {
+  const left = texts.length - maxItems;
   const others = left > 0 ? ` and ${left} other${left === 1 ? '' : 's'}` : '';
-  return `${texts.slice(0, most).join(', ')}${others}`;
+  return `${texts.slice(0, maxItems).join(', ')}${others}`;
 }

@@ -93,7 +93,7 @@ interface Wanted {
   readonly commands: readonly (readonly string[])[];
 }
 
-const longestTitle = 60;
+const maxTitleLength = 60;
 
 const isBusy = 'another program is already opening';
 
@@ -244,6 +244,6 @@ function problemOf(end: ProgramEnd, program: ProgramKind, { variable, commands }
 
 /** Some pagers pass the name to a shell ($LESSOPEN), so it must not contain special characters. */
 function fileName(title: string): string {
-  const plain = title.replace(/[^A-Za-z0-9._]+/g, '-').slice(0, longestTitle);
+  const plain = title.replace(/[^A-Za-z0-9._]+/g, '-').slice(0, maxTitleLength);
   return `${plain.replace(/^[-.]+|[-.]+$/g, '') || 'log'}.log`;
 }

@@ -109,13 +109,13 @@ export async function listFiles(
 
   await walk(top, 1);
   if (!isOverLimit()) return { files, mistakes };
-  const { entries: most, files: mostFiles } = folderLimits;
-  return { problem: `it has more than ${mostFiles} files of configuration, or ${most} files in all` };
+  const { entries: maxEntries, files: maxFiles } = folderLimits;
+  return { problem: `it has more than ${maxFiles} files of configuration, or ${maxEntries} files in all` };
 }
 
 /** Changes are debounced because an editor saves a file in several steps, and git writes many files. */
 const quietMs = 200;
-const mostFolders = 500;
+const maxWatchedFolders = 500;
 
 const isPassing = (name: string): boolean => (isLeftOut(name) && !hiddenFiles.includes(name)) || /~$|^4913$/.test(name);
 
@@ -131,7 +131,7 @@ async function foldersIn(top: string): Promise<readonly string[]> {
           .map(({ name }) => path.join(at, name));
       }),
     );
-    level = lists.flat().slice(0, mostFolders - found.length);
+    level = lists.flat().slice(0, maxWatchedFolders - found.length);
     found.push(...level);
   }
   return found;

@@ -148,7 +148,7 @@ export function createRenderer(run: RunProgram): Renderer {
   };
 }
 
-const longest = 300;
+const maxErrorLength = 300;
 
 /** Matches keys, hashes, Talos and Kubernetes tokens, and the value that Go quotes when it cannot parse one. */
 const secretWords = /[A-Za-z0-9+/_-]{32,}={0,2}|\b[a-z0-9]{6}\.[a-z0-9]{16}\b|(?<=!!\w{1,20} )`[^`]*`/g;
@@ -189,7 +189,9 @@ function firstWords(stderr: string, secrets: readonly string[] = []): string | n
       const field = unknownField(text);
       return field === null ? words : `unknown field ${field}`;
     });
-  return isSecretText(hidden) ? 'its message has a secret in it: run it yourself to read it' : clip(hidden, longest);
+  return isSecretText(hidden)
+    ? 'its message has a secret in it: run it yourself to read it'
+    : clip(hidden, maxErrorLength);
 }
 
 /** Matches the errors that age, GnuPG and similar programs print when they have no terminal. */

@@ -16,7 +16,7 @@ import { beginLine, createFrameReader, endLine, followLine, forgetLine } from '.
 
 /** Retries continue for as long as the step's result can still be retrieved. */
 const pauseMs = 3000;
-const mostForgets = 5;
+const maxCleanupAttempts = 5;
 /** The supervisor passes the step's input on this descriptor. */
 const inputDescriptor = 3;
 const kept = 8192;
@@ -120,7 +120,7 @@ async function carryThere(carried: RemoteStep): Promise<number> {
     const code = await follow(access, step, known);
     if (code !== null) {
       // The connection may have just dropped. Cleanup is retried only a few times, so the exit code is not held up.
-      for (let tries = 1; !(await run(forgetLine(step))) && tries < mostForgets; tries++) await pause();
+      for (let tries = 1; !(await run(forgetLine(step))) && tries < maxCleanupAttempts; tries++) await pause();
       return code;
     }
     await pause();

@@ -21,14 +21,14 @@ const endMs = 3000;
 const never: StreamEnd = { stderr: '', exitCode: null, durationMs: 0, failure: cancelled };
 
 /** Decodes chunks of bytes into text, and keeps only the last `maxLength` characters. */
-function collector(most: number) {
+function collector(maxLength: number) {
   const decoder = new StringDecoder('utf8');
   let text = '';
   return {
     add(piece: Buffer): string {
       const more = decoder.write(piece);
       text += more;
-      if (text.length > most) text = text.slice(text.length - most);
+      if (text.length > maxLength) text = text.slice(text.length - maxLength);
       return more;
     },
     text: () => text,

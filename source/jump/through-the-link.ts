@@ -20,7 +20,7 @@ const sshFailed = 255;
 const callsAtOnce = 4;
 const streamsAtOnce = 4;
 /** The limit stops endless retries on a connection that is up but accepts no more sessions. */
-const mostTries = 3;
+const maxCallAttempts = 3;
 
 const cancelled: Failure = { kind: 'cancelled', message: 'canceled before it finished', hint: null };
 const lost: Failure = {
@@ -105,7 +105,7 @@ export function heldByLink(inner: Runner, link: SshLink, apart: Runner | null): 
     const answer = await limit(() => inner.run(call));
     const isLost = answer.exitCode === sshFailed || (answer.exitCode !== 0 && link.getState().kind !== 'up');
     if (!isLost || answer.failure) return answer;
-    if (isMutating(call.command) || call.onOutput !== undefined || tries >= mostTries)
+    if (isMutating(call.command) || call.onOutput !== undefined || tries >= maxCallAttempts)
       return { ...answer, exitCode: null, failure: lost };
     // Without this check, all attempts could fail before the link notices that it is lost.
     await link.check(signal);

@@ -157,7 +157,7 @@ const loginMs = 60_000;
  * @param open - starts a session that runs `workerLine`
  * @param maxOpenSessions - at most this many stay open; there are more only while all are in use
  */
-export function createWorkers(open: () => ChildProcessWithoutNullStreams, mostKept: number): Workers {
+export function createWorkers(open: () => ChildProcessWithoutNullStreams, maxOpenSessions: number): Workers {
   const all = new Set<Worker>();
   const free = new Set<Worker>();
   const waiting = new Set<Waiting>();
@@ -173,7 +173,7 @@ export function createWorkers(open: () => ChildProcessWithoutNullStreams, mostKe
     if (!all.has(worker)) return;
     const first = next();
     if (first) first(worker);
-    else if (all.size <= mostKept) free.add(worker);
+    else if (all.size <= maxOpenSessions) free.add(worker);
     else {
       all.delete(worker);
       worker.close();

@@ -4,7 +4,7 @@ import { AppError } from '../text/errors.ts';
 import { sanitizeLine, sanitizeMessage } from '../text/sanitize.ts';
 import type { ApiConnection } from './kubeconfig.ts';
 
-const longest = 200;
+const maxServerMessageLength = 200;
 
 /** A server may echo the token, even with invisible characters inside it, so it is redacted after sanitising. */
 function clean({ token }: ApiConnection, text: string): string {
@@ -119,7 +119,7 @@ const broken = {
 
 /** Returns a colon followed by the server's message, or "" if there is no message. */
 function saidBy(connection: ApiConnection, words: string): string {
-  const theirs = [...clean(connection, words)].slice(0, longest).join('');
+  const theirs = [...clean(connection, words)].slice(0, maxServerMessageLength).join('');
   return theirs === '' ? '' : `: ${theirs}`;
 }
 

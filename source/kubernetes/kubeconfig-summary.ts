@@ -41,7 +41,7 @@ const fileSchema = z
   .nullable();
 
 /** The limit is in characters, and is enough for hundreds of clusters. */
-const mostCharacters = 4 * 1024 * 1024;
+const maxKubeconfigLength = 4 * 1024 * 1024;
 
 export function unusableFile(why: string): AppError {
   return new AppError(
@@ -79,7 +79,7 @@ export function readOffer(text: string): Offer {
  * @throws AppError `configuration`
  */
 export function parseFile(text: string): Document {
-  if (text.length > mostCharacters) throw unusableFile('is larger than 4 MiB');
+  if (text.length > maxKubeconfigLength) throw unusableFile('is larger than 4 MiB');
   // At log level `silent`, the library would ignore every document but the first.
   const document = parseDocument(text, { prettyErrors: false, logLevel: 'error' });
   const [error] = document.errors;

@@ -51,7 +51,7 @@ type User = z.output<typeof userSchema>;
 type Cluster = z.output<typeof clusterSchema>;
 
 /** This limit is far above the size of any single-cluster kubeconfig. */
-const mostCharacters = 1024 * 1024;
+const maxKubeconfigLength = 1024 * 1024;
 
 /**
  * Reads the current context of a kubeconfig from `talosctl kubeconfig`.
@@ -96,7 +96,7 @@ function needsPlugin(): AppError {
 
 function parse(text: string): z.output<typeof fileSchema> {
   if (text.trim() === '') throw unusable('is empty');
-  if (text.length > mostCharacters) throw unusable('is larger than 1 MiB');
+  if (text.length > maxKubeconfigLength) throw unusable('is larger than 1 MiB');
   const result = fileSchema.safeParse(fromYaml(text));
   if (!result.success) throw unusable('has a wrong format');
   return result.data;

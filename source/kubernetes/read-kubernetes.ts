@@ -29,7 +29,7 @@ interface List<T extends z.ZodType> {
 const pageSize = 250;
 
 /** This allows 250,000 items, which is more than any cluster has, and stops a server whose list never ends. */
-const mostPages = 1000;
+const maxPages = 1000;
 
 /**
  * Reads all items of a list, page by page. A list that expires halfway is read once more from the start.
@@ -50,7 +50,7 @@ async function readPages<T extends z.ZodType>(api: Api, list: List<T>): Promise<
   });
   const items: z.output<T>[] = [];
   let next = '';
-  for (let page = 0; page < mostPages; page += 1) {
+  for (let page = 0; page < maxPages; page += 1) {
     const answer = await api.get(`${path}?${query(list, next)}`, resource);
     if (answer === null) return null;
     const { success, data } = schema.safeParse(answer);

@@ -13,7 +13,7 @@ import { detourTo } from './requests.ts';
 const servername = 'kubernetes';
 
 /** The list of all checks is about 2,000 characters long. */
-const mostCharacters = 64 * 1024;
+const maxResponseLength = 64 * 1024;
 
 interface ReadyzLimits extends Limits {
   /** This is a shorter timeout for establishing the connection. */
@@ -50,7 +50,7 @@ async function answerOf(sent: http.ClientRequest): Promise<{ readonly status: nu
   let text = '';
   for await (const piece of response.setEncoding('utf8')) {
     text += piece;
-    if (text.length > mostCharacters) break;
+    if (text.length > maxResponseLength) break;
   }
   return { status: response.statusCode ?? 0, text };
 }

@@ -83,14 +83,14 @@ function send(url: URL, options: http.RequestOptions, body?: string): Promise<ht
 }
 
 /** A page of a list is a few MB at most. */
-const mostBytes = 32 * 1024 * 1024;
+const maxResponseBytes = 32 * 1024 * 1024;
 
 async function textOf(connection: ApiConnection, response: http.IncomingMessage): Promise<string> {
   const pieces: Buffer[] = [];
   let size = 0;
   for await (const piece of response as AsyncIterable<Buffer>) {
     size += piece.length;
-    if (size > mostBytes) throw tooMuch(connection);
+    if (size > maxResponseBytes) throw tooMuch(connection);
     pieces.push(piece);
   }
   return Buffer.concat(pieces).toString();
@@ -103,7 +103,7 @@ export interface ApiAnswer {
 }
 
 /** kubectl uses the same limit (k8s.io/client-go, rest/with_retry.go). */
-const mostRetries = 10;
+const maxRetries = 10;
 
 /**
  * Returns the server's Retry-After delay, or null if the response is final. A disruption budget's refusal counts as
@@ -158,7 +158,7 @@ export function openRequests(connection: ApiConnection, limits: Limits): Request
       for (let retries = 0; ; retries += 1) {
         const answer = await once(method, path, body);
         const wait = retryAfterMs(answer);
-        if (wait === null || retries === mostRetries || Date.now() + wait >= deadline) return answer;
+        if (wait === null || retries === maxRetries || Date.now() + wait >= deadline) return answer;
         await sleep(wait, undefined, { signal });
       }
     },

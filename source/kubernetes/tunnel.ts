@@ -15,7 +15,7 @@ type Read = (count: number) => Promise<Buffer>;
 type Handshake = (socket: Socket, read: Read, proxy: URL, server: URL) => Promise<string | null>;
 
 const wantsLogin = 'needs a valid user name and password';
-const mostHeadBytes = 16 * 1024;
+const maxHeaderBytes = 16 * 1024;
 
 /** This follows RFC 9110, section 9.3.6. */
 const httpConnect: Handshake = async (socket, read, { username, password }, server) => {
@@ -24,7 +24,7 @@ const httpConnect: Handshake = async (socket, read, { username, password }, serv
   const headers = [`Host: ${target}`, ...(username === '' ? [] : [`Proxy-Authorization: Basic ${login}`])];
   socket.write([`CONNECT ${target} HTTP/1.1`, ...headers, '', ''].join('\r\n'));
   let head = '';
-  while (!head.endsWith('\r\n\r\n') && head.length < mostHeadBytes) head += (await read(1)).toString('latin1');
+  while (!head.endsWith('\r\n\r\n') && head.length < maxHeaderBytes) head += (await read(1)).toString('latin1');
   const status = /^HTTP\/1\.[01] (\d{3})/.exec(head)?.[1];
   if (status === undefined) return 'is not an HTTP proxy';
   if (status === '407') return wantsLogin;

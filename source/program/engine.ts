@@ -19,7 +19,7 @@ import { limitSilence } from '../state/silence-limit.ts';
 import { type StorageWatch, watchStorage } from '../state/storage/storage-watch.ts';
 import { type ClusterStore, createClusterStore, update } from '../state/store.ts';
 import type { AuditedCall } from '../talosctl/audited-runner.ts';
-import { longestStarvedMs } from '../talosctl/child.ts';
+import { getMaxCpuWaitMs } from '../talosctl/child.ts';
 import type { Client } from '../talosctl/client.ts';
 import type { ContainerName } from '../talosctl/parse/containers.ts';
 import type { NodeFailure } from '../talosctl/reading.ts';
@@ -225,7 +225,7 @@ export function startEngine(options: EngineOptions): Engine {
   });
   feed.start();
   if (keepUp) feed.keepUp();
-  const silence = keepUp ? null : limitSilence(store, longestStarvedMs);
+  const silence = keepUp ? null : limitSilence(store, getMaxCpuWaitMs);
   const { log, archive, logTail } = openLogs(settings, store, feed, client);
   const { survey, surveyStore } = openSurvey({ ...options, opened, cluster: store, channel: feed });
   const readKubeconfig = openKubeconfigs(survey, store, !keepUp);

@@ -28,7 +28,7 @@ export interface KeptStart extends Omit<LastStart, 'remembered'> {
 
 /** A start whose key hashes to the same file replaces the earlier one. */
 const places = 64;
-const mostBytes = 200_000;
+const maxFileBytes = 200_000;
 /** Together with the flags, these variables decide which configuration is read. */
 const variables = ['TALOS_TUI_CONFIG', 'TALOSCONFIG', 'TALOS_HOME', 'XDG_CONFIG_HOME', 'PATH'] as const;
 
@@ -54,7 +54,7 @@ export function readLastStart(at: Places, flags: Flags): LastStart | null {
   try {
     const key = startKey(at, flags);
     const file = fileOf(at, key);
-    if (statSync(file).size > mostBytes) return null;
+    if (statSync(file).size > maxFileBytes) return null;
     const entry = JSON.parse(readFileSync(file, 'utf8')) as Partial<KeptStart>;
     const { format, sources = [], context, nodes, names, file: program, args } = entry;
     if (format !== 1 || entry.key !== key || sources.some(([source, state]) => startStampOf(source) !== state)) {

@@ -16,9 +16,9 @@ import { dialled, type Transport } from './way.ts';
 /** The next endpoint is tried in parallel after this long without a response. */
 const nextMs = 700;
 /** This is short because names are resolved before anything else is read. */
-const longestMs = 5000;
-const longestLookupMs = 1000;
-const mostKnown = 3;
+const requestTimeoutMs = 5000;
+const dnsTimeoutMs = 1000;
+const maxNodesToQuery = 3;
 
 export interface NameSources {
   readonly settings: Settings;
@@ -34,7 +34,7 @@ export interface NameSources {
 function tellersOf({ settings, remembered }: NameSources): readonly (readonly [string, string])[] {
   const { endpoints, nodes, talosconfig } = settings;
   const all = [...nodes, ...(talosconfig?.nodes ?? []), ...Object.keys(remembered)].map(hostOf);
-  const known = [...new Set(all.filter(isAddress))].slice(0, mostKnown);
+  const known = [...new Set(all.filter(isAddress))].slice(0, maxNodesToQuery);
   const isNode = (endpoint: string): boolean => known.length === 0 || known.includes(hostOf(endpoint));
   const direct = endpoints.map((endpoint) => [endpoint, hostOf(endpoint)] as const);
   const through = endpoints.slice(0, 1).flatMap((endpoint) => known.map((node) => [endpoint, node] as const));
@@ -46,7 +46,7 @@ async function ask<T>(sources: NameSources, read: (node: string, via: Via) => Pr
   const done = new AbortController();
   const answers = tellersOf(sources).map(async ([endpoint, node], index) => {
     await pause(index * nextMs, done.signal);
-    const via = { endpoint, timeoutMs: longestMs, signal: done.signal };
+    const via = { endpoint, timeoutMs: requestTimeoutMs, signal: done.signal };
     const value = done.signal.aborted ? undefined : (await read(node, via)).values.get(node);
     if (value === undefined) throw new Error('no value');
     return value;
@@ -62,14 +62,14 @@ async function readKubernetes(client: Client, sources: NameSources): Promise<rea
   const kubeconfig = await ask(sources, (node, via) => client.readKubeconfig(node, 'file', via));
   if (kubeconfig === null) return null;
   const { listMachines } = await import('../kubernetes/read-kubernetes.ts');
-  const limits = { signal: AbortSignal.timeout(longestMs), timeoutMs: longestMs };
+  const limits = { signal: AbortSignal.timeout(requestTimeoutMs), timeoutMs: requestTimeoutMs };
   return listMachines(kubeconfig, dialled(way, limits)).catch(() => null);
 }
 
 /** A machine's name in this computer's DNS may differ from its own host name. */
 async function lookUp(name: string): Promise<string | null> {
   const answer = lookup(hostOf(name)).catch(() => null);
-  return (await Promise.race([answer, pause(longestLookupMs)]))?.address ?? null;
+  return (await Promise.race([answer, pause(dnsTimeoutMs)]))?.address ?? null;
 }
 
 function machinesOf(lists: Lists, { endpoints }: Settings): readonly NodeRecord[] {

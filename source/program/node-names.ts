@@ -5,11 +5,11 @@ import { someOf } from '../domain/words.ts';
 import { AppError } from '../text/errors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 
-const mostNamed = 20;
+const maxNodesInError = 20;
 
 /** Returns text such as "ryzen (10.0.0.1), intel (10.0.0.2)". */
 export function nodeNamesText(nodes: readonly NodeRecord[]): string {
-  return someOf(nodes.map(nameWithAddress), mostNamed);
+  return someOf(nodes.map(nameWithAddress), maxNodesInError);
 }
 
 /** The address in use comes first. */

@@ -5,7 +5,7 @@ import { makePrivateFolder, replaceFile } from '../config/private-file.ts';
 import type { Settings } from '../config/settings.ts';
 import { type KeptNodes, parseRemembered, type RememberedNodes } from './remembered.ts';
 
-const mostBytes = 200_000;
+const maxFileBytes = 200_000;
 
 /** Each cluster has its own file. Clusters with the same context name are told apart by their endpoints. */
 function fileOf(stateFolder: string, { context, endpoints }: Pick<Settings, 'context' | 'endpoints'>): string {
@@ -26,7 +26,7 @@ const nothing: RememberedCluster = { nodes: {}, view: {} };
 export function readRemembered(stateFolder: string, settings: Settings): RememberedCluster {
   try {
     const file = fileOf(stateFolder, settings);
-    if (statSync(file).size > mostBytes) return nothing;
+    if (statSync(file).size > maxFileBytes) return nothing;
     const kept = JSON.parse(readFileSync(file, 'utf8'));
     return { nodes: parseRemembered(kept), view: typeof kept.view === 'object' ? { ...kept.view } : {} };
   } catch {

@@ -12,15 +12,15 @@ export interface KeptNodes {
   readonly nodes: readonly (readonly [address: string, hostname: string, role: Role | null])[];
 }
 
-const mostNodes = 1000;
-const longestName = 253;
+const maxSavedNodes = 1000;
+const maxHostnameLength = 253;
 const roles: readonly unknown[] = ['controlplane', 'worker', null] satisfies readonly (Role | null)[];
 
 function readEntry(entry: unknown, at: number): readonly [string, Remembered] | null {
   if (!Array.isArray(entry)) return null;
   const [address, hostname, role] = entry as readonly unknown[];
   if (typeof address !== 'string' || typeof hostname !== 'string' || !roles.includes(role)) return null;
-  const name = sanitizeLine(hostname).slice(0, longestName);
+  const name = sanitizeLine(hostname).slice(0, maxHostnameLength);
   return name === '' ? null : [address, { hostname: name, role: role as Role | null, at }];
 }
 
@@ -28,12 +28,12 @@ function readEntry(entry: unknown, at: number): readonly [string, Remembered] | 
 export function parseRemembered(kept: unknown): RememberedNodes {
   const { at, nodes } = (kept ?? {}) as Readonly<Record<string, unknown>>;
   if (typeof at !== 'number' || !(at <= Date.now()) || !Array.isArray(nodes)) return {};
-  const entries = nodes.slice(0, mostNodes).map((entry) => readEntry(entry, at));
+  const entries = nodes.slice(0, maxSavedNodes).map((entry) => readEntry(entry, at));
   return Object.fromEntries(entries.filter((entry) => entry !== null));
 }
 
 export function toKeep({ nodes: { ids, byId } }: ClusterState, now: number): KeptNodes {
-  const nodes = ids.slice(0, mostNodes).flatMap((id) => {
+  const nodes = ids.slice(0, maxSavedNodes).flatMap((id) => {
     const node = byId[id];
     const hostname = node ? hostnameOf(node) : null;
     return node && hostname !== null ? [[id, hostname, roleOfNode(node)] as const] : [];

@@ -79,10 +79,10 @@ export function totalOf({ bytes, entries = [] }: SimulatedFile): number {
 }
 
 /** A longer chain of links is treated as a loop. */
-const mostLinks = 20;
+const maxSymlinkDepth = 20;
 
 /** Follows links, and returns the target under its own name. Returns null if nothing is at the path. */
-export function findFile(root: SimulatedFile, path: string, links = mostLinks): SimulatedFile | null {
+export function findFile(root: SimulatedFile, path: string, links = maxSymlinkDepth): SimulatedFile | null {
   const names = path.split('/').filter((name) => name !== '' && name !== '.');
   let found = root;
   for (const [at, name] of names.entries()) {
@@ -104,12 +104,12 @@ const shares = { log: 0.24, data: 0.1 } as const;
 const layers = 24;
 
 /** At most this much of a log is printed. The text is repeated to reach its size. */
-const longestText = 20 * 1024 * 1024;
+const maxLogTextBytes = 20 * 1024 * 1024;
 
 function logText(world: World, state: NodeState, { id }: SimulatedContainer, bytes: number): string {
   const log = containerLogOf(world, state, id);
   const text = (log?.tail(keptLines, world.now) ?? []).map((line) => line.text).join('\n');
-  const times = Math.ceil(Math.min(bytes, longestText) / Math.max(1, text.length));
+  const times = Math.ceil(Math.min(bytes, maxLogTextBytes) / Math.max(1, text.length));
   return Array.from({ length: Math.max(1, times) }, () => text).join('\n');
 }
 

@@ -141,14 +141,14 @@ async function pull(call: Call, namespace: ImageNamespace, reference: string): P
   const problem = whyNot(call, state, reference, isNewCall);
   if (problem !== null) return fail(call, `${because}: ${problem}`);
   const { address } = state.node;
-  if (call.world.scenario.life) await call.wait(takes.least + (seeded(address, reference) % takes.spread));
+  if (call.world.scenario.life) await call.wait(takes.min + (seeded(address, reference) % takes.spread));
   call.record({ at: call.look().now, image: reference, namespace, node: address });
   if (isNewCall) call.stderr(`${target}: pulled image ${reference}@${digestOf(reference)}\n`);
   return 0;
 }
 
 /** A pull takes this long only with `life` on. */
-const takes = { least: 1500, spread: 2500 } as const;
+const takes = { min: 1500, spread: 2500 } as const;
 
 function whyNot({ world }: Call, state: NodeState, reference: string, isNewCall: boolean): string | null {
   if (roleOf(world) !== 'os:admin') return notAuthorized.error;

@@ -143,7 +143,7 @@ function pinned({ node: { hostname } }: NodeState): string {
 }
 
 /** This share of the web pods may be unavailable. */
-const mostUnavailable = 0.25;
+const maxUnavailableShare = 0.25;
 
 /** Returns how many web pods are healthy, and how many their budget requires. */
 function webPods({ faults, ...world }: World): { readonly healthy: number; readonly desired: number } {
@@ -151,7 +151,7 @@ function webPods({ faults, ...world }: World): { readonly healthy: number; reado
   const nodes = known({ faults, ...world }).filter(({ has }) => !has('powered-off') && !has('maintenance'));
   const healthy = nodes.filter(isReady).length;
   const isBlocked = faults.some(({ name }) => name === 'upgrade-drain-blocked');
-  return { healthy, desired: isBlocked ? healthy : nodes.length - Math.ceil(nodes.length * mostUnavailable) };
+  return { healthy, desired: isBlocked ? healthy : nodes.length - Math.ceil(nodes.length * maxUnavailableShare) };
 }
 
 export interface EvictablePod {

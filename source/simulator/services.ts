@@ -203,9 +203,14 @@ const crashesEvery = 7000;
  * Returns the events of a kubelet that exits at every start, oldest first. Only the last `maxStarts` starts are
  * included. If the scenario's `life` is off, only the first exit is reported.
  */
-export function crashLoop({ node, life }: NodeState, from: number, to: number, most: number): readonly ServiceEvent[] {
+export function crashLoop(
+  { node, life }: NodeState,
+  from: number,
+  to: number,
+  maxStarts: number,
+): readonly ServiceEvent[] {
   const starts = life ? Math.max(0, Math.floor((to - from) / crashesEvery)) : 0;
-  const again = Array.from({ length: Math.min(starts, most) }, (_, back) => from + (starts - back) * crashesEvery);
+  const again = Array.from({ length: Math.min(starts, maxStarts) }, (_, back) => from + (starts - back) * crashesEvery);
   return [
     crashEvent('kubelet', from),
     ...again.toReversed().flatMap((at) => [startedAgain(node.address, 'kubelet', at), crashEvent('kubelet', at)]),

@@ -38,7 +38,7 @@ export interface AddressFinderOptions {
 
 /** The number is limited because each search needs a process. */
 const searchesAtOnce = 4;
-const mostAddresses = 4;
+const maxAddressesPerSearch = 4;
 /** The member lists are re-read for unresponsive nodes at most this often. */
 const listsMs = 30_000;
 /** This is the interval between searches for a node that something is waiting for. */
@@ -110,7 +110,7 @@ export function createAddressFinder(options: AddressFinderOptions): AddressFinde
   }
 
   async function search(from: string, addresses: readonly string[]): Promise<void> {
-    for (const address of addresses.slice(0, mostAddresses)) {
+    for (const address of addresses.slice(0, maxAddressesPerSearch)) {
       const node = nodeAt(from);
       if (!node || isStopped) return;
       tried.add(`${from} ${address}`);

@@ -26,20 +26,20 @@ export interface Arrivals {
  * The first batch waits briefly, so a large cluster shows its first rows at once. Later batches wait longer while nodes
  * are still pending, because each batch costs a dozen calls.
  */
-const shortestWindowMs = 150;
-const longestWindowMs = 2400;
+const minBatchWindowMs = 150;
+const maxBatchWindowMs = 2400;
 
 export function createArrivals(flush: (addresses: readonly string[]) => void): Arrivals {
   const expected = new Set<string>();
   const arrived = new Set<string>();
   let timer: NodeJS.Timeout | null = null;
-  let windowMs = shortestWindowMs;
+  let windowMs = minBatchWindowMs;
   let settled = Promise.withResolvers<void>();
 
   const go = (): void => {
     if (timer) clearTimeout(timer);
     timer = null;
-    windowMs = expected.size === 0 ? shortestWindowMs : longestWindowMs;
+    windowMs = expected.size === 0 ? minBatchWindowMs : maxBatchWindowMs;
     const addresses = [...arrived];
     arrived.clear();
     if (addresses.length > 0) flush(addresses);
@@ -61,7 +61,7 @@ export function createArrivals(flush: (addresses: readonly string[]) => void): A
       timer ??= setTimeout(go, windowMs);
     },
     whenSettled: async () => {
-      if (expected.size > 0) await Promise.race([settled.promise, pause(longestWindowMs)]);
+      if (expected.size > 0) await Promise.race([settled.promise, pause(maxBatchWindowMs)]);
     },
     stop() {
       if (timer) clearTimeout(timer);

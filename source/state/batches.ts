@@ -1,8 +1,8 @@
 /** A call that the endpoint fans out is limited only by the length of a command line. */
-export const mostNodesPerCall = 1000;
+export const maxNodesPerCall = 1000;
 
 /** If many nodes are slow, this machine or the link is busy, and a process per node would make that worse. */
-const mostSlowBatches = 8;
+const maxSlowBatches = 8;
 
 export interface Candidate {
   readonly address: string;
@@ -23,6 +23,6 @@ export function inGroups<T>(list: readonly T[], size: number): readonly (readonl
 export function planBatches(candidates: readonly Candidate[], nodesPerBatch: number): readonly (readonly string[])[] {
   const together = candidates.filter(({ slow }) => !slow).map(({ address }) => address);
   const slow = candidates.filter((candidate) => candidate.slow).map(({ address }) => address);
-  const nodesPerSlowBatch = Math.ceil(slow.length / mostSlowBatches);
+  const nodesPerSlowBatch = Math.ceil(slow.length / maxSlowBatches);
   return [...inGroups(together, nodesPerBatch), ...inGroups(slow, nodesPerSlowBatch)];
 }

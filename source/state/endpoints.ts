@@ -31,7 +31,7 @@ export interface Endpoints {
 export const trustMs = 30_000;
 /** A failed endpoint is avoided for this long. The time doubles with each failure. */
 const distrustMs = 300_000;
-const longestDistrustMs = 3_600_000;
+const maxBackoffMs = 3_600_000;
 /** The first requests have been answered within this time. */
 const startMs = 1500;
 
@@ -64,7 +64,7 @@ export function createEndpoints(configured: readonly string[]): Endpoints {
 
   function distrust(endpoint: string): void {
     const before = distrusted.get(endpoint)?.ms ?? distrustMs / 2;
-    distrusted.set(endpoint, { since: Date.now(), ms: Math.min(longestDistrustMs, 2 * before) });
+    distrusted.set(endpoint, { since: Date.now(), ms: Math.min(maxBackoffMs, 2 * before) });
   }
 
   return {

@@ -13,7 +13,7 @@ const metaBytes = 80;
 const flags = { branch: 1, leaf: 2 } as const;
 const magic = 0xed0cdaed;
 /** No real tree is deeper. The limit stops a damaged file from causing an endless loop. */
-const mostLevels = 32;
+const maxTreeDepth = 32;
 
 /** This error means that the file is not valid bbolt. Any other error comes from the file system. */
 class Damaged extends Error {}
@@ -101,7 +101,7 @@ async function lastLeaf(database: Database, id: number, level = 0): Promise<Buff
   const page = await pageAt(database, id);
   if (!isBranch(page)) return page;
   const last = childrenOf(page).at(-1);
-  if (last === undefined || level > mostLevels) throw new Damaged();
+  if (last === undefined || level > maxTreeDepth) throw new Damaged();
   return lastLeaf(database, last, level + 1);
 }
 
@@ -174,7 +174,7 @@ export async function revisionOf(file: string): Promise<number | null> {
 
 /** Kubernetes stores its nodes under this prefix. The final character only marks the end of the name. */
 const nodeKey = /\/registry\/minions\/([a-z0-9.-]{1,253})[^a-z0-9.-]/g;
-const longestKey = 300;
+const maxKeyLength = 300;
 
 /** The result may include nodes that had been deleted. */
 export async function nodesIn(file: string, signal: AbortSignal): Promise<readonly string[]> {
@@ -183,7 +183,7 @@ export async function nodesIn(file: string, signal: AbortSignal): Promise<readon
   for await (const piece of createReadStream(file, { encoding: 'latin1', highWaterMark: 2 ** 20, signal })) {
     const text = `${end}${piece}`;
     for (const [, name = ''] of text.matchAll(nodeKey)) names.add(name);
-    end = text.slice(-longestKey);
+    end = text.slice(-maxKeyLength);
   }
   return [...names];
 }

@@ -55,11 +55,11 @@ interface EventFeedOptions {
 /** Nodes come and go in groups, at start-up or with a network switch, so the stream is restarted once for all. */
 const settleMs = 1500;
 /** If the nodes keep changing, the delay between restarts grows up to this limit. */
-const longestSettleMs = 30_000;
+const maxRestartDebounceMs = 30_000;
 /** The delay returns to its minimum after this long without a change. */
 const calmMs = 60_000;
-const shortestPauseMs = 1000;
-const longestPauseMs = 60_000;
+const minRetryDelayMs = 1000;
+const maxRetryDelayMs = 60_000;
 /** This delay applies if the role may not read events or this Talos version has none. */
 const refusedPauseMs = 600_000;
 /** A new stream replays the events of the gap, plus this much more. */
@@ -83,9 +83,9 @@ interface Open {
 
 /** `wasConnected` means that the stream received output, or lasted longer than a failing dial would. */
 export function pauseAfter(end: Pick<StreamEnd, 'stderr'>, wasConnected: boolean, previous: number): number {
-  if (wasConnected) return shortestPauseMs;
+  if (wasConnected) return minRetryDelayMs;
   if (refusedKinds.test(end.stderr)) return refusedPauseMs;
-  return Math.min(longestPauseMs, Math.max(shortestPauseMs, previous * 2));
+  return Math.min(maxRetryDelayMs, Math.max(minRetryDelayMs, previous * 2));
 }
 
 function isConnected({ hasLines, startedAt }: Open): boolean {
@@ -148,7 +148,7 @@ export function createEventFeed({ store, channel, onEvents, onGap }: EventFeedOp
     if (!open) return;
     const mayHaveMissed = isDoubtful(open, store.getState());
     if (!mayHaveMissed && isConnected(open)) heardUntil = performance.now();
-    waitMs = Math.min(longestSettleMs, waitMs * 2);
+    waitMs = Math.min(maxRestartDebounceMs, waitMs * 2);
     changedAt = performance.now();
     open.abort.abort();
     if (mayHaveMissed) onGap();

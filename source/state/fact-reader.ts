@@ -3,7 +3,7 @@ import { etcdServiceOf, isEtcdOff } from '../domain/bootstrap.ts';
 import { type FactName, type FactValues, hasBooted, type NodeRecord, roleOfNode } from '../domain/node.ts';
 import { fanOf } from '../talosctl/client.ts';
 import type { NodeFailure, Reading } from '../talosctl/reading.ts';
-import { inGroups, mostNodesPerCall, planBatches } from './batches.ts';
+import { inGroups, maxNodesPerCall, planBatches } from './batches.ts';
 import { type Channel, dialledMs } from './channel.ts';
 import { type ContactKeeper, isSilence, losesContact } from './contact-keeper.ts';
 import type { FactReader } from './opening.ts';
@@ -146,7 +146,7 @@ export function createFactReader(options: FactReaderOptions): FactReader {
         address: node.address,
         slow: contacts.isSlow(node.address) || isStuck(fact, node.address) || hangsAtEtcd(node, fact),
       })),
-      fanOf(fact) === 'sequential' ? nodesPerGet : mostNodesPerCall,
+      fanOf(fact) === 'sequential' ? nodesPerGet : maxNodesPerCall,
     );
     limit.concurrency = pace.callsAtOnce(batchesAtOnce);
     const outcomes = await Promise.all(batches.map((batch) => limit(() => readBatch(fact, batch))));

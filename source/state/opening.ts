@@ -5,7 +5,7 @@ import type { Channel } from './channel.ts';
 import { awakePause } from './pause.ts';
 
 /** The first read is limited, so that none of its nodes waits long for another. */
-export const mostAtFirst = 8;
+export const maxNodesInFirstRead = 8;
 
 /** Records what was read during the first contact with the nodes. */
 export interface Opened {
@@ -47,7 +47,7 @@ export interface OpeningOptions {
  * one of them. `nodes` are the unknown nodes, and must not be empty.
  */
 export function askedFirst(nodes: readonly string[]) {
-  const machineStatus = nodes.slice(0, mostAtFirst);
+  const machineStatus = nodes.slice(0, maxNodesInFirstRead);
   const [first = '', ...others] = machineStatus;
   return { machineStatus, services: [...others, first], members: others.at(-1) ?? first };
 }

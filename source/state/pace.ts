@@ -22,7 +22,7 @@ export interface Pace {
 /** The median of this many recent responses is used, so that a few slow nodes do not skew it. */
 const remembered = 25;
 /** A smaller batch spends most of its time starting talosctl, unless each node takes `verySlowPerNodeMs`. */
-const leastNodes = 12;
+const minNodesPerBatch = 12;
 const distantMs = 500;
 /** A batch is sized to take at most `ms`, by the current estimate, and to have at most `nodes` nodes. */
 const limits = {
@@ -38,7 +38,7 @@ const waitingMs = 100;
 const waitingCallsAtOnce = 20;
 /** This size applies until the first batch has been timed. */
 const firstNodesPerGet = 25;
-const leastSlowMs = 2000;
+const minSlowBatchThresholdMs = 2000;
 
 function createMedian(): { note(value: number): void; value(): number } {
   const values: number[] = [];
@@ -74,7 +74,7 @@ export function createPace(): Pace {
   /** Every call includes the start-up of talosctl and the round trip to a node, so that overhead is excluded. */
   const nodesIn = ({ ms, nodes }: { ms: number; nodes: number }): number => {
     const each = Math.max(1, perNode(answers.value()) ?? 1);
-    return Math.min(nodes, Math.max(each > distantMs ? 1 : leastNodes, Math.floor(ms / each)));
+    return Math.min(nodes, Math.max(each > distantMs ? 1 : minNodesPerBatch, Math.floor(ms / each)));
   };
   return {
     noteAnswer: answers.note,
@@ -92,7 +92,7 @@ export function createPace(): Pace {
     slowQuestion: () => Math.max(1500, 3 * answers.value()),
     slowBatch(kind, nodes) {
       const usual = isGet(kind) ? (perNode(0) ?? 0) * nodes : (batches.get(kind)?.value() ?? 0);
-      return Math.max(leastSlowMs, 4 * answers.value(), 3 * usual);
+      return Math.max(minSlowBatchThresholdMs, 4 * answers.value(), 3 * usual);
     },
     nodesPerGet: () => (gets.length === 0 ? firstNodesPerGet : nodesIn(limits.get)),
     nodesPerPoll: () => nodesIn(limits.poll),

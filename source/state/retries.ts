@@ -36,9 +36,9 @@ const oftenTries = { usual: 20, restarting: 80 };
  */
 export function retryDelay(failures: number, silentNodes: number, random: () => number, isRestarting = false): number {
   const [tries, often] = isRestarting ? [oftenTries.restarting, 4000] : [oftenTries.usual, 15_000];
-  const longest = failures > tries ? 60_000 : often;
-  const most = longest * Math.max(1, silentNodes / oftenAsked);
-  const base = Math.min(most, 1000 * 2 ** Math.min(20, Math.max(0, failures - 1)));
+  const limitMs = failures > tries ? 60_000 : often;
+  const maxDelayMs = limitMs * Math.max(1, silentNodes / oftenAsked);
+  const base = Math.min(maxDelayMs, 1000 * 2 ** Math.min(20, Math.max(0, failures - 1)));
   return Math.round(base * (0.8 + 0.4 * random()));
 }
 

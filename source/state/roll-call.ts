@@ -6,7 +6,7 @@ import type { Channel } from './channel.ts';
 import type { ContactKeeper } from './contact-keeper.ts';
 import type { Endpoints } from './endpoints.ts';
 import { followEvents } from './event-feed.ts';
-import { mostAtFirst } from './opening.ts';
+import { maxNodesInFirstRead } from './opening.ts';
 import type { Pace } from './pace.ts';
 import { awakePause } from './pause.ts';
 import type { ClusterStore } from './store.ts';
@@ -96,7 +96,7 @@ const callsAtOnce = 4;
  * If more nodes than this are all silent, this computer is probably overloaded, so they get more time as a group.
  * Individual requests would keep it busy for minutes, and the nodes would count as down meanwhile.
  */
-const mostAlone = 25;
+const maxIndividualRequests = 25;
 /** Concurrent calls slow each other down, so each may take this many times as long as a lone batch. */
 const patience = 2;
 
@@ -145,8 +145,8 @@ export function createRollCall(options: RollCallOptions): RollCall {
   /** Reads responding nodes in one call. If that is slow, it is aborted and each node is read separately. */
   async function askGroup(addresses: readonly string[]): Promise<void> {
     const abort = new AbortController();
-    const longest = patience * pace.slowBatch('get machineStatus', addresses.length);
-    const timer = setTimeout(() => abort.abort(), longest);
+    const timeoutMs = patience * pace.slowBatch('get machineStatus', addresses.length);
+    const timer = setTimeout(() => abort.abort(), timeoutMs);
     const reading = await channel.readFact('machineStatus', addresses, { signal: abort.signal });
     clearTimeout(timer);
     contacts.heard(addresses, reading);
@@ -176,7 +176,7 @@ export function createRollCall(options: RollCallOptions): RollCall {
       return silent.size < before;
     };
     const isHeard = await listen(pace.slowQuestion());
-    if (!isHeard && silent.size > mostAlone) await listen(4 * pace.slowQuestion());
+    if (!isHeard && silent.size > maxIndividualRequests) await listen(4 * pace.slowQuestion());
     await Promise.all(asking);
     // Marking the silent nodes as slow stops the others from waiting for them.
     for (const address of silent) contacts.slow(address);
@@ -187,7 +187,7 @@ export function createRollCall(options: RollCallOptions): RollCall {
   async function call(all: readonly string[]): Promise<void> {
     const addresses = all.filter((address) => !waiting.has(address));
     const isOneUp = store.getState().nodes.ids.some((id) => isGood(id) && !addresses.includes(id));
-    const first = isOneUp && addresses.length > mostAtFirst ? [] : addresses.slice(0, mostAtFirst);
+    const first = isOneUp && addresses.length > maxNodesInFirstRead ? [] : addresses.slice(0, maxNodesInFirstRead);
     const rest = addresses.slice(first.length);
     const asking = first.every(isNew) ? askFirst(first) : eachAlone(first);
     if (rest.length === 0) return asking;

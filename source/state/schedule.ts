@@ -37,7 +37,7 @@ const standardSpacingMs = 7500;
 const tolerance = 0.1;
 
 /** While reads fail, the interval doubles up to this limit. Longer intervals are left unchanged. */
-const longestFailingIntervalMs = 30_000;
+const maxBackoffIntervalMs = 30_000;
 
 interface Running {
   readonly task: Task;
@@ -70,7 +70,7 @@ export function createSchedule(tasks: readonly Task[], random: () => number): Sc
   function intervalOf({ task, slowdown }: Running): number {
     const interval = task.intervalMs();
     if (slowdown === 1) return interval;
-    const longer = Math.min(interval * slowdown, Math.max(interval, longestFailingIntervalMs));
+    const longer = Math.min(interval * slowdown, Math.max(interval, maxBackoffIntervalMs));
     return longer * (0.9 + 0.2 * random());
   }
 

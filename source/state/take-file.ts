@@ -2,9 +2,9 @@ import type { StreamEnd } from '../talosctl/runner.ts';
 import type { Channel } from './channel.ts';
 
 /** This limit is enough for a pager, and small enough to hold in memory. */
-export const mostBytes = 16 * 1024 * 1024;
+export const maxNodeFileBytes = 16 * 1024 * 1024;
 /** A timeout is needed because some files under /proc never end. */
-const longestMs = 60_000;
+const readTimeoutMs = 60_000;
 
 export interface TakenFile {
   readonly bytes: Buffer;
@@ -21,7 +21,7 @@ export async function takeFile(
   wanted: AbortSignal,
 ): Promise<TakenFile> {
   const enough = new AbortController();
-  const limit = AbortSignal.timeout(longestMs);
+  const limit = AbortSignal.timeout(readTimeoutMs);
   const pieces: Buffer[] = [];
   let length = 0;
   const end = await follow([address], {
@@ -31,13 +31,13 @@ export async function takeFile(
       // The bytes are copied, because the buffer is valid only during this callback.
       pieces.push(Buffer.from(piece));
       length += piece.length;
-      if (length > mostBytes) enough.abort();
+      if (length > maxNodeFileBytes) enough.abort();
     },
   });
   const cut = enough.signal.aborted
-    ? `only the first ${mostBytes / 1024 ** 2} MiB are shown`
+    ? `only the first ${maxNodeFileBytes / 1024 ** 2} MiB are shown`
     : limit.aborted
-      ? `only what arrived within ${longestMs / 1000} s is shown`
+      ? `only what arrived within ${readTimeoutMs / 1000} s is shown`
       : null;
-  return { bytes: Buffer.concat(pieces).subarray(0, mostBytes), cut, end };
+  return { bytes: Buffer.concat(pieces).subarray(0, maxNodeFileBytes), cut, end };
 }

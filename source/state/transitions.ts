@@ -5,7 +5,7 @@ import type { ClusterStore } from './store.ts';
 /** A node in transition (booting, rebooting or upgrading) is first checked at this interval. */
 const firstMs = 2500;
 /** The interval then grows up to this limit, because a node may stay in transition for hours. */
-const longestMs = 60_000;
+const maxIntervalMs = 60_000;
 
 function isOnItsWay(node: NodeRecord | undefined): boolean {
   if (node?.contact.state !== 'answering') return false;
@@ -27,7 +27,7 @@ export function createTransitions(store: ClusterStore, ask: (address: string) =>
       setTimeout(async () => {
         await ask(address);
         if (!stopped && isOnItsWay(store.getState().nodes.byId[address])) {
-          watch(address, Math.min(longestMs, ms * 1.5));
+          watch(address, Math.min(maxIntervalMs, ms * 1.5));
         } else watched.delete(address);
       }, ms),
     );

@@ -92,10 +92,10 @@ function starvedMs(pid: number | undefined): number {
 }
 
 /** Returns the longest CPU wait among the running children that have a timeout. */
-export const longestStarvedMs = (): number => Math.max(0, ...[...limited].map(starvedMs));
+export const getMaxCpuWaitMs = (): number => Math.max(0, ...[...limited].map(starvedMs));
 
 /** CPU waits extend a child's timeout by at most this multiple of the timeout. */
-const mostLonger = 4;
+const maxTimeoutExtensionFactor = 4;
 /** A shorter CPU wait is normal even on an idle machine. */
 const worthMs = 100;
 
@@ -133,7 +133,7 @@ export function watchOver(
 
   function endAfter(ms: number, granted: number): void {
     later(ms, () => {
-      const earned = Math.min(starved(), mostLonger * timeoutMs);
+      const earned = Math.min(starved(), maxTimeoutExtensionFactor * timeoutMs);
       if (earned - granted < worthMs) end('timeout');
       else endAfter(earned - granted, earned);
     });

@@ -235,11 +235,13 @@ export function essence(text: string): string {
 }
 
 /** The length is limited, in characters, because some patterns take quadratic time. */
-const longest = 8192;
+const maxErrorLength = 8192;
 
 /** The middle is dropped, because the cause of an error is at its start or its end. */
 function shortened(text: string): string {
-  return text.length <= longest ? text : `${text.slice(0, longest / 2)} … ${text.slice(-longest / 2)}`;
+  return text.length <= maxErrorLength
+    ? text
+    : `${text.slice(0, maxErrorLength / 2)} … ${text.slice(-maxErrorLength / 2)}`;
 }
 
 /** Classifies one talosctl error, which may span a few lines. */
@@ -284,7 +286,7 @@ const versionCheck = /^([^\s":]\S*): error (?:getting|parsing) server version: (
 const starLine = /^\s*\* (rpc error: .*)$/;
 
 /** A real error report has no more lines than a cluster has nodes. */
-const mostLines = 2000;
+const maxErrorLines = 2000;
 
 /** Noise is version skew, deprecated flags, error counts, and our own cancellations (one per node in 1.14). */
 function isNoise(line: string): boolean {
@@ -301,7 +303,7 @@ function isNoise(line: string): boolean {
 function errorTexts(stderr: string): readonly string[] {
   const errors: [head: string, ...reasons: string[]][] = [];
   let open: string[] | null = null;
-  for (const line of stderr.split('\n', mostLines)) {
+  for (const line of stderr.split('\n', maxErrorLines)) {
     if (open && /^\t+\S/.test(line) && !namedLine.test(line) && !starLine.test(line)) {
       open.push(line.replace(/^\t+(\* )?/, ''));
     } else if (isNoise(line)) open = null;

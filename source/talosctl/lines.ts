@@ -1,5 +1,5 @@
 /** A log line can have any length, so it is truncated to this many characters. */
-const longestLine = 65_536;
+const maxLineLength = 65_536;
 
 /** Splits a stream of bytes into lines of text. Invalid UTF-8 becomes U+FFFD. */
 export interface LineSplitter {
@@ -14,8 +14,8 @@ export function createLineSplitter(): LineSplitter {
     push(piece) {
       const lines = decoder.decode(piece, { stream: true }).split('\n');
       lines[0] = open + (lines[0] ?? '');
-      open = (lines.pop() ?? '').slice(0, longestLine);
-      return lines.map((line) => line.slice(0, longestLine).replace(/\r$/, ''));
+      open = (lines.pop() ?? '').slice(0, maxLineLength);
+      return lines.map((line) => line.slice(0, maxLineLength).replace(/\r$/, ''));
     },
   };
 }

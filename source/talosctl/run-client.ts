@@ -63,7 +63,7 @@ function problemsBelow(lines: readonly string[]): readonly SupportProblem[] {
     .map((message) => ({ source: 'cluster', message }));
 }
 
-const mostProblems = 200;
+const maxProblems = 200;
 
 /**
  * Parses the table of collection errors that `talosctl support` prints on stderr while still exiting with 0
@@ -80,7 +80,7 @@ export function readSupportProblems(stderr: string): readonly SupportProblem[] {
   if (start < 0) return below;
   const problems: SupportProblem[] = [];
   for (const line of lines.slice(start + 1)) {
-    if (ending.test(line) || problems.length >= mostProblems) break;
+    if (ending.test(line) || problems.length >= maxProblems) break;
     const cells = line.trim().split(/\s{3,}/);
     const [source = '', ...rest] = cells.map(sanitizeMessage);
     const last = problems.at(-1);

@@ -9,7 +9,7 @@ import { type ConfigurationMistake, createLineFinder, readDocuments } from './pa
 import { editable } from './parse/editable-configuration.ts';
 import { withPrivateFile } from './private-file.ts';
 
-const longest = 300;
+const maxReasonLength = 300;
 
 interface ValidationMistake extends ConfigurationMistake {
   /** This is true if this talosctl does not know the field or document kind. A newer one might. */
@@ -80,7 +80,7 @@ export function readValidation(stderr: string, text: string, secrets: readonly s
       // Go quotes a value that it cannot parse in backticks, and that value may be a secret.
       .replace(/`[^`]*`/g, '…')
       .replace(/[^\s"'(),:]+/g, (word) => (looksSecret(word) ? '…' : word));
-    return clip(sanitizeLine(masked), longest);
+    return clip(sanitizeLine(masked), maxReasonLength);
   };
   // Warnings are printed before the errors, so they are stripped.
   const said = sanitizeText(stderr)
@@ -128,7 +128,7 @@ export function readValidation(stderr: string, text: string, secrets: readonly s
 const timeoutMs = 30_000;
 
 /** Shorter values are not real secrets and would match inside many ordinary words. */
-const shortestSecret = 4;
+const minSecretLength = 4;
 
 export interface ValidationTools {
   readonly talosctl: Program;
@@ -148,7 +148,7 @@ function secretsOf(text: string): readonly string[] {
   return [...read.secrets.values()]
     .flatMap(({ value }) => String(value).split('\n'))
     .map((line) => line.trim())
-    .filter((line) => line.length >= shortestSecret);
+    .filter((line) => line.length >= minSecretLength);
 }
 
 /**

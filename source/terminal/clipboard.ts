@@ -8,7 +8,7 @@ interface ClipboardSequence {
 }
 
 /** This limits the base64 text. Terminals silently drop a sequence that is too long (hterm: 100,000 bytes). */
-const longestPayload = 74_994;
+const maxPayloadBytes = 74_994;
 
 /**
  * GNU screen limits a DCS string to 768 bytes since 4.2.1 (2014), and to 512 or 256 before, and prints the excess as
@@ -35,8 +35,8 @@ export function clipboardSequence(
     return { sequence: null, note: `this terminal has no clipboard (TERM=${sanitizeLine(terminal)})` };
   }
   const payload = Buffer.from(text).toString('base64');
-  if (payload.length > longestPayload) {
-    const limit = Math.floor(((longestPayload / 4) * 3) / 1000);
+  if (payload.length > maxPayloadBytes) {
+    const limit = Math.floor(((maxPayloadBytes / 4) * 3) / 1000);
     return { sequence: null, note: `too long for the clipboard of a terminal (over ${limit} kB)` };
   }
   const sequence = `\x1b]52;c;${payload}\x07`;

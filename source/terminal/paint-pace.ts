@@ -36,7 +36,7 @@ const glanceIntervalMs = 1000;
 const share = 3;
 
 /** However slow the terminal is, a screen older than this would be misleading. */
-const longestMs = 5000;
+const maxLagIntervalMs = 5000;
 
 export interface Moment {
   readonly sinceKeyMs: number;
@@ -52,7 +52,7 @@ export interface Moment {
 export function intervalMs(moment: Moment): number {
   const { sinceKeyMs, isAttentive, restMs, framesPerSecond, lateMs } = moment;
   if (sinceKeyMs < echoMs) return 0;
-  const ofTerminal = Math.min(longestMs, share * lateMs);
+  const ofTerminal = Math.min(maxLagIntervalMs, share * lateMs);
   if (isAttentive) return Math.max(ofTerminal, attentiveIntervalMs);
   return Math.max(ofTerminal, 1000 / framesPerSecond, restMs < glanceMs ? 0 : glanceIntervalMs);
 }

@@ -171,7 +171,7 @@ export function plainTable(
 ): readonly string[] {
   const columns = Math.max(0, ...rows.map((row) => row.length));
   const widths = Array.from({ length: columns }, (_, at) =>
-    rows.reduce((widest, row) => Math.max(widest, displayWidth(row[at] ?? '')), 0),
+    rows.reduce((max, row) => Math.max(max, displayWidth(row[at] ?? '')), 0),
   );
   return rows.map((row) =>
     row

@@ -33,8 +33,8 @@ export function firstPicture(picture: FirstPicture): string {
   const { context, nodes, remembered, states, columns, rows, colours } = picture;
   const dim = (text: string): string => (colours ? `\u001b[2m${text}\u001b[22m` : text);
   const nameOf = (address: string): string => remembered[address]?.hostname ?? address;
-  const widest = (texts: readonly string[]): number => Math.max(0, ...texts.map(displayWidth));
-  const shape = { columns, nodes: nodes.length, name: widest(nodes.map(nameOf)), address: widest(nodes) };
+  const maxWidth = (texts: readonly string[]): number => Math.max(0, ...texts.map(displayWidth));
+  const shape = { columns, nodes: nodes.length, name: maxWidth(nodes.map(nameOf)), address: maxWidth(nodes) };
   const placed = placeNodeColumns({ ...shape, urgent: [] }).filter(({ name }) => name !== 'config');
   const left = placed.slice(
     0,

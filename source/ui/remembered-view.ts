@@ -57,7 +57,7 @@ function open(screen: Screen, { page, node }: RememberedPage): boolean {
 }
 
 /** A page that opened later than this would surprise the user. */
-const longestMs = 5000;
+const reopenTimeoutMs = 5000;
 
 /** Opens the remembered page, unless the user does something before its node is found. */
 export function reopenPage(
@@ -66,7 +66,7 @@ export function reopenPage(
   onNews: (listener: () => void) => () => void,
 ): void {
   if (remembered.page === null) return;
-  const until = screen.now() + longestMs;
+  const until = screen.now() + reopenTimeoutMs;
   const placeOf = ({ pages, dialog, pane, selected, filterField }: ViewState): string =>
     JSON.stringify([pages, dialog, pane, selected, filterField]);
   const start = placeOf(screen.view.getState());

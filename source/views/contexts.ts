@@ -13,8 +13,8 @@ import type { Detail, SheetRow, SheetTone } from './sheet.ts';
 import type { View } from './view.ts';
 import { unknown } from './words.ts';
 
-const mostReasons = 5;
-const mostNodes = 20;
+const maxListedReasons = 5;
+const maxListedNodes = 20;
 
 /** Lists the problems of etcd and the whole cluster, then the first problem of each node, in short form. */
 function problemsOf(cluster: ClusterState): readonly string[] {
@@ -25,7 +25,7 @@ function problemsOf(cluster: ClusterState): readonly string[] {
   const others = selectOtherReasons(cluster);
   const known = [...assessEtcd(selectEtcd(cluster)).reasons, ...others, ...ofNodes];
   const all = known.length > 0 ? known : selectClusterVerdict(cluster).reasons;
-  return limitLines(all, mostReasons);
+  return limitLines(all, maxListedReasons);
 }
 
 /** The current context uses the live view's health, which is more accurate than a separate check. */
@@ -80,7 +80,7 @@ function detailsOf(entry: ContextEntry, check: ContextCheck, now: number): reado
     { label: 'endpoints', text: sanitizeLine(endpoints.join(', ')) || 'none' },
     {
       label: 'nodes',
-      text: sanitizeLine(nodes.length > mostNodes ? listed(nodes) : nodes.join(', ')) || 'as discovered',
+      text: sanitizeLine(nodes.length > maxListedNodes ? listed(nodes) : nodes.join(', ')) || 'as discovered',
     },
   ];
 }
@@ -134,7 +134,7 @@ export const contextsView: View<ContextEntry, ContextsState> = {
     return {
       key: 'contexts',
       columns: [
-        { title: '  CONTEXT', most: 26 },
+        { title: '  CONTEXT', max: 26 },
         { title: 'HEALTH', hasTone: true },
         { title: 'TALOS', dropOrder: 2 },
         ...(hasMarks ? [{ title: 'MARK' }] : []),

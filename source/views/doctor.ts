@@ -113,7 +113,7 @@ function shownDetails(row: DoctorRow, input: Input): readonly Detail[] {
 }
 
 const columnsFor = (rows: readonly DoctorRow[]): readonly SheetColumn[] => [
-  { title: rows[0]?.finding.gravity === 'notice' ? 'NOTICE' : 'PROBLEM', grows: true, least: 40 },
+  { title: rows[0]?.finding.gravity === 'notice' ? 'NOTICE' : 'PROBLEM', grows: true, min: 40 },
   { title: 'SINCE', align: 'right', dropOrder: 1 },
 ];
 

@@ -48,10 +48,10 @@ function inUseText(status: EtcdStatus): string {
 }
 
 const columns: readonly SheetColumn[] = [
-  { title: 'MEMBER', most: 24, isName: true },
+  { title: 'MEMBER', max: 24, isName: true },
   { title: 'NODE', dropOrder: 8 },
   { title: 'ROLE' },
-  { title: 'STATE', grows: true, least: 34, hasTone: true },
+  { title: 'STATE', grows: true, min: 34, hasTone: true },
   { title: 'DB SIZE', align: 'right', dropOrder: 1 },
   { title: 'IN USE', align: 'right', dropOrder: 5 },
   { title: 'FRAG', align: 'right', dropOrder: 2 },

@@ -104,12 +104,12 @@ function tableOf(input: Input): Section {
   });
   const rows = rowsOf(input);
   const columns: Section['columns'] = [
-    { title: 'NAME', most: 42, isName: true },
-    ...groups.map((group, at) => ({ title: titleOf(group), most: 18, dropOrder: at + 1 })),
+    { title: 'NAME', max: 42, isName: true },
+    ...groups.map((group, at) => ({ title: titleOf(group), max: 18, dropOrder: at + 1 })),
     {
       title: rows.some(({ description }) => description !== '') ? 'DESCRIPTION' : '',
       grows: true,
-      least: 11,
+      min: 11,
       dropOrder: groups.length + 1,
     },
   ];

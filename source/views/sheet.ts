@@ -10,9 +10,9 @@ export interface SheetColumn {
   /** A growing column takes the remaining width, and is truncated if need be. A section has at most one. */
   readonly grows?: true;
   /** This is the minimum width. For a growing column it defaults to 16, and others are dropped to reach it. */
-  readonly least?: number;
+  readonly min?: number;
   /** This is the maximum width, in terminal columns. */
-  readonly most?: number;
+  readonly max?: number;
   /** Names are truncated in the middle, because their ends differ. */
   readonly isName?: true;
   /** The row's tone applies only to this column instead of the whole row. */
@@ -37,11 +37,11 @@ export interface Detail {
 /** A value with more than `maxLines` lines is truncated, and ends with a line that gives the total. */
 export function linesOfDetail(
   { text, kind }: Detail,
-  most: number,
+  maxLines: number,
   rest: (lines: number) => string,
 ): readonly string[] {
   const lines = kind === 'value' ? text.split('\n') : [text];
-  return lines.length <= most ? lines : [...lines.slice(0, most), rest(lines.length)];
+  return lines.length <= maxLines ? lines : [...lines.slice(0, maxLines), rest(lines.length)];
 }
 
 export type TabName =

@@ -13,11 +13,11 @@ function differsAt(one: string, other: string): number {
 }
 
 /** Fits each side of a difference to the width. Long values show only the differing part, e.g. "…v1.33.5". */
-export function shortValues(folder: unknown, node: unknown, most: number): readonly [string, string] {
+export function shortValues(folder: unknown, node: unknown, maxWidth: number): readonly [string, string] {
   const [here, there] = [valueText(folder), valueText(node)];
   const at = differsAt(here, there);
   const shorten = (text: string): string =>
-    displayWidth(text) <= most ? text : clipMiddle(at === 0 ? text : `…${text.slice(at)}`, most);
+    displayWidth(text) <= maxWidth ? text : clipMiddle(at === 0 ? text : `…${text.slice(at)}`, maxWidth);
   return [shorten(here), shorten(there)];
 }
 

@@ -128,10 +128,10 @@ export function cpuUseText(share: number | null | undefined, seconds: number | u
 }
 
 /** The column fits "100.0 %", so that a table does not shift when its first figures arrive. */
-export const cpuColumn: SheetColumn = { title: 'CPU', align: 'right', least: 7 };
+export const cpuColumn: SheetColumn = { title: 'CPU', align: 'right', min: 7 };
 
 /** The column has the same width in every section, so that their values line up. */
-export const labelColumn: SheetColumn = { title: '', least: 10, isLabel: true };
+export const labelColumn: SheetColumn = { title: '', min: 10, isLabel: true };
 
 export const pairs: readonly SheetColumn[] = [labelColumn, { title: '', grows: true, hasTone: true }];
 

@@ -62,7 +62,7 @@ it('Kubernetes goes up three minors with the Talos upgrades in between, and one 
   // As wanted for the last step.
   expect(lab.drained.toSorted()).toEqual(['intel', 'm1mac', 'ryzen', 'worker-001']);
   expect(lab.runner.world().nodes.filter(({ cordoned }) => cordoned)).toEqual([]);
-  expect(asked.most).toBe(1);
+  expect(asked.max).toBe(1);
   // Else nobody has looked.
   expect(asked.down).toBeGreaterThan(100);
 });

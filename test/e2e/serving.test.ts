@@ -43,7 +43,7 @@ it.each([
     expect(applied(lab)).toEqual([`${first} try`]);
     const world = () => lab.runner.world();
     await lab.until(() => world().nodes.every((node) => servesKubernetes(node, world())), 'serving', 60_000);
-    expect(lab.down.most).toBe(1);
+    expect(lab.down.max).toBe(1);
   },
 );
 

@@ -52,7 +52,7 @@ it.concurrent('every API server is upgraded after one confirmation, and a killed
   await answerPlainly(terminal, question, 'intel', /step 1 of 12: intel is being/);
   await terminal.waitFor(/step 4 of 12: intel: waiting for confirmation/, patience);
   expect(applied(lab)).toEqual(['102 try', '102 no-reboot', '103 try', '103 no-reboot', '101 try', '101 no-reboot']);
-  expect(asked.most).toBe(1);
+  expect(asked.max).toBe(1);
   expect(outagesSince(begun, lab)).toEqual(['intel', 'm1mac', 'ryzen']);
   terminal.kill('SIGKILL');
 

@@ -4,7 +4,7 @@ import { onTestFinished } from 'vitest';
 /** What somebody saw who asked every API server again and again. */
 export interface Asked {
   /** The most that were down at once. */
-  most: number;
+  max: number;
   /** In how many rounds one was down. */
   down: number;
 }
@@ -22,14 +22,14 @@ const isUp = (url: string, agent: Agent): Promise<boolean> =>
 /** Asks them until the test ends, each over its own connection, knowing nothing of the cluster. */
 export function askServers(urls: readonly string[], everyMs: number): Asked {
   const agent = new Agent({ keepAlive: true });
-  const seen: Asked = { most: 0, down: 0 };
+  const seen: Asked = { max: 0, down: 0 };
   let isAsking = false;
   const ask = async (): Promise<void> => {
     if (isAsking) return;
     isAsking = true;
     const answers = await Promise.all(urls.map((url) => isUp(url, agent)));
     const away = answers.filter((one) => !one).length;
-    seen.most = Math.max(seen.most, away);
+    seen.max = Math.max(seen.max, away);
     seen.down += away > 0 ? 1 : 0;
     isAsking = false;
   };

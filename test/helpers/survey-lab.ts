@@ -18,7 +18,7 @@ export interface SurveyLab {
   /** Every call that was made, as `callText` has it. */
   readonly calls: string[];
   /** How many children run now, and at most ran at once. */
-  readonly running: { now: number; most: number };
+  readonly running: { now: number; max: number };
   readonly readKubernetes: ReturnType<typeof vi.fn<SurveyOptions['readKubernetes']>>;
 }
 
@@ -45,12 +45,12 @@ export function untilAborted<T>(signal: AbortSignal | undefined, work: Promise<T
 export function startSurveyLab(options: SurveyLabOptions = {}): SurveyLab {
   const recorded = replayRunner('v1.13.3/healthy');
   const calls: string[] = [];
-  const running = { now: 0, most: 0 };
+  const running = { now: 0, max: 0 };
 
   async function counted<T>(call: Call | StreamCall, work: () => Promise<T>, otherwise: T): Promise<T> {
     calls.push(callText(call));
     running.now++;
-    running.most = Math.max(running.most, running.now);
+    running.max = Math.max(running.max, running.now);
     try {
       return await untilAborted(call.signal, work(), otherwise);
     } finally {

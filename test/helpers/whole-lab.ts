@@ -40,7 +40,7 @@ export interface Program extends OpenHands {
 export interface WholeLab extends FeedLab {
   readonly steps: World;
   /** Control planes whose API server did not answer, by second: the most at once, and how long any was away. */
-  readonly down: { most: number; seconds: number };
+  readonly down: { max: number; seconds: number };
   /** The names of nodes whose pods were evicted. */
   readonly drained: string[];
   /** Pods that no drain can evict. */
@@ -50,7 +50,7 @@ export interface WholeLab extends FeedLab {
   /** Happens by itself at the end of the test. */
   readonly close: () => Promise<void>;
   /** Lets the time pass until it is so. */
-  readonly until: (isSo: () => boolean, what: string, mostMs?: number) => Promise<void>;
+  readonly until: (isSo: () => boolean, what: string, maxMs?: number) => Promise<void>;
 }
 
 /** @param scenario - what differs from the homelab */
@@ -78,12 +78,12 @@ export async function openWholeLab(scenario: Partial<Scenario> = {}): Promise<Wh
       },
     );
   };
-  const down: WholeLab['down'] = { most: 0, seconds: 0 };
+  const down: WholeLab['down'] = { max: 0, seconds: 0 };
   /** As somebody else sees it who asks each API server once a second. */
   const asking = setInterval(() => {
     const world = talosctl.world();
     const away = world.nodes.filter((state) => state.node.role === 'controlplane' && !servesKubernetes(state, world));
-    down.most = Math.max(down.most, away.length);
+    down.max = Math.max(down.max, away.length);
     down.seconds += away.length;
   }, 1000);
   const readKubernetes = async (): Promise<KubernetesReport> => {
@@ -149,9 +149,9 @@ export async function openWholeLab(scenario: Partial<Scenario> = {}): Promise<Wh
       programs.push(program);
       return program;
     },
-    async until(isSo, what, mostMs = 3_600_000) {
+    async until(isSo, what, maxMs = 3_600_000) {
       for (let past = 0; !isSo(); past += stepMs) {
-        if (past > mostMs) throw new Error(`never ${what}`);
+        if (past > maxMs) throw new Error(`never ${what}`);
         await vi.advanceTimersByTimeAsync(stepMs);
         // Files are read and written meanwhile.
         await new Promise((resolve) => realImmediate(resolve));

@@ -14,7 +14,7 @@ const pass = (ms: number) => vi.advanceTimersByTimeAsync(ms);
 const minute = 60_000;
 
 /** The most starts of talosctl in any minute since then. */
-function mostInAMinute(since: number): number {
+function maxInAMinute(since: number): number {
   const at = lab.runner.calls.map((call) => call.at).filter((moment) => moment >= since);
   return Math.max(...at.map((from) => at.filter((moment) => moment >= from && moment < from + minute).length));
 }
@@ -41,7 +41,7 @@ describe('at idle', () => {
       expect(isSettled(lab.state())).toBe(true);
       const settled = Date.now();
       await pass(12 * minute);
-      expect(mostInAMinute(settled)).toBeLessThanOrEqual(8);
+      expect(maxInAMinute(settled)).toBeLessThanOrEqual(8);
       expect(begunEvery(/^get nodestatus/)).toBeLessThanOrEqual(30_500);
       expect(begunEvery(/^etcd status/)).toBeLessThanOrEqual(30_500);
       expect(lab.runner.calls.filter(({ text }) => text.startsWith('events --duration'))).toHaveLength(1);

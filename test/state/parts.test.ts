@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { createArrivals } from '../../source/state/arrivals.ts';
-import { mostNodesPerCall, planBatches } from '../../source/state/batches.ts';
+import { maxNodesPerCall, planBatches } from '../../source/state/batches.ts';
 import { createEndpoints } from '../../source/state/endpoints.ts';
 import { createPace } from '../../source/state/pace.ts';
 import { afterFailure, retryDelay, whileWaiting } from '../../source/state/retries.ts';
@@ -19,7 +19,7 @@ describe('batches', () => {
     expect(planBatches(nodes, 25)).toEqual([['a', 'c'], ['b']]);
     const many = Array.from({ length: 51 }, (_, index) => node(String(index)));
     expect(planBatches(many, 25).map((batch) => batch.length)).toEqual([25, 25, 1]);
-    expect(planBatches(many, mostNodesPerCall).map((batch) => batch.length)).toEqual([51]);
+    expect(planBatches(many, maxNodesPerCall).map((batch) => batch.length)).toEqual([51]);
     expect(planBatches([], 25)).toEqual([]);
   });
 
@@ -59,8 +59,8 @@ describe('contacts', () => {
     expect(retryDelay(failures, 1, () => 0.5)).toBe(ms);
     expect(retryDelay(failures, 8, () => 0)).toBe(ms * 0.8);
     expect(retryDelay(failures, 8, () => 0.999_999)).toBeLessThanOrEqual(ms * 1.2);
-    const most = failures > 20 ? 480_000 : 120_000;
-    expect(retryDelay(failures, 64, () => 0.5)).toBe(Math.min(1000 * 2 ** Math.min(20, failures - 1), most));
+    const max = failures > 20 ? 480_000 : 120_000;
+    expect(retryDelay(failures, 64, () => 0.5)).toBe(Math.min(1000 * 2 ** Math.min(20, failures - 1), max));
   });
 });
 
@@ -261,9 +261,9 @@ describe('the schedule', () => {
 
   it('never reads one thing twice at once, however long a reading takes', async () => {
     let running = 0;
-    let most = 0;
+    let max = 0;
     const read = async () => {
-      most = Math.max(most, ++running);
+      max = Math.max(max, ++running);
       await new Promise((resolve) => setTimeout(resolve, 3500));
       running--;
       return true;
@@ -274,7 +274,7 @@ describe('the schedule', () => {
     schedule.now();
     schedule.now();
     await pass(20_000);
-    expect(most).toBe(1);
+    expect(max).toBe(1);
     schedule.stop();
   });
 

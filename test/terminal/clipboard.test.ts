@@ -52,8 +52,8 @@ describe('OSC 52', () => {
   );
 
   it('up to 74,994 bytes of base64, and no more', () => {
-    const most = clipboardSequence('é'.repeat(28_122), { TERM: 'xterm' });
-    expect(most.sequence).toHaveLength(74_992 + '\x1b]52;c;\x07'.length);
+    const max = clipboardSequence('é'.repeat(28_122), { TERM: 'xterm' });
+    expect(max.sequence).toHaveLength(74_992 + '\x1b]52;c;\x07'.length);
     expect(clipboardSequence(`${'é'.repeat(28_122)}a`, { TERM: 'xterm' })).toEqual({
       sequence: null,
       note: 'too long for the clipboard of a terminal (over 56 kB)',

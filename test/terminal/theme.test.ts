@@ -65,11 +65,11 @@ const kinds = ['normal', 'high-contrast'] as const;
 const cases = kinds.flatMap((kind) => modes.map((mode) => [kind, mode] as const));
 
 /** The pairs that are harder to read than this, each with its ratio. */
-function tooFaint(colours: Readonly<Record<string, number>>, behind: Readonly<Record<string, Rgb>>, least: number) {
+function tooFaint(colours: Readonly<Record<string, number>>, behind: Readonly<Record<string, Rgb>>, min: number) {
   return Object.entries(behind).flatMap(([place, background]) =>
     Object.entries(colours)
       .map(([name, number]) => ({ name, place, ratio: contrast(rgbOf(number), background) }))
-      .filter(({ ratio }) => ratio < least),
+      .filter(({ ratio }) => ratio < min),
   );
 }
 

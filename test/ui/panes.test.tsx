@@ -392,9 +392,9 @@ describe('the share of the table', () => {
     expect(shown()).toBe(before + 4);
     await press('=');
     await press('++++++');
-    const most = shown();
+    const max = shown();
     await press('+');
-    expect(shown()).toBe(most);
+    expect(shown()).toBe(max);
     expect(lastFrame()).toContain('worker-0 · kubelet log');
     await press('-'.repeat(20));
     expect(shown()).toBe(2);

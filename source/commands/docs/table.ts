@@ -13,21 +13,21 @@ const cellsOf = (line: string, pen: Pen): Row =>
     .slice(1, -1)
     .map((cell) => inlineText(cell.replaceAll('\\|', '|'), pen));
 
-const widest = (texts: readonly string[]): number => Math.max(0, ...texts.map(styledWidth));
+const getMaxWidth = (texts: readonly string[]): number => Math.max(0, ...texts.map(styledWidth));
 const sum = (numbers: readonly number[]): number => numbers.reduce((total, one) => total + one, 0);
 
 /** Narrows the widest columns until the table fits. Returns null if it cannot fit. */
 function columnWidths(rows: readonly Row[], columns: number): readonly number[] | null {
   const limits = (rows[0] ?? []).map((_, at) => {
     const cells = rows.map((row) => row[at] ?? '');
-    const most = widest(cells);
+    const max = getMaxWidth(cells);
     return {
-      most,
-      least: Math.max(Math.min(most, narrowest), widest(cells.flatMap((cell) => cell.split(' ')))),
+      max,
+      min: Math.max(Math.min(max, narrowest), getMaxWidth(cells.flatMap((cell) => cell.split(' ')))),
     };
   });
   for (let cap = columns; cap >= 0; cap--) {
-    const widths = limits.map(({ most, least }) => Math.max(least, Math.min(most, cap)));
+    const widths = limits.map(({ max, min }) => Math.max(min, Math.min(max, cap)));
     if (sum(widths) + gap.length * (widths.length - 1) <= columns) return widths;
   }
   return null;

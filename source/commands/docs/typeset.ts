@@ -2,7 +2,7 @@ import { eachWord, inlineText, type Pen, styledWidth, wrapAfter, wrapStyled } fr
 import { markdownTableLines } from './table.ts';
 
 /** Longer lines of prose are hard to read. Tables and code still use the terminal's full width. */
-const longestProse = 100;
+const maxProseWidth = 100;
 
 const fence = /^\s*```/;
 const heading = /^(#+) (.*)/;
@@ -68,7 +68,7 @@ function headingLines(line: string, columns: number, pen: Pen): readonly string[
 function blockLines({ kind, lines }: Block, columns: number, pen: Pen): readonly string[] {
   if (kind === 'code') return codeLines(lines, columns, pen);
   if (kind === 'table') return markdownTableLines(lines, columns, pen);
-  const width = Math.min(columns, longestProse);
+  const width = Math.min(columns, maxProseWidth);
   const joined = lines.map((line, at) => (at === 0 ? line : line.trim())).join(' ');
   if (kind === 'heading') return headingLines(joined, width, pen);
   const [, indent = /^ */.exec(joined)?.[0] ?? '', marker, rest = joined] = listItem.exec(joined) ?? [];

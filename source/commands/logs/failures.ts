@@ -24,11 +24,11 @@ export function failedOf(readings: readonly LogReading[]): readonly LogReading[]
   return readings.filter((reading) => reading.failure !== null && !absent.has(reading));
 }
 
-const mostNamed = 5;
+const maxListedNodeNames = 5;
 
 /** Lists the nodes ("intel, m1mac"), or only counts them if there are many. */
 export function nodesText(nodes: readonly string[]): string {
-  return nodes.length > mostNamed ? `${nodes.length} nodes` : nodes.join(', ');
+  return nodes.length > maxListedNodeNames ? `${nodes.length} nodes` : nodes.join(', ');
 }
 
 /** Returns one message for each log that no node has, and suggests the most similar name. */

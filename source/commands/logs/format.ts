@@ -6,7 +6,7 @@ import { containerParts, type LogSource, sourceKey } from '../../domain/logs/sou
 import { clockText } from '../../domain/logs/times.ts';
 import { displayWidth, padEnd } from '../../text/width.ts';
 import { levelColours } from '../../ui/core/theme.ts';
-import { mostOfSource, nameSources } from '../../ui/logs/source-names.ts';
+import { maxSourceLabelWidth, nameSources } from '../../ui/logs/source-names.ts';
 
 export interface LineStyle {
   /** Returns the name of the node with this address. */
@@ -73,7 +73,7 @@ function jsonFormat(nodeNames: (address: string) => string): LineFormat {
 function prefixesOf(
   sources: readonly LogSource[],
   { nodeNames, colours, isOne }: LineStyle,
-  label: (source: LogSource, shortest: string) => string,
+  label: (source: LogSource, shortLabel: string) => string,
 ): (source: LogSource) => string {
   const names = nameSources(sources, nodeNames);
   const prefixes = new Map(
@@ -99,9 +99,9 @@ function rawFormat(sources: readonly LogSource[], style: LineStyle): LineFormat 
 /** Prints lines like "04:58:06.551 W ryzen message  rest", with local times and the shortest possible names. */
 function columnFormat(sources: readonly LogSource[], style: LineStyle): LineFormat {
   const { nodeNames, colours, clock } = style;
-  const widest = Math.max(...[...nameSources(sources, nodeNames).values()].map(({ text }) => displayWidth(text)));
-  const width = Math.min(widest, mostOfSource);
-  const prefix = prefixesOf(sources, style, (_, shortest) => padEnd(shortest, width));
+  const maxNameWidth = Math.max(...[...nameSources(sources, nodeNames).values()].map(({ text }) => displayWidth(text)));
+  const width = Math.min(maxNameWidth, maxSourceLabelWidth);
+  const prefix = prefixesOf(sources, style, (_, shortLabel) => padEnd(shortLabel, width));
   const dim = (text: string): string => (colours && text !== '' ? coloured('dim', text) : text);
   return ({ ring, line }) => {
     const { time, level, message, rest } = readLine(ring.text(line), ring.time(line));

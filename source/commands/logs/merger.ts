@@ -18,7 +18,7 @@ export interface Merger {
    * Returns up to `maxEntries` admitted entries, or none if all have been taken. A gap that turns out to be a reboot is
    * returned again as a reboot. Read the text at once, because a line may be dropped at any time.
    */
-  take(most: number): readonly Entry[];
+  take(maxEntries: number): readonly Entry[];
 }
 
 export interface MergerOptions {
@@ -156,11 +156,11 @@ export function createMerger(options: MergerOptions): Merger {
       lanes.set(ring, lane);
       lane.end = lastWanted(ring, options);
     },
-    take(most) {
+    take(maxEntries) {
       const all = [...lanes.values()];
       const entries = [...all.flatMap(skipDropped), ...explained()];
       const cuts = all.map(({ cut }) => cut);
-      const places = walkOn(all, cuts, most - entries.length);
+      const places = walkOn(all, cuts, maxEntries - entries.length);
       for (const { ring, line } of places) {
         const lane = lanes.get(ring);
         if (lane) lane.cut = Math.max(lane.cut, line + 1);

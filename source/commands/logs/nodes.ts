@@ -41,7 +41,7 @@ export interface NamedNode {
 }
 
 /** The member list is requested from this many nodes in parallel, and the first response is used. */
-const mostTellers = 3;
+const maxMemberListRequests = 3;
 
 interface Known {
   readonly nodes: readonly NodeRecord[];
@@ -55,7 +55,7 @@ async function readMembers(
   tellers: readonly string[],
 ): Promise<readonly Member[] | NodeFailure> {
   const readings: Reading<readonly Member[]>[] = [];
-  const answers = tellers.slice(0, mostTellers).map(async (node) => {
+  const answers = tellers.slice(0, maxMemberListRequests).map(async (node) => {
     const reading = await channel.ask(node, client.readMembers);
     readings.push(reading);
     const members = reading.values.get(node);

@@ -17,8 +17,8 @@ import { shortName } from './format.ts';
 import { type NamedNode, serviceNames } from './nodes.ts';
 import type { LogsWanted } from './wanted.ts';
 
-const mostNear = 5;
-const mostNamed = 20;
+const maxContainerSuggestions = 5;
+const maxListedMatches = 20;
 
 interface ContainerList {
   readonly address: string;
@@ -55,12 +55,14 @@ function farFrom(wanted: string, text: string): number {
 }
 
 /** Longer names are truncated to this length before they are compared. */
-const mostCompared = 200;
+const maxComparedNameLength = 200;
 
 function unknownContainer(wanted: string, ids: readonly string[]): AppError {
   const names = [...new Set(ids.map((id) => sanitizeLine(shortName(containerLog('', id)))))].toSorted();
-  const far = new Map(names.map((name) => [name, farFrom(wanted.slice(0, mostCompared), name.slice(0, mostCompared))]));
-  const near = names.toSorted((a, b) => (far.get(a) ?? 0) - (far.get(b) ?? 0)).slice(0, mostNear);
+  const far = new Map(
+    names.map((name) => [name, farFrom(wanted.slice(0, maxComparedNameLength), name.slice(0, maxComparedNameLength))]),
+  );
+  const near = names.toSorted((a, b) => (far.get(a) ?? 0) - (far.get(b) ?? 0)).slice(0, maxContainerSuggestions);
   const list = near.length === 0 ? '; none are running' : `; the closest matches are ${near.join(', ')}`;
   return new AppError('configuration', `no container matches ${JSON.stringify(sanitizeLine(wanted))}${list}`);
 }
@@ -82,7 +84,7 @@ async function readLists(
 
 function listed(found: readonly LogSource[]): string {
   const names = [...new Set(found.map(shortName))];
-  return someOf(names, mostNamed);
+  return someOf(names, maxListedMatches);
 }
 
 /**

@@ -77,7 +77,7 @@ function problemLines(before: RunProgress | null, { step, state }: RunProgress):
 export const aboutNode = (name: string, words: string): string => (words.includes(name) ? words : `${name}: ${words}`);
 
 /** Pressing Enter shows the remaining reasons. */
-const reasonsAtMost = 3;
+const maxReasonsPerLine = 3;
 
 const isChanged = (before: unknown, now: unknown): boolean => JSON.stringify(before) !== JSON.stringify(now);
 
@@ -146,7 +146,7 @@ function nodeLines(before: RunState | null, run: RunProgress): readonly string[]
     const told = (one: NodeState | undefined) => [one?.state, one?.state === 'failed' && [one.condition, one.reasons]];
     if (isChanged(told(old), told(own))) return verdictLines(run, index, node, own);
     const isWaiting = own.state === 'working' && own.reasons.length > 0 && isChanged(old?.reasons, own.reasons);
-    return isWaiting ? [`${node.name}: waiting: ${someOf(own.reasons, reasonsAtMost)}`] : [];
+    return isWaiting ? [`${node.name}: waiting: ${someOf(own.reasons, maxReasonsPerLine)}`] : [];
   });
 }
 

@@ -32,7 +32,7 @@ interface LineReader {
 const burstMs = 200;
 
 /** A longer line cannot be an answer. */
-const longestLine = 1000;
+const maxInputLineLength = 1000;
 
 /**
  * Splits the input into lines, and groups lines that arrive together because they were pasted.
@@ -57,7 +57,7 @@ function readLines<Tag>(
   const take = (chunk: string): void => {
     begunWith ??= { tag: tag() };
     const pieces = (begun + chunk).split(/\r\n|\r|\n/);
-    begun = (pieces.pop() ?? '').slice(0, longestLine);
+    begun = (pieces.pop() ?? '').slice(0, maxInputLineLength);
     if (pieces.length === 0) return;
     burst = { tag: (burst ?? begunWith).tag, lines: [...(burst?.lines ?? []), ...pieces] };
     begunWith = begun === '' ? null : { tag: tag() };
@@ -138,11 +138,11 @@ interface Open {
 
 /** A line that was started before the question arrives within this time after a flush. */
 const flushMs = 100;
-const quotedAtMost = 40;
+const maxQuotedLength = 40;
 
 const quoted = (line: string): string => {
   const text = plainLine(line);
-  return `"${text.length > quotedAtMost ? `${text.slice(0, quotedAtMost)}...` : text}"`;
+  return `"${text.length > maxQuotedLength ? `${text.slice(0, maxQuotedLength)}...` : text}"`;
 };
 
 export function createDialogue({ source, write, onEnd, now }: DialogueOptions): Dialogue {

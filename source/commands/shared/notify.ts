@@ -24,7 +24,7 @@ export interface NotifierOptions {
 }
 
 /** Most desktops cut off notifications that are longer than this many columns. */
-const longestText = 240;
+const maxNotificationWidth = 240;
 const commandMs = 10_000;
 
 /** The text must be sanitised, hold no secret and start with a letter, as it may become a command argument. */
@@ -48,7 +48,7 @@ export function createNotifier(options: NotifierOptions): (text: string) => void
   };
 
   return (whole) => {
-    const text = clip(whole, longestText);
+    const text = clip(whole, maxNotificationWidth);
     const sequence = desktop === 'off' ? null : notificationSequence(text, desktop, environment);
     const bytes = `${sequence ?? ''}${bell ? '\x07' : ''}`;
     if (bytes !== '') write?.(bytes);

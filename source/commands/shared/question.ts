@@ -47,11 +47,11 @@ function hasLabels({ isByLabel, typed, options }: Question): boolean {
 const isListed = ({ options }: Question): boolean => options.some(({ words }) => words !== null);
 
 /** The prompt does not repeat a longer list of options. */
-const repeatedAtMost = 10;
+const maxLabelsInPrompt = 10;
 
 function labelPrompt(question: Question): string {
   const { typed, options, other } = question;
-  const isLong = isListed(question) && options.length > repeatedAtMost;
+  const isLong = isListed(question) && options.length > maxLabelsInPrompt;
   const labels = isLong ? ['one of the choices above'] : options.map(({ label }) => `"${label}"`);
   const named = [labels.slice(0, -1).join(', '), labels.at(-1)].filter(Boolean).join(' or ');
   const choices = other === null ? named : `${named}, or ${other}`;

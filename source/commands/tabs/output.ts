@@ -132,13 +132,13 @@ function notesOf(node: ToldNode): readonly string[] {
 }
 
 /** If a failure affects most nodes and more than this many, they are only counted. The table has the rest. */
-const namedOfMost = 10;
+const maxListedNodeNames = 10;
 
 /** Nodes are grouped by failure reason, because a role without permission affects all of them. */
 function allNotes(nodes: readonly ToldNode[]): readonly string[] {
   const notes = nodes.flatMap((node) => notesOf(node).map((note) => ({ name: nodeName(node.node), note })));
   return [...Map.groupBy(notes, ({ note }) => note)].map(([note, same]) => {
-    const areMost = same.length > namedOfMost && same.length > nodes.length / 2;
+    const areMost = same.length > maxListedNodeNames && same.length > nodes.length / 2;
     const who = areMost ? `${same.length} of ${nodes.length} nodes` : same.map(({ name }) => name).join(', ');
     return `${who}: ${note}`;
   });

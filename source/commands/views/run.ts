@@ -27,13 +27,17 @@ import type { ReportName, ReportWanted } from './command.ts';
 /** Text is wrapped to this width. Values are not wrapped, so that they can be copied. */
 const columns = 80;
 /** Longer values are cut off. `--json` prints them in full. */
-const mostLines = 12;
+const maxLinesPerValue = 12;
 
 /** Formats details such as "folder   262144". Further lines of a value are aligned below the first. */
 function detailLines(details: readonly Detail[]): readonly string[] {
   const width = Math.max(...details.map(({ label }) => (label ?? '').length)) + 2;
   return details.flatMap((detail) => {
-    const shown = linesOfDetail(detail, mostLines, (lines) => `… ${counted(lines - mostLines, 'more line')}`);
+    const shown = linesOfDetail(
+      detail,
+      maxLinesPerValue,
+      (lines) => `… ${counted(lines - maxLinesPerValue, 'more line')}`,
+    );
     const lines = detail.kind === 'value' ? shown : shown.flatMap((line) => wrapWords(line, columns - width - 4));
     return lines.map((line, at) => `  ${(at === 0 ? (detail.label ?? '') : '').padEnd(width)}${line}`);
   });
@@ -78,7 +82,7 @@ export const reportJson = <Own>(report: Report<Own>, input: ViewInput<Own>): Out
 });
 
 /** Anything not read within the timeout is reported as unknown. Large clusters get more time. */
-const doctorMs = { least: 60_000, perNode: 250 };
+const doctorMs = { min: 60_000, perNode: 250 };
 
 /** Reads the folder and compares the nodes with it. */
 async function readDrift(engine: Engine, found: ClusterSetup, { nodes = [] }: ReportWanted): Promise<DriftState> {
@@ -98,7 +102,7 @@ async function readDoctor(engine: Engine, found: ClusterSetup): Promise<DoctorSt
   const doctor = openDoctor(engine, found);
   // On a slow connection, the first attempt may have hit the short timeout for a snapshot.
   const isListed = engine.store.getState().kubernetesNodes.status === 'ok';
-  const limitMs = Math.max(doctorMs.least, doctorMs.perNode * engine.store.getState().nodes.ids.length);
+  const limitMs = Math.max(doctorMs.min, doctorMs.perNode * engine.store.getState().nodes.ids.length);
   await Promise.all([
     doctor.read(AbortSignal.timeout(limitMs)),
     ...(isListed ? [] : [engine.kubernetesNodes.read(true)]),

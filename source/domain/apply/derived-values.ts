@@ -12,8 +12,8 @@ export interface PrintedResource {
 }
 
 /** Any further values are dropped. */
-const mostValues = 5000;
-const longestText = 100;
+const maxValuesPerType = 5000;
+const maxValueLength = 100;
 
 /** Each field is checked for secrets by its name and value. The ID counts as a name, e.g. of a kernel parameter. */
 const anyField: KnownField = { rule: 'any', fields: null };
@@ -40,7 +40,7 @@ const skipped: Readonly<Record<string, RegExp>> = {
 const checksum = (text: string): string => `#${hash(text).toString(16).padStart(8, '0')}`;
 
 const cut = (text: string): string =>
-  text.length <= longestText ? text : `${text.slice(0, longestText)}… ${checksum(text)}`;
+  text.length <= maxValueLength ? text : `${text.slice(0, maxValueLength)}… ${checksum(text)}`;
 
 /** Labels a list entry by its identifying field, or else by its index. */
 const labelOf = (entry: Fields, index: number): string => String(entry.name ?? entry.key ?? entry.mountPath ?? index);
@@ -126,6 +126,6 @@ export function derivedValues(type: string, resources: readonly PrintedResource[
     .flatMap((resource) =>
       shownValues(type, resource).map(([place, text]) => [`${type} ${resource.id}: ${place}`, text] as const),
     );
-  const lists = withLists(found).slice(0, mostValues);
+  const lists = withLists(found).slice(0, maxValuesPerType);
   return new Map(lists.map(([place, text]) => [place, cut(text)]));
 }

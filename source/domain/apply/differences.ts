@@ -52,7 +52,7 @@ interface NeededUpgrade {
 }
 
 /** A schematic ID has 64 hex digits, of which the first 8 are shown. */
-const shortest = (value: unknown): string => String(value).replace(/^([\da-f]{8})[\da-f]{56}$/, '$1…');
+const abbreviateSchematicId = (value: unknown): string => String(value).replace(/^([\da-f]{8})[\da-f]{56}$/, '$1…');
 
 /** Returns true if only an upgrade can change this: the Talos version, extensions or kernel arguments. */
 export const isOfUpgrade = ({ kind, path }: Difference): boolean => kind === 'running' && path[0] !== 'Kubernetes';
@@ -72,7 +72,9 @@ export function neededUpgrade(differences: readonly Difference[], written: strin
   if (found.length === 0) return null;
   const running = differences.find((one) => isOfUpgrade(one) && isBehind(one))?.node;
   const image = typeof running === 'string' ? withTag(written, running) : written;
-  const changes = found.map(({ path, node, folder }) => `${path[0]} ${shortest(node)} → ${shortest(folder)}`);
+  const changes = found.map(
+    ({ path, node, folder }) => `${path[0]} ${abbreviateSchematicId(node)} → ${abbreviateSchematicId(folder)}`,
+  );
   const command = talosTuiLine('upgrade', ...(image === null ? [] : ['--image', image]));
   const tag = image === null ? null : (parseImage(image)?.tag ?? null);
   return {

@@ -1,7 +1,7 @@
 import { isAddress } from '../address.ts';
 
 /** A range is meant for a few consecutive machines, not for scanning a network. */
-const mostAddresses = 64;
+const maxTypedAddresses = 64;
 
 export const isOneAddress = (text: string): boolean => isFour(text) || /^[\da-f:]*:[\da-f:]*$/i.test(text);
 
@@ -38,7 +38,7 @@ export function readTypedAddresses(text: string): Read {
         });
     if ('problem' in read) return read;
     for (const address of read.addresses) found.add(address);
-    if (found.size > mostAddresses) return { problem: `at most ${mostAddresses} addresses at once` };
+    if (found.size > maxTypedAddresses) return { problem: `at most ${maxTypedAddresses} addresses at once` };
   }
   return found.size === 0 ? { problem: 'type at least one address' } : { addresses: [...found] };
 }

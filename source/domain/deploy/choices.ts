@@ -84,7 +84,7 @@ export interface DeployChoices {
 }
 
 /** Three control planes survive the failure of one. More would slow the cluster down for little gain. */
-const mostControlPlanes = 3;
+const maxControlPlanes = 3;
 
 /** The oldest version matters because every machine must understand its configuration. */
 export function bootedVersion(machines: readonly BareMachine[]): string | null {
@@ -105,7 +105,7 @@ export const defaultKubernetes = (talos: string, releases: ReleaseTable): string
   releaseOf(releases, talos)?.kubernetes ?? '';
 
 /** One control plane is better than two, because either of two would stop the cluster by failing. */
-const controlPlanesOf = (machines: number): number => (machines < mostControlPlanes ? 1 : mostControlPlanes);
+const controlPlanesOf = (machines: number): number => (machines < maxControlPlanes ? 1 : maxControlPlanes);
 
 function machineDefaults(machine: BareMachine, role: MachineRole, hostname: string): MachineChoices {
   return {
@@ -140,7 +140,7 @@ function joining(machines: readonly BareMachine[], running: JoinedCluster, names
   // either one was lost or it is no safer than one fewer.
   const lacking = running.replacesControlPlane
     ? 1
-    : Math.max(mostControlPlanes - controlPlanes, controlPlanes % 2 === 0 ? 1 : 0);
+    : Math.max(maxControlPlanes - controlPlanes, controlPlanes % 2 === 0 ? 1 : 0);
   return {
     cluster: { ...cluster, joins: true },
     machines: machinesWith(machines, machines.length >= lacking ? lacking : 0, names),

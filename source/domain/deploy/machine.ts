@@ -99,7 +99,7 @@ export function guessArchitecture(
 }
 
 /** Talos needs 10 GB, according to "System Requirements" in its documentation. */
-const leastBytes = 10_000_000_000;
+const minInstallDiskBytes = 10_000_000_000;
 
 const ofTalos = ['META', 'STATE', 'EPHEMERAL'];
 
@@ -124,7 +124,7 @@ export function whyNoSystem({ readOnly, transport, madeOf, bytes, id }: DiskView
   // This includes the USB stick or ISO that the machine was booted from.
   const isOther = readOnly || madeOf.length > 0 || /^(sr|fd)\d/.test(id);
   if (isOther || transport === null || transport === 'usb') return 'not for Talos';
-  return bytes !== null && bytes < leastBytes ? 'too small for Talos, which needs 10 GB' : null;
+  return bytes !== null && bytes < minInstallDiskBytes ? 'too small for Talos, which needs 10 GB' : null;
 }
 
 const rank = (disk: DiskView): number => {

@@ -51,8 +51,8 @@ function joinProblems(
   const booted = bootedVersion(machines);
   const [from, to] = [minorOf(booted ?? ''), contractMinor(contract)];
   if (from === null || to === null) return [];
-  const needs = (why: string, least: string): string =>
-    `a machine was booted from Talos ${booted}, which does not ${why}: boot it from Talos ${least} or newer`;
+  const needs = (why: string, minVersion: string): string =>
+    `a machine was booted from Talos ${booted}, which does not ${why}: boot it from Talos ${minVersion} or newer`;
   const isOlder = minorDistance(from, to) > 0;
   const fitting = table.releases.find(
     ({ minor }) => minorDistance(from, minor) > 0 && supports(minor, kubernetes, table),

@@ -1,6 +1,6 @@
 import { talosctlLine } from '../command-line.ts';
 import { hour, minute } from '../duration.ts';
-import { explainsConfiguration, longestStepMs, type PastChange } from '../history.ts';
+import { explainsConfiguration, maxStepDurationMs, type PastChange } from '../history.ts';
 import { lastValue } from '../loaded.ts';
 import { bootedAt } from '../on-the-way.ts';
 import { listed } from '../words.ts';
@@ -21,7 +21,7 @@ export type Happening = (
   readonly undo?: string;
 };
 
-const mostChanges = 3;
+const maxChangesShown = 3;
 
 /** A machine loads its configuration just after it boots, which is not a change. */
 const readsItMs = 2 * minute;
@@ -66,7 +66,7 @@ const keeps = (change: PastChange | undefined, trial: PastChange | undefined): b
   change.mode === 'no-reboot' &&
   change.end !== 'failed' &&
   (change.summary === undefined || (trial?.kind === 'configure' && change.summary === trial.summary)) &&
-  change.at - (trial?.at ?? 0) < longestStepMs;
+  change.at - (trial?.at ?? 0) < maxStepDurationMs;
 
 function wordsOf(change: PastChange): string {
   switch (change.kind) {
@@ -155,6 +155,6 @@ export function changesBefore(
   const newest = recent.find(({ kind }) => kind !== 'boot' && kind !== 'reboot')?.at ?? 0;
   const isSuspect = ({ at }: Happening): boolean => until - at < heldMs;
   return merged(recent.filter(({ at }) => newest - at < heldMs))
-    .slice(0, mostChanges)
+    .slice(0, maxChangesShown)
     .map(({ undo, ...one }) => (undo !== undefined && isSuspect(one) ? { ...one, undo } : one));
 }

@@ -97,7 +97,7 @@ export interface Streak {
 }
 
 /** Talos restarts a failed controller after 90 s at most, and the controller may need a minute to fail again. */
-const longestPauseMs = 150_000;
+const maxStreakGapMs = 150_000;
 /** The doctor reads a log once a minute. */
 const stoppedAfterMs = 180_000;
 
@@ -107,7 +107,7 @@ export function streakOf(messages: readonly TalosMessage[], now: number): Streak
   if (!last || now - last.at > stoppedAfterMs) return null;
   let [since, count] = [last.at, 1];
   for (const { at } of messages.toReversed()) {
-    if (since - at > longestPauseMs) break;
+    if (since - at > maxStreakGapMs) break;
     if (since - at >= sameEntryMs) [since, count] = [at, count + 1];
   }
   return { since, last, count, lastsMs: last.at - since };

@@ -9,7 +9,7 @@ import type { NodeFinding } from './finding.ts';
 import type { Patient } from './patient.ts';
 import { kindOfMessage } from './recurring.ts';
 
-const leastFailures = 4;
+const minFailures = 4;
 const opens = { log: 'controller-runtime' } as const;
 
 /** This detects errors in lines that have no log level. */
@@ -59,11 +59,11 @@ const waitsForNetwork = ({ facts }: NodeRecord): boolean =>
 const isFresh = ({ node, now }: Patient): boolean => now - (bootedAt(node) ?? 0) < freshBoot;
 
 /** A longer error is only quoted as evidence. */
-const longestInHeadline = 100;
+const maxHeadlineErrorLength = 100;
 
 function controllerFinding(last: TalosMessage, since: number, does: string, node: NodeRecord): NodeFinding {
   const quote = quoteTalos(last);
-  const isShort = quote.length <= longestInHeadline;
+  const isShort = quote.length <= maxHeadlineErrorLength;
   // Without its link, address or route, a machine reaches neither its name servers nor its time servers.
   const isOfLink = /^network\.(?:Link|Address|Route)Spec/.test(last.controller ?? '');
   const isAwaited = isWaiting(node) || (isOfLink && waitsForNetwork(node));
@@ -87,11 +87,11 @@ function controllerFinding(last: TalosMessage, since: number, does: string, node
 function ownFindings(messages: readonly TalosMessage[], patient: Patient): readonly NodeFinding[] {
   const { node, now } = patient;
   const isIll = signsOf(node).length > 0;
-  const leastMs = (isFresh(patient) ? 3 : isIll ? 1 : 2) * minute;
+  const minDurationMs = (isFresh(patient) ? 3 : isIll ? 1 : 2) * minute;
   return [...Map.groupBy(messages, ({ controller }) => controller).values()].flatMap((all) => {
     const complaints = all.filter((one) => isComplaint(one) && !isOfApi(one));
     const streak = streakOf(complaints, now);
-    if (streak && streak.count >= leastFailures && streak.lastsMs >= leastMs) {
+    if (streak && streak.count >= minFailures && streak.lastsMs >= minDurationMs) {
       const isWorthIt = !isTolerated(streak.last) || (isWaiting(node) && !isFresh(patient));
       return isWorthIt ? controllerFinding(streak.last, streak.since, 'keeps failing', node) : [];
     }
@@ -133,7 +133,7 @@ function apiFindings(messages: readonly TalosMessage[], patient: Patient): reado
   const byHost = Map.groupBy(failed, ({ error }) => unanswered.exec(error)?.[1] ?? '');
   const lasting = [...byHost].flatMap(([host, all]): readonly (Streak & { host: string })[] => {
     const streak = streakOf(all, patient.now);
-    return streak && streak.count >= leastFailures && streak.lastsMs >= apiAwayMs ? [{ ...streak, host }] : [];
+    return streak && streak.count >= minFailures && streak.lastsMs >= apiAwayMs ? [{ ...streak, host }] : [];
   });
   // An error about the cluster endpoint is more useful than one about KubePrism, which only forwards requests.
   const best =

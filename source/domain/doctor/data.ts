@@ -24,8 +24,8 @@ function isInMaintenance(patient: Patient, changes: readonly PastChange[]): bool
 }
 
 /** One dead disk degrades many volumes, so more findings than this are merged into one. */
-const mostAlone = 3;
-const mostListed = 20;
+const maxSeparateFindings = 3;
+const maxVolumesListed = 20;
 
 type Kind = Pick<DoctorFinding, 'name' | 'gravity' | 'concerns'>;
 
@@ -36,13 +36,13 @@ function findingsOfKind(system: string, damages: readonly Damage[], kind: Kind):
     return { ...kind, key, node: null, text: message, next: sentence, opens: { tab: 'containers' } };
   });
   const [first] = findings;
-  if (!first || findings.length <= mostAlone) return findings;
+  if (!first || findings.length <= maxSeparateFindings) return findings;
   return [
     {
       ...first,
       key: `${system}/${kind.name}/${kind.gravity}`,
       text: `${first.text}${andMore(findings.length - 1, ', ')}`,
-      evidence: damages.slice(1, mostListed).map(({ message }) => ({ label: 'also', text: message })),
+      evidence: damages.slice(1, maxVolumesListed).map(({ message }) => ({ label: 'also', text: message })),
     },
   ];
 }

@@ -74,7 +74,7 @@ function movedAmong(disputes: readonly Dispute[], planes: readonly Patient[]): r
 }
 
 const nameOf = ({ node }: Patient): string => nodeName(node);
-const mostQuoted = 3;
+const maxQuotedMembers = 3;
 
 function findingOf(
   key: string,
@@ -84,7 +84,7 @@ function findingOf(
   if (disputes.length === 0) return [];
   const involved = [...new Set(disputes.flatMap(({ from, to }) => (to ? [from, to] : [from])))];
   const ill = involved.filter((one) => !isWell(one));
-  const quoted = [...new Map(disputes.map((one) => [one.from, one])).values()].slice(0, mostQuoted);
+  const quoted = [...new Map(disputes.map((one) => [one.from, one])).values()].slice(0, maxQuotedMembers);
   return [
     {
       name: 'etcd-peers',

@@ -14,7 +14,7 @@ import { type Patient, silentSince } from './patient.ts';
 const isHarmless = ({ kind }: PastChange): boolean => kind === 'read' || kind === 'evict';
 
 /** An upgrade of Kubernetes changes the configuration of all nodes, one after another. */
-const longestMs = 30 * minute;
+const maxChangeDurationMs = 30 * minute;
 
 const awayMs = 10 * minute;
 
@@ -34,7 +34,7 @@ export function isAwayToRestart(patient: Patient, changes: readonly PastChange[]
       change.restarts &&
       !isOver(change) &&
       change.at <= since + minute &&
-      since - change.at < longestMs,
+      since - change.at < maxChangeDurationMs,
   );
   return isTold || isEnding(node);
 }
@@ -47,7 +47,7 @@ export function shutDown(
   const last = changes.findLast((change) => change.node === patient.node.address && !isHarmless(change));
   if (last?.kind !== 'shutdown' || last.end === 'failed') return null;
   const since = silentSince(patient);
-  if (since !== null && (since < last.at - minute || since - last.at > longestMs)) return null;
+  if (since !== null && (since < last.at - minute || since - last.at > maxChangeDurationMs)) return null;
   return {
     text: 'is off: it was shut down with talos-tui',
     next: 'Switch it on when it is needed again.',

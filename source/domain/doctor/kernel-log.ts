@@ -84,7 +84,7 @@ export function occasionsOf(messages: readonly KernelMessage[]): number {
 export const kernelPatternOf = ({ text }: KernelMessage): string =>
   text.replace(/\b[\da-f]{2,}\b|0x[\da-f]+|\d+/g, '#');
 
-const mostQuotes = 3;
+const maxQuotes = 3;
 
 /** Returns the start time and the latest message of the first few signatures, starting with those in `first`. */
 export function quoteKernel(
@@ -97,7 +97,7 @@ export function quoteKernel(
     since: toOurClock(node, messages[0]?.at),
     opens: { log: 'kernel' },
     witness: [],
-    evidence: [...patterns.values()].slice(0, mostQuotes).map((same) => ({
+    evidence: [...patterns.values()].slice(0, maxQuotes).map((same) => ({
       label: 'kernel',
       text: `${same.at(-1)?.text}${same.length > 1 ? ` (${same.length} times)` : ''}`,
     })),

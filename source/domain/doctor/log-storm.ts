@@ -62,7 +62,7 @@ const isSettled = ({ node, now }: Patient): boolean =>
   node.contact.state === 'answering' && now - (bootedAt(node) ?? 0) > freshBoot;
 
 /** Reading each log starts a process. */
-const mostLogs = 18;
+const maxLogsToRead = 18;
 
 /** Selects every API server, one instance of each other workload, and everything on unhealthy nodes. */
 export function logsOfRunning(patients: readonly Patient[], found: readonly DoctorFinding[]): readonly LogToRead[] {
@@ -75,14 +75,14 @@ export function logsOfRunning(patients: readonly Patient[], found: readonly Doct
   const logs = [...Map.groupBy(all, ({ name }) => name).values()].flatMap((same) =>
     same.slice(0, 1).map((one) => ({
       ...one,
-      addresses: same.slice(0, mostLogs).map(({ patient }) => patient.node.address),
+      addresses: same.slice(0, maxLogsToRead).map(({ patient }) => patient.node.address),
     })),
   );
   return [...Map.groupBy(logs, ({ id }) => id).values()]
     .flatMap((same) => same.map((log, turn) => ({ log, turn: log.id === 'kube-apiserver' ? 0 : turn })))
     .filter(({ log, turn }) => turn === 0 || ill.includes(log.patient.node.address))
     .toSorted((a, b) => a.turn - b.turn)
-    .slice(0, mostLogs)
+    .slice(0, maxLogsToRead)
     .map(({ log: { part, name, addresses } }) => ({ part, name, addresses }));
 }
 

@@ -20,7 +20,7 @@ export function sameProblems(findings: readonly DoctorFinding[], nameOf: NameOf)
   return [...groups.values()].flatMap(([first, ...others]): Same[] => (first ? [[first, ...others]] : []));
 }
 
-const mostEvidence = 5;
+const maxEvidenceItems = 5;
 /** This matches the hashes in the names of pods and containers. */
 const hash = /\b(?=[a-z]*\d)(?=\d*[a-z])[a-z\d]{5,}\b/g;
 
@@ -28,7 +28,7 @@ const hash = /\b(?=[a-z]*\d)(?=\d*[a-z])[a-z\d]{5,}\b/g;
 function joinedEvidence(same: Same, nameOf: NameOf): NonNullable<DoctorFinding['evidence']> {
   const told = same.flatMap(({ node, evidence = [] }) => evidence.map((one) => ({ ...one, node })));
   const alike = Map.groupBy(told, ({ node, text }) => withoutName(text, node, nameOf).replace(hash, ''));
-  return [...alike.values()].slice(0, mostEvidence).flatMap((all) =>
+  return [...alike.values()].slice(0, maxEvidenceItems).flatMap((all) =>
     all.slice(0, 1).map(({ node, label, text }) => {
       const isOfAll = all.filter((one) => one.text === text).length >= same.length;
       return { label, text: isOfAll || node === null ? text : `${nameOf(node)}: ${text}` };

@@ -25,16 +25,16 @@ export interface RestartLoop {
 }
 
 /** Two exits can be bad luck, e.g. while the runtime starts. */
-const leastExits = 3;
+const minLoopExits = 3;
 /** Exits that are further apart are separate incidents. */
-const longestGapMs = 30 * minute;
+const maxExitGapMs = 30 * minute;
 
 /** Returns the latest series of exits, newest first, or nothing if the service was since started on request. */
 function lastExits(events: Events): readonly { readonly at: number; readonly message: string }[] {
   const latest = events.find((event) => isExit(event) || event.state === 'Starting');
   if (!latest || !isExit(latest)) return [];
   const exits = events.filter(isExit).flatMap(({ at, message }) => (at === null ? [] : { at, message }));
-  const end = exits.findIndex(({ at }, index) => (exits[index - 1]?.at ?? at) - at > longestGapMs);
+  const end = exits.findIndex(({ at }, index) => (exits[index - 1]?.at ?? at) - at > maxExitGapMs);
   return end < 0 ? exits : exits.slice(0, end);
 }
 
@@ -46,7 +46,7 @@ function lastExits(events: Events): readonly { readonly at: number; readonly mes
 function loopIn(events: Events, service: Service, readAt: number, now: number): RestartLoop | null {
   const exits = lastExits(events);
   const [last] = exits;
-  if (!last || exits.length < leastExits) return null;
+  if (!last || exits.length < minLoopExits) return null;
   const gaps = exits.slice(1, 6).map(({ at }, index) => (exits[index]?.at ?? at) - at);
   const usual = gaps.toSorted((a, b) => a - b)[Math.floor((gaps.length - 1) / 2)] ?? 0;
   const patienceMs = Math.max(2 * usual, service.health === 'Fail' ? minute : 20_000);
@@ -84,7 +84,7 @@ export function restartLoopOf(service: Service, { node, now, exam }: Machine): R
 }
 
 /** A boot or a few changes to the machine config restart a service fewer times than this. */
-const leastStops = 5;
+const minLoopStops = 5;
 
 export interface Repeated extends Recurrence {
   /** This is the message of the latest occurrence. */
@@ -94,20 +94,20 @@ export interface Repeated extends Recurrence {
 function repeatedEvent(
   { id }: Service,
   { node, now, exam }: Machine,
-  least: number,
+  minCount: number,
   counts: (event: Events[number], before: Events[number] | undefined) => boolean,
 ): Repeated | null {
   const seriesIn = (events: Events, aheadMs: number): readonly Repeated[] => {
     const wanted = events.filter((event, index) => counts(event, events[index + 1]));
     const times = wanted.flatMap(({ at }) => (at === null ? [] : at - aheadMs));
-    const series = recurrenceOf(times, now, longestGapMs);
+    const series = recurrenceOf(times, now, maxExitGapMs);
     return series && wanted[0] ? [{ ...series, message: wanted[0].message }] : [];
   };
   const all = [
     ...seriesIn(eventsInKernelLog(lastValue(exam('kernelLog')) ?? []).get(id) ?? [], node.clockDifferenceMs),
     ...seriesIn(lastValue(exam('serviceHistory', id))?.events ?? [], 0),
   ];
-  return all.find(({ times }) => times.length >= least) ?? null;
+  return all.find(({ times }) => times.length >= minCount) ?? null;
 }
 
 /** Talos logs these when someone applies a machine config, or stops or restarts a service. */
@@ -115,7 +115,7 @@ const request = /apply config request|MachineService\/Service(?:Restart|Stop)/;
 
 /** A controller can stop and start a service forever, although it is healthy again within seconds each time. */
 export function orderlyLoopOf(service: Service, machine: Machine): Repeated | null {
-  const loop = repeatedEvent(service, machine, leastStops, ({ state }) => state === 'Finished');
+  const loop = repeatedEvent(service, machine, minLoopStops, ({ state }) => state === 'Finished');
   if (!loop) return null;
   const { node, now, exam, changes = [] } = machine;
   const logged = [...(lastValue(exam('kernelLog')) ?? []), ...(lastValue(exam('serviceLog', 'machined')) ?? [])]
@@ -124,7 +124,7 @@ export function orderlyLoopOf(service: Service, machine: Machine): Repeated | nu
   const requests = [...logged, ...changes.filter(({ kind }) => kind !== 'read').map(({ at }) => at)];
   // A restart that someone requested is not a failure.
   const times = loop.times.filter((at) => !requests.some((asked) => Math.abs(at - asked) < 30_000));
-  return times.length >= leastStops ? { ...loop, times } : null;
+  return times.length >= minLoopStops ? { ...loop, times } : null;
 }
 
 /** Detects a service that keeps turning unhealthy without a restart. The failed check after a start is ignored. */
@@ -139,9 +139,9 @@ export const flappingOf = (service: Service, machine: Machine): Repeated | null 
 /** The services of a healthy machine are up and stable by this time after the boot. */
 const settlesMs = 90_000;
 /** If a service loops on even more nodes, the cause is the same. */
-const mostNodes = 30;
+const maxNodesPerService = 30;
 /** Reading each service's events starts a process. */
-const mostServices = 6;
+const maxServicesToRead = 6;
 
 /** Selects running services that are unhealthy, or that changed recently and long after the boot. */
 export function historiesToRead(
@@ -149,7 +149,7 @@ export function historiesToRead(
   now: number,
 ): readonly { readonly id: string; readonly addresses: readonly string[] }[] {
   const suspects = nodes.flatMap((node) => {
-    const from = Math.max(now - longestGapMs, (bootedAt(node) ?? 0) + settlesMs);
+    const from = Math.max(now - maxExitGapMs, (bootedAt(node) ?? 0) + settlesMs);
     return (lastValue(node.facts.services) ?? [])
       .filter((one) => isExit(one) || (one.state === 'Running' && (isDown(one) || (one.changedAt ?? 0) > from)))
       .map((service) => ({ service, address: node.address }));
@@ -159,6 +159,6 @@ export function historiesToRead(
       Number(isDown(b)) - Number(isDown(a)) || (b.changedAt ?? 0) - (a.changedAt ?? 0),
   );
   return [...Map.groupBy(downFirst, ({ service }) => service.id)]
-    .slice(0, mostServices)
-    .map(([id, same]) => ({ id, addresses: same.slice(0, mostNodes).map(({ address }) => address) }));
+    .slice(0, maxServicesToRead)
+    .map(([id, same]) => ({ id, addresses: same.slice(0, maxNodesPerService).map(({ address }) => address) }));
 }

@@ -42,13 +42,13 @@ function isUpFor({ facts }: NodeRecord, ms: number, now: number): boolean {
 }
 
 /** A few restarts are normal while the parts of a control plane wait for each other. */
-const mostRestarts = 4;
+const maxNormalRestarts = 4;
 
 function hasPodFailed({ key }: DoctorFinding, { node, now, exam }: Patient, transition: Transition): boolean {
   const name = key.replace('static-pod:', '');
   const pod = lastValue(exam('staticPods'))?.find(({ id }) => id.includes(`/${name}`));
   const { code = 0, ranMs = 0 } = pod?.lastExit ?? {};
-  if (code !== 0 && ranMs < restartsMs && (pod?.restarts ?? 0) > mostRestarts) return true;
+  if (code !== 0 && ranMs < restartsMs && (pod?.restarts ?? 0) > maxNormalRestarts) return true;
   const server = name === 'kube-apiserver' ? apiServerProblemOf(node) : null;
   if (server?.kind === 'restarting') return true;
   if (server === null || server.kind === 'unread') return false;

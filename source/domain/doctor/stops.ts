@@ -15,7 +15,7 @@ import type { Patient } from './patient.ts';
 const days = 7;
 export const stopsCountMs = days * 24 * hour;
 /** One or two stops may be a power cut or a pulled plug, so they are only shown for an hour. */
-const leastStops = 3;
+const minRepeatedStops = 3;
 
 const common = { name: 'reboots', key: 'reboots', opens: { log: 'kernel' }, witness: [] } as const;
 
@@ -57,7 +57,7 @@ export function stopsCheck(patient: Patient, boots: readonly KnownBoot[] = []): 
 function stopFindings({ node, now }: Patient, boots: readonly KnownBoot[]): readonly DoctorFinding[] {
   const recent = boots.filter(({ at }) => now - at < stopsCountMs);
   const [first, last] = [recent[0], recent.at(-1)];
-  const isRare = recent.length < leastStops;
+  const isRare = recent.length < minRepeatedStops;
   if (!first || !last || (isRare && now - last.at >= hour)) return [];
   const reasons = [...new Set(recent.flatMap(({ hardware, detail }) => hardware ?? detail ?? []))];
   const finding: DoctorFinding = {
@@ -110,7 +110,7 @@ export function rebootFindings(
   const about = { ...common, node: node.address, since: Math.min(...times) };
   const evidence = [{ label: 'Kubernetes', text: `${counted(times.length, 'reboot')} in the last hour` }];
   const text = others > 0 ? recoveryBefore(last, patient) : undefined;
-  if (others >= leastStops && now - last <= hour / 2) {
+  if (others >= minRepeatedStops && now - last <= hour / 2) {
     const next =
       'Unless somebody rebooted it on purpose, check its power, cooling and watchdog. Watch its console, or follow its kernel log until the next reboot.';
     // Without an XFS recovery, the reboot was clean, so someone must have requested it.

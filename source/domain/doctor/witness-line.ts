@@ -15,8 +15,8 @@ const errorKeys = ['err', 'error', 'reason'];
 const aboutTheProgram =
   /^(?:caller|stack(?:trace)?|logger|v|component|subsys|reflector|interval|errCauses|errorVerbose|\w*UID|local-member-.*)$/;
 
-const longest = { input: 8000, line: 400, field: 80 };
-const mostFields = 3;
+const maxLengths = { input: 8000, line: 400, field: 80 };
+const maxQuotedFields = 3;
 
 function fieldValue(value: string): string {
   // Kubernetes names an object as {"name":"a","namespace":"b"}.
@@ -26,9 +26,9 @@ function fieldValue(value: string): string {
 
 /** A Go error has its cause at the end, so the middle is cut instead. */
 const shortened = (text: string): string =>
-  text.length <= longest.line
+  text.length <= maxLengths.line
     ? text
-    : `${text.slice(0, longest.line / 2)} … ${text.slice(-longest.line / 2)}`.toWellFormed();
+    : `${text.slice(0, maxLengths.line / 2)} … ${text.slice(-maxLengths.line / 2)}`.toWellFormed();
 
 export const goPanic = /^(?:panic|fatal error): /;
 
@@ -45,16 +45,16 @@ export function readWitnessLine(text: string, near: number): LogLine {
 
 /** Returns the message, its error and a few short fields. */
 export function quoteOf({ message, rest }: Pick<LogLine, 'message' | 'rest'>): string {
-  const fields = [...rest.slice(0, longest.input).matchAll(field)].map(([, key = '', value = '']) => ({
+  const fields = [...rest.slice(0, maxLengths.input).matchAll(field)].map(([, key = '', value = '']) => ({
     key,
     value: fieldValue(value),
   }));
   const errors = fields.filter(({ key }) => errorKeys.includes(key)).map(({ value }) => value);
-  const words = [message.slice(0, longest.input).trim(), ...errors].filter(Boolean).join(': ');
+  const words = [message.slice(0, maxLengths.input).trim(), ...errors].filter(Boolean).join(': ');
   const others = fields
     .filter(({ key }) => !errorKeys.includes(key) && !aboutTheProgram.test(key))
-    .filter(({ value }) => value.length <= longest.field && /^[^{[]/.test(value) && !words.includes(value))
-    .slice(0, mostFields)
+    .filter(({ value }) => value.length <= maxLengths.field && /^[^{[]/.test(value) && !words.includes(value))
+    .slice(0, maxQuotedFields)
     .map(({ key, value }) => (value.includes(' ') ? `${key}="${value}"` : `${key}=${value}`));
   const whole = others.length === 0 ? words : `${words} (${others.join(', ')})`;
   return shortened(cleanMessage(whole));

@@ -64,11 +64,11 @@ export interface LogToRead {
 }
 
 /** A finding refers to at most this many logs. */
-export const mostWitnesses = 3;
+export const maxEvidenceLogs = 3;
 /** The same problem on further nodes is assumed to have the same cause. */
-const mostNodes = 3;
+const maxNodesPerProblem = 3;
 /** Each log is read by a separate process. */
-const mostLogs = 12;
+const maxLogsPerRound = 12;
 
 /**
  * Returns each finding's first evidence log or, in later rounds, its next one if the earlier ones had no errors.
@@ -81,7 +81,7 @@ export function logsToRead(
 ): readonly LogToRead[] {
   const byAddress = new Map<string | null, Asked>(patients.map((one) => [one.node.address, one]));
   const asked = [...Map.groupBy(findings, ({ key, text }) => `${key} ${text}`).values()]
-    .flatMap((same) => same.slice(0, mostNodes))
+    .flatMap((same) => same.slice(0, maxNodesPerProblem))
     .flatMap((finding) => {
       const patient = byAddress.get(finding.node);
       if (patient?.node.contact.state !== 'answering') return [];
@@ -95,5 +95,5 @@ export function logsToRead(
       const addresses = [...new Set(same.map(({ address }) => address))];
       return same.slice(0, 1).map(({ kind, name }) => ({ part: parts[kind], name, addresses }));
     })
-    .slice(0, mostLogs);
+    .slice(0, maxLogsPerRound);
 }

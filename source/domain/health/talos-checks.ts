@@ -35,14 +35,14 @@ function certificateCheck(view: TalosView): HealthCheck {
   });
 }
 
-const mostNamed = 3;
+const maxNamedNodes = 3;
 
 /** Returns e.g. "v1.12.11 (intel), v1.13.1 (ryzen, m1mac)". Long lists of nodes become a count. */
 function versionWords(byVersion: ReadonlyMap<string, readonly string[]>): string {
   return [...byVersion]
     .toSorted(([a], [b]) => compareVersions(a, b))
     .map(([version, names]) => {
-      const who = names.length > mostNamed ? `${names.length} nodes` : names.join(', ');
+      const who = names.length > maxNamedNodes ? `${names.length} nodes` : names.join(', ');
       return `${version} (${who})`;
     })
     .join(', ');

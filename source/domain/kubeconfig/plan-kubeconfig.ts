@@ -10,12 +10,12 @@ import type {
 } from './types.ts';
 
 /** Tools that display a kubeconfig cannot handle longer names. */
-const longestName = 253;
+const maxContextNameLength = 253;
 
 /** Returns an error message, or null if the name is valid. */
 export function nameProblem(name: string): string | null {
   if (name === '') return 'a context needs a name';
-  if (name.length > longestName) return `the name is longer than ${longestName} characters`;
+  if (name.length > maxContextNameLength) return `the name is longer than ${maxContextNameLength} characters`;
   return /^[^\s\p{C}]+$/u.test(name) ? null : 'names cannot contain spaces or invisible characters';
 }
 

@@ -22,9 +22,9 @@ export function changeWords({ entries, currentBefore, currentAfter }: Kubeconfig
   return [...changed, `the current context becomes ${currentAfter}${before}`];
 }
 
-const mostNames = 4;
+const maxListedNames = 4;
 
-const names = (all: readonly string[]): string => joinFirst(all, mostNames);
+const names = (all: readonly string[]): string => joinFirst(all, maxListedNames);
 
 interface SideEffect {
   readonly text: string;

@@ -36,13 +36,13 @@ export interface LogArchive {
   remark(ring: LogRing, line: number, mark: LogMark): void;
 }
 
-const mostChunkBytes = 256 * 1024;
+const maxChunkBytes = 256 * 1024;
 /** Chunks are dropped whole, so each must be small. With its line index, a chunk takes up to twice its bytes. */
-const leastChunks = 64;
+const minChunkCount = 64;
 
 /** `memoryBytes` is the limit for all lines together. */
 export function createArchive(memoryBytes: number): LogArchive {
-  const chunkBytes = Math.min(mostChunkBytes, Math.ceil(memoryBytes / leastChunks));
+  const chunkBytes = Math.min(maxChunkBytes, Math.ceil(memoryBytes / minChunkCount));
   const owned = new Map<LogRing, OwnedRing>();
   const byKey = new Map<string, OwnedRing>();
   let rings: readonly OwnedRing[] = [];
@@ -62,7 +62,7 @@ export function createArchive(memoryBytes: number): LogArchive {
   function makeRoom(): void {
     while (total > memoryBytes) {
       // Drop from the largest ring, so that a flood never removes a quiet log.
-      const largest = rings.reduce((most, ring) => (ring.bytes > most.bytes ? ring : most));
+      const largest = rings.reduce((max, ring) => (ring.bytes > max.bytes ? ring : max));
       change(largest, (own) => own.dropOldest());
     }
   }

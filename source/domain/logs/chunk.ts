@@ -29,7 +29,7 @@ const bytesPerLine = 4 + 8 + 1;
 /** This approximates the memory of the objects around the arrays. */
 const ownBytes = 512;
 /** With shorter lines, the line count limits the chunk, because each line's index entry takes memory too. */
-const leastLineBytes = 16;
+const minAverageLineBytes = 16;
 const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
 
 export function createChunk(first: number): LogChunk {
@@ -50,7 +50,7 @@ export function chunkSize({ bytes, starts }: LogChunk): number {
 
 /** An empty chunk accepts a line of any length. */
 export function hasRoom({ used, count }: LogChunk, length: number, chunkBytes: number): boolean {
-  return count === 0 || (used + length + 1 <= chunkBytes && count < chunkBytes / leastLineBytes);
+  return count === 0 || (used + length + 1 <= chunkBytes && count < chunkBytes / minAverageLineBytes);
 }
 
 /** Adds the line `source[from, to)`. The chunk grows automatically, up to about `chunkBytes`. */

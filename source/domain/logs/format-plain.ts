@@ -42,7 +42,7 @@ function behind(text: string, found: TimeAt | null, bracket: number): TimeAt | n
   return { time: found.time, end: behindSpaces(text, text[end] === ':' ? end + 1 : end) };
 }
 
-const longestWord = 12;
+const maxLevelNameLength = 12;
 
 /** Accepts `[info]` and `error:` in any case, but a bare `INFO` only in capitals, as "info" may start a sentence. */
 function leadingLevel(text: string, at: number): { readonly level: Level; readonly end: number } | null {
@@ -63,7 +63,7 @@ function leadingLevel(text: string, at: number): { readonly level: Level; readon
 
 function wordEnd(text: string, from: number): number {
   let at = from;
-  while (at - from < longestWord && isLetter(text.charCodeAt(at))) at += 1;
+  while (at - from < maxLevelNameLength && isLetter(text.charCodeAt(at))) at += 1;
   return at;
 }
 

@@ -58,9 +58,9 @@ const refused = 'look-around and back-references are not supported, because they
 const modifiers = 'modifiers such as (?i) are not supported; lower-case letters match capitals too';
 const tooLarge = 'the regular expression is too large; use counts up to 16';
 /** The length counts repeats written out, because the linear engine may try all of it at each step. */
-const mostLength = 2000;
+const maxExpandedLength = 2000;
 /** V8's linear engine does not accept larger counts. */
-const mostCount = 16;
+const maxRepeatCount = 16;
 
 /**
  * Parses a regular expression in JavaScript syntax, without flags. Ignores case unless it has a capital letter. Refuses
@@ -78,7 +78,7 @@ export function readRegex(source: string): LineRegex | { readonly problem: strin
   if (problem) return { problem };
   const pieces = typed.map(withLetters);
   const text = rewritten(pieces);
-  if (text === null || text.length > mostLength || !isLinear(text)) return { problem: tooLarge };
+  if (text === null || text.length > maxExpandedLength || !isLinear(text)) return { problem: tooLarge };
   const regex = compile(text);
   if (!(regex instanceof RegExp)) return regex;
   return { regex, isCaseSensitive: pieces.some(hasCapital) };
@@ -119,25 +119,25 @@ function rewritten(pieces: readonly string[]): string | null {
       parts.push(withinLine(text));
       continue;
     }
-    const [, least = '', range, most, lazy = ''] = count;
-    const repeated = repeat(atom, Number(least), mostOf(least, range, most), lazy);
+    const [, min = '', range, max, lazy = ''] = count;
+    const repeated = repeat(atom, Number(min), parseMaxCount(min, range, max), lazy);
     if (repeated === null) return null;
     parts[parts.length - 1] = repeated;
   }
   return parts.join('');
 }
 
-function mostOf(least: string, range: string | undefined, most: string | undefined): number {
-  if (range === undefined) return Number(least);
-  return most === undefined || most === '' ? Number.POSITIVE_INFINITY : Number(most);
+function parseMaxCount(min: string, range: string | undefined, max: string | undefined): number {
+  if (range === undefined) return Number(min);
+  return max === undefined || max === '' ? Number.POSITIVE_INFINITY : Number(max);
 }
 
-function repeat(atom: string, least: number, most: number, lazy: string): string | null {
-  const more = most - least;
-  if (least * atom.length > mostLength || (more > mostCount && most !== Number.POSITIVE_INFINITY)) return null;
-  const always = least > mostCount ? atom.repeat(least) : `${atom}{${least}}`;
+function repeat(atom: string, min: number, max: number, lazy: string): string | null {
+  const more = max - min;
+  if (min * atom.length > maxExpandedLength || (more > maxRepeatCount && max !== Number.POSITIVE_INFINITY)) return null;
+  const always = min > maxRepeatCount ? atom.repeat(min) : `${atom}{${min}}`;
   if (more === 0) return always;
-  return always + atom + (most === Number.POSITIVE_INFINITY ? '*' : `{0,${more}}`) + lazy;
+  return always + atom + (max === Number.POSITIVE_INFINITY ? '*' : `{0,${more}}`) + lazy;
 }
 
 /**

@@ -65,7 +65,7 @@ export interface OwnedRing extends LogRing {
 
 const markBytes = 256;
 /** A clock this far ahead is wrong, so its times are not used for sorting. */
-const mostAheadMs = 24 * 3_600_000;
+const maxClockAheadMs = 24 * 3_600_000;
 const noBytes = new Uint8Array(0);
 
 interface Contents {
@@ -177,7 +177,7 @@ function push(
 
 function orderTime(contents: Contents, at: number | null, arrivedAt: number): number {
   const { lastTime } = contents;
-  if (at === null || !(at <= arrivedAt + mostAheadMs)) return lastTime ?? arrivedAt;
+  if (at === null || !(at <= arrivedAt + maxClockAheadMs)) return lastTime ?? arrivedAt;
   if (lastTime === null || at >= lastTime) {
     contents.timed = true;
     return at;

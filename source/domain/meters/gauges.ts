@@ -46,7 +46,7 @@ export const isCpuChip = (name: string): boolean =>
 const cpuDevices = [/\/coretemp\./, /:00:18\.3\//, /\/thermal_zone\d+\//];
 
 /** Reading each chip's name takes a separate talosctl process. */
-const mostChips = 4;
+const maxProbedChips = 4;
 
 /** Ranks the entries of /sys/class/hwmon that may measure the CPU. Their numbers can change with each boot. */
 export function likelyCpuChips(entries: readonly FileEntry[]): readonly string[] {
@@ -57,7 +57,7 @@ export function likelyCpuChips(entries: readonly FileEntry[]): readonly string[]
   return entries
     .filter(({ name, target }) => /^hwmon\d+$/.test(name) && !/\/nvme/.test(target ?? ''))
     .toSorted((a, b) => rank(a) - rank(b))
-    .slice(0, mostChips)
+    .slice(0, maxProbedChips)
     .map(({ name }) => name);
 }
 

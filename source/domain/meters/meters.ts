@@ -68,13 +68,13 @@ export interface Graph {
 const scales = [20, 10, 5, 2];
 
 /** Picks the coarsest scale at which about half of the graph is filled. */
-function minutesPerColumn({ watched }: Meters, columns: number, mostMinutes: number): number {
-  const longest = Math.max(1, Math.floor(Math.min(mostMinutes, keptMinutes) / columns));
+function minutesPerColumn({ watched }: Meters, columns: number, maxMinutes: number): number {
+  const maxScale = Math.max(1, Math.floor(Math.min(maxMinutes, keptMinutes) / columns));
   const isFilled = (scale: number): boolean => {
     const shown = watched.subarray(-scale * columns);
     return 2 * shown.filter((value) => value !== unmeasuredMark).length > shown.length;
   };
-  return [longest, ...scales.filter((scale) => scale < longest)].find(isFilled) ?? 1;
+  return [maxScale, ...scales.filter((scale) => scale < maxScale)].find(isFilled) ?? 1;
 }
 
 /** All nodes get the same scale. */
@@ -83,10 +83,10 @@ export function graphOf(
   address: string,
   name: 'cpu' | 'memory',
   columns: number,
-  mostMinutes = keptMinutes,
+  maxMinutes = keptMinutes,
 ): Graph {
   if (columns < 1) return { values: [], minutes: 0 };
-  const scale = minutesPerColumn(meters, columns, mostMinutes);
+  const scale = minutesPerColumn(meters, columns, maxMinutes);
   const values = seriesColumns(metersOf(meters, address)[name], meters.minute, columns, scale);
   return { values, minutes: scale * columns };
 }

@@ -15,9 +15,9 @@ import type { Afterwards, ApplyTask, PowerTask } from './types.ts';
 export const rebootOfStaged = { kind: 'reboot', mode: 'default', drain: true } as const satisfies PowerTask;
 
 /** If more nodes share a finding, only their number is shown. */
-const mostNames = 5;
+const maxListedNodes = 5;
 /** This limits the list of fields that stay on a node. The JSON output has all of them. */
-const mostPlaces = 12;
+const maxListedFields = 12;
 
 const reading: ChangeStanding = { kind: 'reading' };
 
@@ -107,7 +107,7 @@ export function configurationFindings(
   );
   const kept = standings.flatMap(({ address, standing }) => {
     const stays = staysOn(standing);
-    const named = joinFirst(stays, mostPlaces);
+    const named = joinFirst(stays, maxListedFields);
     return stays.length > 0 ? [{ address, reason: `not in the folder, and stays: ${named}` }] : [];
   });
   const own = going.flatMap(({ record: { address }, name }): readonly Finding[] => {
@@ -140,7 +140,7 @@ function sharedFindings(
       const node = nodes.find((one) => one.address === address);
       return node ? nodeName(node) : address;
     });
-    const who = names.length > mostNames ? counted(names.length, 'node') : listed(names);
+    const who = names.length > maxListedNodes ? counted(names.length, 'node') : listed(names);
     return finding('warning', `${who}: ${reason}`, remedy);
   });
 }

@@ -118,8 +118,8 @@ export function documentFindings(input: PlanInput, { record, name }: Going): rea
   // While the configuration loads, the check has the status `reading`.
   if (configuration.status === 'loading') return [];
   const reason = configurationAgainst(name, configuration, version, `v${previous}.0`);
-  const least = minorAfter(previous);
-  const known = least === minor ? minor : `${least} or ${minor}`;
+  const minSafeMinor = minorAfter(previous);
+  const known = minSafeMinor === minor ? minor : `${minSafeMinor} or ${minor}`;
   const remedy = `continue only if ${name} ran Talos ${known} before its last upgrade, too`;
   const { address } = record;
   const unknown = `unknown whether a rollback changes the Kubernetes version of ${name}`;

@@ -28,7 +28,7 @@ export const storagePassed = (input: PlanInput): string =>
   `healthy: ${listed(storageSystems(input).map(({ title }) => title))}`;
 
 /** Above this count, concerns of one kind are merged into one finding, as a node may have dozens of volumes. */
-const mostOfAKind = 3;
+const maxUngroupedConcerns = 3;
 
 type Concern = Pick<Damage, 'key' | 'subject' | 'message' | 'remedy'>;
 
@@ -38,7 +38,7 @@ const kindOf = ({ key }: Concern): string => key.split('/', 2).join('/');
 function folded(concerns: readonly Concern[]): readonly Concern[] {
   return [...Map.groupBy(concerns, kindOf)].flatMap(([kind, same]) => {
     const [first, ...others] = same;
-    if (!first || same.length <= mostOfAKind) return same;
+    if (!first || same.length <= maxUngroupedConcerns) return same;
     const members = same.map(({ key }) => key).toSorted();
     const message = `${first.message}; also ${listed(others.map(({ subject }) => subject))}`;
     return [{ ...first, key: `${kind}/${hash(members.join()).toString(16)}`, message }];

@@ -102,12 +102,12 @@ export function supersededSaves(all: readonly Backup[], now: number): readonly s
   return saves.filter(({ at, revision }) => at <= since && revision <= highest).map(({ file }) => file);
 }
 
-const longest = 60 * 60_000;
+const maxSnapshotDurationMs = 60 * 60_000;
 
 /** Lists the unfinished files left behind by snapshot jobs that were killed. */
 export const abandoned = (files: readonly string[], owner: SnapshotOwner, now: number): readonly string[] =>
   ownFiles(files, owner)
-    .filter(({ kind, at }) => kind === 'unfinished' && at < now - longest)
+    .filter(({ kind, at }) => kind === 'unfinished' && at < now - maxSnapshotDurationMs)
     .map(({ file }) => file);
 
 /** Once more than half of the voters report their position, the one furthest ahead has all the data. */

@@ -9,7 +9,7 @@ import type { RestoreMemory, RestoreSight } from './restore-state.ts';
 /** Talos and Kubernetes recreate these folders. */
 const ownFolders = /^(\.|lib|log|run|cache|tmp|mnt|lib\/(cni|containerd|etcd|kubelet))$/;
 
-const leastBytes = 1_000_000;
+const minReportedBytes = 1_000_000;
 
 /**
  * Lists what else a wipe of EPHEMERAL deletes, largest first, e.g. "/var/lib/longhorn (80 GB)". `Usage` covers /var,
@@ -19,7 +19,7 @@ export function lostWithEphemeral({ folders }: Usage, volumes: readonly VolumeSt
   const apart = volumes.filter(({ type }) => type !== 'directory').map(({ name }) => name.replace(/^[a-z]-/, 'mnt/'));
   return folders
     .filter(({ name }) => /^((lib|mnt)\/)?[^/]+$/.test(name) && !ownFolders.test(name) && !apart.includes(name))
-    .filter(({ bytes }) => bytes >= leastBytes)
+    .filter(({ bytes }) => bytes >= minReportedBytes)
     .toSorted((one, other) => other.bytes - one.bytes)
     .map(({ name, bytes }) => `/var/${name} (${bytesText(bytes)})`);
 }

@@ -74,7 +74,7 @@ export function withListedKubernetes(known: KubernetesReleases, listed: ListedRe
 }
 
 /** This covers five years of Kubernetes releases. */
-const mostMinors = 15;
+const maxMinorsToFetch = 15;
 
 /**
  * Lists the Kubernetes minors that may have newer patches. They do not depend on the cluster, so requesting them
@@ -83,6 +83,6 @@ const mostMinors = 15;
 export function minorsToAsk({ date, releases }: KubernetesReleases, newest: string): readonly string[] | null {
   const first = releases.find(({ endOfLife }) => endOfLife === null || endOfLife >= date) ?? releases.at(-1);
   const count = minorDistance(first?.minor ?? '', minorOf(newest) ?? '') + 1;
-  if (!first || !(count > 0 && count <= mostMinors)) return null;
+  if (!first || !(count > 0 && count <= maxMinorsToFetch)) return null;
   return Array.from({ length: count }, (_, index) => minorAfter(first.minor, index) ?? first.minor);
 }

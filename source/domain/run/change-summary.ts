@@ -3,7 +3,7 @@ import { joinFirst } from '../words.ts';
 import { upgradeIn } from './turn.ts';
 import type { RunTask } from './types.ts';
 
-const mostPlaces = 3;
+const maxListedPaths = 3;
 
 /**
  * Lists the changed paths, e.g. "machine.sysctls", for the audit log, as the command does not show them. Values are
@@ -14,5 +14,5 @@ export function summaryOfChange(task: RunTask, places: readonly string[]): strin
   const { part, to } = upgradeIn(task) ?? {};
   if (part) return `${partNames[part]} to ${to}`;
   if (places.length === 0) return undefined;
-  return `changed ${joinFirst(places, mostPlaces)}`;
+  return `changed ${joinFirst(places, maxListedPaths)}`;
 }

@@ -27,9 +27,9 @@ function text(value: string): string {
 }
 
 /** The fence must be longer than any run of backticks inside the value. */
-function backticks(value: string, least: number): string {
+function backticks(value: string, minLength: number): string {
   const longest = Math.max(0, ...(value.match(/`+/g) ?? []).map((run) => run.length));
-  return '`'.repeat(Math.max(least, longest + 1));
+  return '`'.repeat(Math.max(minLength, longest + 1));
 }
 
 /** The result must not be used in a table if it may contain a `|`. */
@@ -95,7 +95,7 @@ const isUnreached = ({ state, commands, reasons }: ReportNode): boolean =>
   state === 'waiting' && commands.length === 0 && reasons.length === 0;
 
 /** More rows of unreached steps would bury the others, so one sentence replaces them. */
-const mostUnreached = 5;
+const maxUnreachedRows = 5;
 
 function table(nodes: readonly ReportNode[]): readonly string[] {
   // The version columns show Talos versions, which a Kubernetes upgrade does not change.
@@ -114,7 +114,7 @@ function table(nodes: readonly ReportNode[]): readonly string[] {
   const titles = ['Node', 'Address', ...(hasVersions ? ['Before', 'After'] : []), 'Time', 'Condition'];
   const heading = [tableRow(titles), tableRow(titles.map(() => '---'))];
   const unreached = nodes.filter(isUnreached);
-  if (unreached.length <= mostUnreached) return [...heading, ...nodes.map(row)];
+  if (unreached.length <= maxUnreachedRows) return [...heading, ...nodes.map(row)];
   const rows = nodes.filter((node) => !isUnreached(node)).map(row);
   const unit = unitOf(nodes);
   const names = listed([...new Set(unreached.map(({ name }) => text(name)))]);

@@ -36,11 +36,11 @@ export function storageProblem(reading: StorageReading): string | null {
   return reading.state.damages.flatMap(({ problem }) => problem ?? []).join('; ') || null;
 }
 
-const mostShown = 3;
+const maxListedProblems = 3;
 
 /** Joins the first few sentences and adds a count of the rest. */
 export function problemSummary(problems: readonly string[]): string {
-  return limitLines(problems, mostShown).join('; ');
+  return limitLines(problems, maxListedProblems).join('; ');
 }
 
 export const obstacleSummary = (obstacles: readonly Obstacle[]): string =>

@@ -11,7 +11,7 @@ export interface MachineEvent {
   readonly message: string;
 }
 
-export const mostEvents = 1000;
+export const maxMachineEvents = 1000;
 
 const kinds: Readonly<Record<string, string>> = {
   SequenceEvent: 'sequence',
@@ -40,5 +40,5 @@ export function eventWeight(event: MachineEvent): 'bad' | 'warning' | 'plain' {
 export function withEvents(events: readonly MachineEvent[], more: readonly MachineEvent[]): readonly MachineEvent[] {
   if (more.length === 0) return events;
   const known = new Map([...events, ...more].map((event) => [event.id, event]));
-  return [...known.values()].slice(-mostEvents);
+  return [...known.values()].slice(-maxMachineEvents);
 }

@@ -147,9 +147,9 @@ export interface ResourceWatch {
 
 export const noWatch: ResourceWatch = { resources: new Map(), changes: [], isCut: false };
 
-const mostResources = 2000;
-const mostChanges = 500;
-const mostFields = 20;
+const maxWatchedResources = 2000;
+const maxResourceChanges = 500;
+const maxFieldsPerChange = 20;
 
 export function changedFields(
   before: readonly ResourceField[],
@@ -159,7 +159,7 @@ export function changedFields(
   const is = new Map(after.map(({ path, text }) => [path, text]));
   return [...new Set([...was.keys(), ...is.keys()])]
     .filter((path) => was.get(path) !== is.get(path))
-    .slice(0, mostFields)
+    .slice(0, maxFieldsPerChange)
     .map((path) => ({ path, before: was.get(path) ?? null, after: is.get(path) ?? null }));
 }
 
@@ -173,13 +173,13 @@ export function withWatchEvents(watch: ResourceWatch, events: readonly WatchEven
     const key = `${resource.namespace}/${resource.id}`;
     const before = resources.get(key);
     if (event === 'destroyed') resources.delete(key);
-    else if (before || resources.size < mostResources) resources.set(key, resource);
+    else if (before || resources.size < maxWatchedResources) resources.set(key, resource);
     else isCut = true;
     number += 1;
     const fields = before && event === 'updated' ? changedFields(before.fields, resource.fields) : [];
     changes.push({ number, event, id: resource.id, version: resource.version, at, changes: fields });
   }
-  return { resources, changes: [...watch.changes, ...changes].slice(-mostChanges), isCut };
+  return { resources, changes: [...watch.changes, ...changes].slice(-maxResourceChanges), isCut };
 }
 
 /**

@@ -62,7 +62,7 @@ function jumpOf({ message }: KeptLine): number {
 }
 
 /** A smaller jump cannot be distinguished from the time that a boot takes. */
-const leastJump = 120_000;
+const minClockJumpMs = 120_000;
 
 /** Returns a function that gives the offset to add to a line's time if the machine booted with a wrong clock. */
 function correctionOf(lines: readonly KeptLine[]): (at: number, index: number) => number {
@@ -70,7 +70,7 @@ function correctionOf(lines: readonly KeptLine[]): (at: number, index: number) =
   const synced = lines.findIndex((line) => line.writer === 'talos' && /^adjusting time /.test(line.message));
   const sync = lines[synced];
   const jump = sync ? jumpOf(sync) : 0;
-  if (sync && Math.abs(jump) >= leastJump) {
+  if (sync && Math.abs(jump) >= minClockJumpMs) {
     const isOld = (at: number): boolean => Math.abs(at - start) <= Math.abs(at - start - jump);
     // Depending on its version, Talos keeps the wrong clock for all later lines of this log.
     const staysOld = isOld(sync.at ?? start);
@@ -129,6 +129,6 @@ export function bootLogAt(boots: readonly BootLog[], moment: LogMoment | undefin
     return boots.findLast(({ lines }) => (lines.find((line) => line.at !== null)?.at ?? Infinity) <= at);
   }
   const distances = boots.map(({ startedAt }) => Math.abs((startedAt ?? Infinity) - at));
-  const nearest = distances.reduce((least, one) => Math.min(least, one), Infinity);
+  const nearest = distances.reduce((min, one) => Math.min(min, one), Infinity);
   return nearest <= sameBootMs ? boots[distances.indexOf(nearest) - 1] : undefined;
 }

@@ -31,7 +31,7 @@ export const entryNodes = (machine: NotedMachine | null): TimelineEntry['nodes']
 export const momentAt = (at: number) => ({ at, endedAt: null, isOngoing: false, details: [] }) as const;
 
 const gravities: readonly TimelineEntry['gravity'][] = ['bad', 'warning', 'calm'];
-const mostDetails = 20;
+const maxDetailLines = 20;
 
 function asOne(first: EntryDraft, drafts: readonly EntryDraft[]): EntryDraft {
   const { series, ...entry } = first;
@@ -58,7 +58,7 @@ function asOne(first: EntryDraft, drafts: readonly EntryDraft[]): EntryDraft {
     endedAt: isOngoing || end === first.at ? null : end,
     details: [
       ...(series?.advice ? [series.advice] : []),
-      ...limitLines(lines, mostDetails),
+      ...limitLines(lines, maxDetailLines),
       ...first.details.filter(isCommon),
     ],
   };

@@ -18,7 +18,7 @@ export interface AskedMachine {
 const startMs = 120_000;
 
 /** A machine in a boot loop, or a pod in a crash loop, must not fill the store. */
-const mostOfOneLog = 200;
+const maxRecordsPerLog = 200;
 
 const byOurClock = ({ node }: AskedMachine, at: number): number => at - node.clockDifferenceMs;
 
@@ -39,7 +39,7 @@ export function logNote(asked: AskedMachine, boots: readonly PastBoot[]): NoteOf
     machine: boot.machine,
     at: now,
     marker: boot.marker,
-    boots: kept.slice(-mostOfOneLog),
+    boots: kept.slice(-maxRecordsPerLog),
   };
 }
 
@@ -48,7 +48,7 @@ export function newKills(asked: AskedMachine, kills: readonly MemoryKill[]): rea
   const noted = notesOf(asked.notes, 'kill');
   const machine = asked.boot.machine;
   return kills
-    .slice(-mostOfOneLog)
+    .slice(-maxRecordsPerLog)
     .map(
       ({ at, podUid, process }) =>
         ({ kind: 'kill', machine, at: byOurClock(asked, at), podUid, process, pod: null }) as const,

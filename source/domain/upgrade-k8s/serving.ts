@@ -23,7 +23,7 @@ const freshMs = 60_000;
 const crashLoopMs = 600_000;
 
 /** A dozen checks fail while a server starts, which is too many to list. */
-const mostChecks = 3;
+const maxListedChecks = 3;
 
 interface Evidence {
   readonly readyz: Readyz;
@@ -38,7 +38,7 @@ interface Evidence {
 export function apiServerStateOf({ readyz, hasResponded, pods, now }: Evidence): ApiServerState {
   if (readyz.kind === 'serving') return readyz;
   if (readyz.kind === 'failing') {
-    const checks = readyz.checks.length === 0 ? '' : `: ${readyz.checks.slice(0, mostChecks).join(', ')}`;
+    const checks = readyz.checks.length === 0 ? '' : `: ${readyz.checks.slice(0, maxListedChecks).join(', ')}`;
     return { kind: 'down', why: `/readyz fails${checks}` };
   }
   if (readyz.kind === 'silent' && hasResponded) return { kind: 'down', why: '/readyz is not responding' };
@@ -135,12 +135,12 @@ export const unaskedWarning = (names: readonly string[], why: string): string =>
   `the API server of ${listed(names)} cannot be checked from here, so each step there waits for ${unaskedSeconds} s without a restart: ${why}`;
 
 /** Longer lines are mostly dumps of values. */
-const longestLogLine = 300;
+const maxLogLineLength = 300;
 
 /** @param line - the last log line; in a container's log it starts with the time, the stream and a flag */
 export function exitWords(name: string, code: number | null, line: string | null): string {
   const ended = code === null ? `${name} failed` : `${name} exited with code ${code}`;
   const text = line?.replace(/^\S+ std(?:out|err) [FP] /, '').trim();
   if (!text) return ended;
-  return `${ended}; last log line: ${text.length > longestLogLine ? `${text.slice(0, longestLogLine)}…` : text}`;
+  return `${ended}; last log line: ${text.length > maxLogLineLength ? `${text.slice(0, maxLogLineLength)}…` : text}`;
 }

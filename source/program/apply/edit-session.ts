@@ -9,7 +9,7 @@ import { shownPath, timePart } from '../../text/file-words.ts';
 import type { EditResult, OpenEditor } from '../../ui/core/data-sources.ts';
 
 /** This matches the size limit for reading configurations. */
-const longest = 8;
+const maxFileSizeMiB = 8;
 
 /** Lines with this prefix are messages to the user, and are not part of the configuration. */
 const mark = '#:';
@@ -38,11 +38,11 @@ interface Heading {
 }
 
 /** Further errors are not listed, because most follow from the first. */
-const mostMistakes = 5;
+const maxListedErrors = 5;
 
 /** Returns the file's text and the line at which to open the editor. */
 function withHeading(edit: Edit, { name, mistakes, notes }: Heading) {
-  const listed = mistakes.slice(0, mostMistakes);
+  const listed = mistakes.slice(0, maxListedErrors);
   const begun = new Date(edit.begunAt ?? 0).toISOString();
   const heading = (before: number): readonly string[] => [
     `Machine configuration of ${name}. Edit it, save and quit: nothing is applied yet.`,
@@ -69,7 +69,7 @@ async function writeEdit(file: string, edit: Edit, heading: Heading): Promise<nu
 
 /** Reads what the editor saved, in any encoding that it may use. Returns null if there is no file. */
 export async function readEdit(file: string): Promise<Edit | { readonly problem: string } | null> {
-  const found = await readTextFile(file, longest);
+  const found = await readTextFile(file, maxFileSizeMiB);
   if (found === null || 'problem' in found) return found && { problem: `${found.problem}. ${found.hint}` };
   // Header lines are recognised anywhere, because the user may have typed something above them.
   const lines = withPlainLines(found.text).split('\n');

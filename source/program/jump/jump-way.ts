@@ -20,7 +20,7 @@ import { createProcessRunner } from '../../talosctl/process-runner.ts';
 import { environmentOf, stepInputOf, type Transport, talosIdentityOf } from '../way.ts';
 
 /** A socket path is limited to about 100 characters, of which ssh needs 17 and our own names need 27. */
-const longestFolder = 60;
+const maxSocketFolderLength = 60;
 
 /**
  * An SSH server allows 10 sessions per connection (MaxSessions): one guards our remote folder, these are pooled, and
@@ -32,7 +32,7 @@ const sessionsKept = 7;
 function socketsFolder(): string {
   const runtime = process.env.XDG_RUNTIME_DIR;
   const folders = [...(runtime && path.isAbsolute(runtime) ? [runtime] : []), tmpdir()];
-  return folders.find((one) => one.length <= longestFolder) ?? '/tmp';
+  return folders.find((one) => one.length <= maxSocketFolderLength) ?? '/tmp';
 }
 
 /** Creates the connection to the jump host without opening it. */

@@ -8,8 +8,8 @@ import type { ClusterState } from '../../state/cluster.ts';
 import type { MeterStorage } from '../../state/meters/meter-recorder.ts';
 import { keepForNextStart } from '../remembered-file.ts';
 
-const mostNodes = 1000;
-const mostBytes = 2_000_000;
+const maxSavedNodes = 1000;
+const maxFileBytes = 2_000_000;
 
 const seriesSchema = z
   .string()
@@ -20,7 +20,7 @@ const fileSchema = z.object({
   version: z.literal(1),
   minute: z.number().int(),
   watched: seriesSchema,
-  nodes: z.array(z.tuple([z.string(), seriesSchema, seriesSchema])).max(mostNodes),
+  nodes: z.array(z.tuple([z.string(), seriesSchema, seriesSchema])).max(maxSavedNodes),
 });
 
 const encoded = (series: Series): string => Buffer.from(series).toString('base64');
@@ -28,7 +28,7 @@ const encoded = (series: Series): string => Buffer.from(series).toString('base64
 async function load(file: string): Promise<Meters | null> {
   try {
     const found = await stat(file);
-    if (!found.isFile() || found.size > mostBytes) return null;
+    if (!found.isFile() || found.size > maxFileBytes) return null;
     const { minute, watched, nodes } = fileSchema.parse(JSON.parse(await readFile(file, 'utf8')));
     const entries = nodes.map(([address, cpu, memory]) => [address, { ...noGauges, cpu, memory }]);
     return { minute, watched, byAddress: Object.fromEntries(entries) };
@@ -40,7 +40,7 @@ async function load(file: string): Promise<Meters | null> {
 
 async function save(file: string, { minute, watched, byAddress }: Meters): Promise<void> {
   const nodes = Object.entries(byAddress)
-    .slice(0, mostNodes)
+    .slice(0, maxSavedNodes)
     .map(([address, { cpu, memory }]) => [address, encoded(cpu), encoded(memory)]);
   if (nodes.length > 0) await keepForNextStart(file, { version: 1, minute, watched: encoded(watched), nodes });
 }

@@ -8,11 +8,11 @@ import { AppError } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 
 /** This is more than any cluster that a single screen is meant for. */
-const mostNodes = 1000;
+const maxSnapshotNodes = 1000;
 /** A node takes 2 to 3 kB, or more if it has problems. */
-const mostMebibytes = 16;
+const maxFileMebibytes = 16;
 /** Further errors are only counted. */
-const mostMistakes = 10;
+const maxErrorsListed = 10;
 
 const remedy = 'Create it with `talos-tui --json > FILE` while every node responds (talos-tui docs json).';
 
@@ -63,7 +63,7 @@ const snapshot = z.object(
     nodes: z
       .array(node, 'a list of nodes')
       .min(1, 'a list of at least one node')
-      .max(mostNodes, `a list of at most ${mostNodes} nodes`),
+      .max(maxSnapshotNodes, `a list of at most ${maxSnapshotNodes} nodes`),
   },
   'a snapshot object',
 );
@@ -82,7 +82,7 @@ function mistakesOf(issues: readonly z.core.$ZodIssue[], value: unknown): readon
     const found = valueAt(value, path);
     return `${placeOf(path)}: ${found === undefined ? 'missing' : `found ${showValue(found)}`}, must be ${message}`;
   });
-  return limitLines(lines, mostMistakes);
+  return limitLines(lines, maxErrorsListed);
 }
 
 /** Finds problems across nodes, which validating each value on its own cannot catch. */
@@ -135,7 +135,7 @@ function ownNode(told: z.output<typeof node>): OwnNode {
  * @throws AppError `configuration` if the file is unreadable, is not a snapshot, or lacks required fields
  */
 export async function readOwnCluster(file: string): Promise<OwnCluster> {
-  const text = await readConfigurationFile(file, 'snapshot', mostMebibytes);
+  const text = await readConfigurationFile(file, 'snapshot', maxFileMebibytes);
   if (text === null) {
     throw new AppError('configuration', `The snapshot ${sanitizeLine(file)} does not exist.`, remedy);
   }

@@ -17,7 +17,7 @@ function tellProgress({ actions, guide }: RecoveryWork): () => void {
 }
 
 /** A request is retried while the control plane is still starting. */
-const mostTries = 60;
+const maxAttempts = 60;
 const againMs = 2000;
 
 /** Shows a step's command and risks, and asks for the typed confirmation. Returns false if it is blocked. */
@@ -61,7 +61,7 @@ export async function change(work: RecoveryWork, request: ActionRequest): Promis
     stopTelling();
     const isDone = phaseOf(ended) === 'done';
     const outcome = isDone ? 'done' : 'failed';
-    if (isDone || ended.progress[0]?.refusal !== 'too-early' || tries === mostTries) {
+    if (isDone || ended.progress[0]?.refusal !== 'too-early' || tries === maxAttempts) {
       await guide.tell(outcome, ended.progress[0]?.words ?? outcome);
       actions.close();
       return isDone;

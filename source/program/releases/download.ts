@@ -6,7 +6,7 @@ import type { Download } from '../../state/releases/read-lists.ts';
 import { AppError } from '../../text/errors.ts';
 
 /** The longest list has a few hundred entries. */
-const mostBytes = 1_000_000;
+const maxResponseBytes = 1_000_000;
 const redirectCodes = [301, 302, 303, 307, 308];
 
 class Unusable extends Error {}
@@ -46,7 +46,7 @@ async function textOf(response: http.IncomingMessage): Promise<string> {
   let size = 0;
   for await (const piece of response as AsyncIterable<Buffer>) {
     size += piece.length;
-    if (size > mostBytes) throw new Unusable('the response is too long');
+    if (size > maxResponseBytes) throw new Unusable('the response is too long');
     pieces.push(piece);
   }
   return Buffer.concat(pieces).toString();

@@ -7,7 +7,7 @@ import type { World } from '../world-state.ts';
 import { createLogCut, type LogCut } from './dmesg.ts';
 
 /** A line this long hangs talosctl up to 1.13, because `bufio.Scanner` gives up (observed with 1.13.3). */
-const longestLine = 65_536;
+const maxLineBytes = 65_536;
 
 /** Simulates `logs [-k] NAME [-f] [--tail N]`, one node after another. A node's failure is reported at once. */
 export async function logs(call: Call): Promise<number> {
@@ -82,7 +82,7 @@ type Printer = (target: string, lines: readonly LogLine[], cut?: LogCut | null) 
 function createPrinter(call: Call): Printer {
   return async (target, lines, cut = null) => {
     const mayStall = !isTalosctlFrom(14, call.world.scenario);
-    const stall = mayStall ? lines.findIndex(({ text }) => text.length >= longestLine) : -1;
+    const stall = mayStall ? lines.findIndex(({ text }) => text.length >= maxLineBytes) : -1;
     const readable = stall === -1 ? lines : lines.slice(0, stall);
     const text = readable.map((line) => `${target}: ${line.text}\n`).join('');
     if (text !== '') call.stdout(cut ? cut.part(text) : text);

@@ -98,7 +98,7 @@ export function cordonObject(
   );
 }
 
-const mostNamed = 3;
+const maxListedPods = 3;
 
 /** Retrying does not help after these failures. */
 const finalKinds: readonly FailureKind[] = ['permission', 'certificate', 'certificate-expired', 'cancelled'];
@@ -112,7 +112,7 @@ function leftWords(left: Left, released: readonly ReleasedPod[] = []): string {
   const awaited = released.find(({ pod }) => held.some((one) => one.pod === pod));
   const names = someOf(
     left.map(({ pod }) => pod),
-    mostNamed,
+    maxListedPods,
   );
   const why = refused ? `; ${refused.pod} cannot be evicted: ${refused.refusal}` : '';
   const wait = awaited ? `; waiting for ${awaited.operator} to allow the eviction of ${awaited.pod}` : '';

@@ -93,13 +93,13 @@ export function createCheck({ run, programFor }: CheckOptions): CheckText {
   };
 }
 
-const longest = 60;
+const maxValueLength = 60;
 
 function shortValue(value: unknown): string {
   if (value === undefined) return 'nothing';
   if (value === '') return '""';
   const text = typeof value === 'string' ? value : JSON.stringify(value);
-  return text.length > longest ? `${text.slice(0, longest)}…` : text;
+  return text.length > maxValueLength ? `${text.slice(0, maxValueLength)}…` : text;
 }
 
 /** Returns a line such as "machine.sysctls.vm.swappiness: 60 → 10". */

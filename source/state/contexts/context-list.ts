@@ -9,9 +9,9 @@ import { pause } from '../pause.ts';
 /** A machine that is switched off is detected after about 3 s, well within this timeout. */
 const timeoutMs = 6000;
 /** If the first endpoint fails, the second is tried. */
-const mostEndpoints = 2;
+const maxEndpointsToTry = 2;
 /** The limit keeps the check short. */
-const mostNodes = 10;
+const maxNodesToCheck = 10;
 
 interface CheckedCluster {
   readonly endpoints: readonly string[];
@@ -27,9 +27,9 @@ export async function checkContext(
   { endpoints, nodes }: CheckedCluster,
   signal: AbortSignal,
 ): Promise<ContextCheck> {
-  const asked = nodes.slice(0, mostNodes);
+  const asked = nodes.slice(0, maxNodesToCheck);
   let why = 'no endpoints';
-  for (const endpoint of endpoints.slice(0, mostEndpoints)) {
+  for (const endpoint of endpoints.slice(0, maxEndpointsToTry)) {
     const via: Via = { endpoint, timeoutMs, signal };
     const versions = await client.readFact('version', asked, via);
     if (versions.values.size === 0) {

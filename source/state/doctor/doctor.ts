@@ -63,7 +63,7 @@ const firstWordMs = 10_000;
 const partsAtOnce = 4;
 
 /** Probing an unresponsive machine takes seconds, and a whole rack that is down has a single cause. */
-const mostStrangers = 8;
+const maxInsecureProbes = 8;
 
 export const nothingExamined: DoctorState = {
   nodes: new Map(),
@@ -91,7 +91,7 @@ async function readStops(options: DoctorOptions, store: DoctorStore, signal: Abo
 }
 
 async function lookAtSilent({ cluster, look }: DoctorOptions, store: DoctorStore, signal: AbortSignal): Promise<void> {
-  const silent = selectNodes(cluster.getState().nodes).filter(isSilent).slice(0, mostStrangers);
+  const silent = selectNodes(cluster.getState().nodes).filter(isSilent).slice(0, maxInsecureProbes);
   const told = await Promise.all(silent.map(async ({ address }) => [address, await look(address, signal)] as const));
   if (!signal.aborted) store.setState({ strangers: Object.fromEntries(told) });
 }

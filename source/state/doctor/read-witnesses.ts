@@ -1,4 +1,4 @@
-import { type LogToRead, mostWitnesses } from '../../domain/doctor/witness.ts';
+import { type LogToRead, maxEvidenceLogs } from '../../domain/doctor/witness.ts';
 import { partKey, type TabsState } from '../tabs/tab-store.ts';
 
 const keyOf = ({ part, name }: LogToRead): string => partKey({ part, words: [name] });
@@ -9,7 +9,7 @@ export async function readWitnesses(
   read: (logs: readonly LogToRead[]) => Promise<void>,
 ): Promise<ReadonlySet<string>> {
   const asked = new Map<string, readonly string[]>();
-  for (let round = 0; round < mostWitnesses; round += 1) {
+  for (let round = 0; round < maxEvidenceLogs; round += 1) {
     const logs = wanted(round).map((log) => {
       const before = asked.get(keyOf(log)) ?? [];
       asked.set(keyOf(log), [...before, ...log.addresses]);

@@ -23,7 +23,7 @@ export interface FileWriters {
 }
 
 /** This is enough for hundreds of clusters. */
-const mostBytes = 4 * 1024 * 1024;
+const maxKubeconfigBytes = 4 * 1024 * 1024;
 
 const other = 'the file was not changed; choose another one';
 
@@ -67,7 +67,7 @@ export async function readKubeconfigTarget(named: string): Promise<KubeconfigTar
     const { uid, gid, size } = found;
     if (found.isDirectory()) throw refused('the path is a directory', 'choose a file in it');
     if (!found.isFile()) throw refused('the path is not a regular file');
-    if (size > mostBytes) throw refused('the existing file is larger than 4 MiB');
+    if (size > maxKubeconfigBytes) throw refused('the existing file is larger than 4 MiB');
     const bytes = await file.readFile();
     return { path: place, text: textOf(bytes), bytes, owner: { uid, gid } };
   } finally {

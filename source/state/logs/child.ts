@@ -15,7 +15,7 @@ const silenceMs = 1000;
 const pastMs = { all: 30_000, each: 1000 };
 
 /** Standard error is ignored after this many lines, because no cluster has more nodes to report on. */
-const mostErrorLines = 2000;
+const maxErrorLines = 2000;
 
 export interface LogChildOptions {
   /** The logs to follow, with one command for all their nodes. */
@@ -73,7 +73,7 @@ function createSilence(tracks: readonly Track[], onSilence: () => void) {
 }
 
 /** A negative tail requests the whole log. */
-function longestOf(tails: readonly number[]): number {
+function getLongestTail(tails: readonly number[]): number {
   return tails.some((tail) => tail < 0) ? -1 : Math.max(...tails);
 }
 
@@ -86,7 +86,7 @@ export async function runChild(options: LogChildOptions): Promise<StreamEnd | nu
   const [first] = tracks;
   if (!first) return null;
   const isLong = tracks.some(({ needsLongTail }) => needsLongTail);
-  const wantedTail = longestOf(tracks.map((track) => track.wantedTail()));
+  const wantedTail = getLongestTail(tracks.map((track) => track.wantedTail()));
   const tail = isLong && wantedTail >= 0 ? longTailOf(tracks.length) : wantedTail;
   for (const track of tracks) track.begin(tail, isLong);
   const feed = createFeeder(tracks);
@@ -113,7 +113,7 @@ export async function runChild(options: LogChildOptions): Promise<StreamEnd | nu
         lookForTail();
       },
       onErrors(text) {
-        if (wanted.aborted || errorLines >= mostErrorLines) return;
+        if (wanted.aborted || errorLines >= maxErrorLines) return;
         for (const line of errors.push(Buffer.from(text))) {
           errorLines++;
           onError(line);

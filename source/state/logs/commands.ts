@@ -59,7 +59,7 @@ function groupsOf(sources: readonly LogSource[], isAlone: (source: LogSource) =>
  */
 export function planChildren(
   sources: readonly LogSource[],
-  most: number,
+  maxProcesses: number,
   isAlone: (source: LogSource) => boolean,
 ): Plan {
   const askable = sources.filter(isAskable);
@@ -67,22 +67,22 @@ export function planChildren(
   const shared = new Set<ChildPlan>();
   let count = askable.length;
   for (const group of groups.toSorted((a, b) => b.length - a.length)) {
-    if (count <= most || group.length === 1) break;
+    if (count <= maxProcesses || group.length === 1) break;
     shared.add(group);
     count -= group.length - 1;
   }
   const all = groups.flatMap((group): ChildPlan[] => (shared.has(group) ? [group] : group.map((one) => [one])));
   const unnamed = sources.filter((source) => !isAskable(source));
   return {
-    children: all.slice(0, most),
+    children: all.slice(0, maxProcesses),
     refused: [
       ...unnamed.map((source) => ({ source, error: 'talosctl cannot read a log with this name' })),
       ...all
-        .slice(most)
+        .slice(maxProcesses)
         .flat()
         .map((source) => ({
           source,
-          error: `too many logs at once: ${all.length} selected, at most ${most} possible`,
+          error: `too many logs at once: ${all.length} selected, at most ${maxProcesses} possible`,
         })),
     ],
   };

@@ -5,7 +5,7 @@ import { sanitizeText } from '../../text/sanitize.ts';
 import type { Track } from './track.ts';
 
 /** Longer lines are truncated. talosctl itself cannot print lines of 64 KiB. */
-const longestLine = 65_536;
+const maxLineBytes = 65_536;
 const lineFeed = 10;
 const carriageReturn = 13;
 
@@ -86,7 +86,7 @@ function createRouter(nodes: readonly string[]) {
 
 /** Carriage returns become spaces, so that progress bars do not create extra lines. Indentation is preserved. */
 export function safeLogLine(text: string): string {
-  return sanitizeText(text.replace(/\r$/, '').replaceAll('\r', ' ')).trimEnd().slice(0, longestLine).toWellFormed();
+  return sanitizeText(text.replace(/\r$/, '').replaceAll('\r', ' ')).trimEnd().slice(0, maxLineBytes).toWellFormed();
 }
 
 /** `talosctl dmesg` prints its prefix before each block that a machine sends, not only before each line. */
@@ -117,14 +117,14 @@ export function createIntake(nodes: readonly string[], onLine: OnLine, isKernel 
   const mend = isKernel ? createSeamMender(nodes) : null;
   const open = createOpenLine();
   /** The limit covers a prefix, a line and one more byte, so that truncation can be detected. */
-  const mostOpen = Math.max(0, ...nodes.map(({ length }) => length)) + prefixEnd.length + longestLine + 1;
+  const maxPartialBytes = Math.max(0, ...nodes.map(({ length }) => length)) + prefixEnd.length + maxLineBytes + 1;
   let cut = 0;
 
   /** `latin1` has one character for each byte. */
   function tell(bytes: Buffer, latin1: string, from: number, end: number, isPlain: boolean): void {
     const start = from + router.prefix(latin1, from, end);
-    if (end - start > longestLine) cut++;
-    const to = Math.min(end, start + longestLine);
+    if (end - start > maxLineBytes) cut++;
+    const to = Math.min(end, start + maxLineBytes);
     const text = latin1.slice(start, to);
     const mended = mend ? mend(router.node(), text) : text;
     if (mended !== text) {
@@ -152,7 +152,7 @@ export function createIntake(nodes: readonly string[], onLine: OnLine, isKernel 
   function closeOpen(piece: Buffer): number {
     if (open.isEmpty) return 0;
     const end = piece.indexOf(lineFeed);
-    open.add(end < 0 ? piece : piece.subarray(0, end), mostOpen);
+    open.add(end < 0 ? piece : piece.subarray(0, end), maxPartialBytes);
     if (end < 0) return piece.length;
     tellOne(open.take());
     return end + 1;
@@ -172,7 +172,7 @@ export function createIntake(nodes: readonly string[], onLine: OnLine, isKernel 
         tell(piece, latin1, from, to, isPlain);
         from = end + 1;
       }
-      if (from < piece.length) open.add(piece.subarray(from), mostOpen);
+      if (from < piece.length) open.add(piece.subarray(from), maxPartialBytes);
     },
   };
 }

@@ -177,7 +177,7 @@ export function createJoin(options: JoinOptions): Join {
   };
 }
 
-export const mostKnown = 1000;
+export const maxComparedLines = 1000;
 
 /** Matches a line such as `kern: info: [2026-11-23T04:48:21.670166897Z]: eth0: Link is Up`. */
 const kernelStamp = /^([^[]{0,40}\[)(\d{4}-[^\]]{10,30})(\]: .*)$/;
@@ -202,7 +202,7 @@ export function linesSinceBreak(ring: LogRing): {
   readonly breakAt: number | null;
 } {
   const lines: number[] = [];
-  for (let line = ring.next - 1; line >= ring.first && lines.length < mostKnown; line--) {
+  for (let line = ring.next - 1; line >= ring.first && lines.length < maxComparedLines; line--) {
     const mark = ring.mark(line);
     if (!mark) lines.push(line);
     else if (mark.kind !== 'resumed') return { lines: lines.reverse(), breakAt: line };

@@ -14,7 +14,7 @@ interface HeldLines {
   from(count: number): readonly HeldLine[];
 }
 
-const most = { lines: 40_000, characters: 8 * 1024 * 1024 };
+const pendingBufferLimits = { lines: 40_000, characters: 8 * 1024 * 1024 };
 
 /** The oldest lines are dropped when the buffer is full. */
 function createHeldLines(): HeldLines {
@@ -25,7 +25,7 @@ function createHeldLines(): HeldLines {
   /** The buffer shrinks to half its limit, so that this does not run for every line. */
   function shrink(): void {
     let gone = 0;
-    while (lines.length - gone > most.lines / 2 || characters > most.characters / 2) {
+    while (lines.length - gone > pendingBufferLimits.lines / 2 || characters > pendingBufferLimits.characters / 2) {
       characters -= lines[gone]?.text.length ?? 0;
       gone++;
     }
@@ -37,7 +37,7 @@ function createHeldLines(): HeldLines {
     add(line) {
       lines.push(line);
       characters += line.text.length;
-      if (lines.length > most.lines || characters > most.characters) shrink();
+      if (lines.length > pendingBufferLimits.lines || characters > pendingBufferLimits.characters) shrink();
     },
     from: (count) => lines.slice(Math.max(0, count - first)),
   };

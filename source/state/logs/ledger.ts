@@ -2,7 +2,7 @@ import type { LogArchive } from '../../domain/logs/archive.ts';
 import { readEntry } from '../../domain/logs/line.ts';
 import type { LogMark, LogRing } from '../../domain/logs/ring.ts';
 import type { LogSource } from '../../domain/logs/source.ts';
-import { type JoinLine, joinLine, linesSinceBreak, mostKnown } from './join.ts';
+import { type JoinLine, joinLine, linesSinceBreak, maxComparedLines } from './join.ts';
 
 /** Stores the lines of one log, and the marks between them. */
 export interface Ledger {
@@ -38,12 +38,12 @@ function createKeys() {
   return {
     add(key: JoinLine): void {
       keys.push(key);
-      if (keys.length > 2 * mostKnown) keys = keys.slice(-mostKnown);
+      if (keys.length > 2 * maxComparedLines) keys = keys.slice(-maxComparedLines);
     },
     clear(): void {
       keys = [];
     },
-    last: (): readonly JoinLine[] => keys.slice(-mostKnown),
+    last: (): readonly JoinLine[] => keys.slice(-maxComparedLines),
   };
 }
 

@@ -48,7 +48,7 @@ export interface LogTailOptions {
 /** A log is only opened after this delay, because a moving cursor passes over many. */
 const settleMs = 250;
 const tellMs = 100;
-const mostChildren = 16;
+const maxLogProcesses = 16;
 
 interface RunningChild {
   readonly abort: AbortController;
@@ -125,7 +125,7 @@ export function createLogTail(options: LogTailOptions): LogTail {
   function reconcile(): void {
     settling = null;
     const sources = [...tracks.values()].map(({ source }) => source);
-    const plan = planChildren(sources, mostChildren, (source) => stalling.has(sourceKey(source)));
+    const plan = planChildren(sources, maxLogProcesses, (source) => stalling.has(sourceKey(source)));
     const wanted = new Set(plan.children.map(planKey));
     for (const [key, child] of children) {
       // A log that was closed and reopened in the meantime has a new track, so its process must restart.

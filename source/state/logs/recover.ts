@@ -16,7 +16,7 @@ interface TailReading {
 }
 
 /** This is larger than any log. */
-const mostBytes = 16 * 1024 * 1024;
+const maxTailBytes = 16 * 1024 * 1024;
 
 /** Reads the last lines of one log on one or more nodes, once. It does not wait for a hanging process to exit. */
 export async function readTail(
@@ -43,7 +43,7 @@ export async function readTail(
       // The timeout restarts with each chunk, because a long tail takes a while over a slow link.
       timer.refresh();
       bytes += piece.length;
-      if (bytes > mostBytes) limit.abort();
+      if (bytes > maxTailBytes) limit.abort();
       else intake.push(piece);
     },
   });

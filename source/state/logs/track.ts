@@ -80,7 +80,7 @@ export interface TrackOptions {
 }
 
 /** At least this many lines are requested, even if too few are known for a reliable match. */
-const leastTail = 50;
+const minTailLines = 50;
 
 function createStatus(source: LogSource, onChange: () => void) {
   let followed: FollowedLog = { source, status: 'starting', error: null };
@@ -122,7 +122,7 @@ function statusChanges(
 function tailFor(ledger: Ledger, withoutKnownLines: number): number {
   const count = ledger.knownCount();
   if (ledger.isBehindStall()) return count;
-  return count === 0 ? withoutKnownLines : Math.max(leastTail, count);
+  return count === 0 ? withoutKnownLines : Math.max(minTailLines, count);
 }
 
 export function createTrack(options: TrackOptions): Track {

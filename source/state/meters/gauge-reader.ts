@@ -30,7 +30,7 @@ const intervals: Readonly<Record<Gauge, number>> = {
 const unwatchedMs = 600_000;
 const gauges = Object.keys(intervals) as readonly Gauge[];
 /** Gauges that need one call per node are read for all nodes only up to this cluster size. */
-export const mostNodesAlone = 6;
+export const maxNodesReadIndividually = 6;
 const callsAtOnce = 3;
 /** The wait for the selection to rest. In ms. */
 const settleMs = 700;
@@ -120,7 +120,7 @@ export class GaugeReader {
     const mayRead = whyNotAllowed(state, 'read file') === null;
     const isShown = ({ address }: Visit): boolean => address === card || rows.includes(address);
     const isCard = ({ address }: Visit): boolean => mayRead && address === card;
-    const isSmall = mayRead && state.nodes.ids.length <= mostNodesAlone;
+    const isSmall = mayRead && state.nodes.ids.length <= maxNodesReadIndividually;
 
     void this.#readDisks(this.#takeDue('disk', visits, isShown));
     for (const visit of this.#takeDue('traffic', visits, isCard)) void this.#readTraffic(visit);

@@ -10,7 +10,7 @@ import type { Client } from '../../talosctl/client.ts';
 import type { Channel } from '../channel.ts';
 import type { ClusterState } from '../cluster.ts';
 import { type ClusterStore, update } from '../store.ts';
-import { isReadyForGauges, mostNodesAlone } from './gauge-reader.ts';
+import { isReadyForGauges, maxNodesReadIndividually } from './gauge-reader.ts';
 import { selectMeters } from './select-meters.ts';
 
 /** `talosctl read` takes one node, so the nodes on the screen take turns. */
@@ -100,7 +100,7 @@ export function startLoadSampler({ store, client, channel, isWatched }: LoadSamp
     const { ids, byId } = state.nodes;
     const isReady = (address: string): boolean => byId[address] !== undefined && isReadyForGauges(byId[address]);
     // In a small cluster, nodes without a graph are read once, for their figure in the table.
-    const unread = (ids.length <= mostNodesAlone ? ids : []).filter(
+    const unread = (ids.length <= maxNodesReadIndividually ? ids : []).filter(
       (address) => !shown.includes(address) && !counters.has(address) && !reading.has(address),
     );
     for (const address of unread.filter(isReady)) void sample(address);

@@ -15,7 +15,7 @@ import { selectNodes } from '../selectors.ts';
 import { type Result, type SurveyStore, updateSurvey, withProgramVersion } from './survey-store.ts';
 
 /** Any control plane can provide this data, so they are tried in turn until one does. */
-const mostTellers = 3;
+const maxControlPlanesToTry = 3;
 
 const nobody: ReadonlySet<string> = new Set();
 
@@ -37,7 +37,7 @@ export function controlPlaneTellers(
   const controlPlanes = answering.filter((node) => roleOfNode(node) === 'controlplane');
   if (controlPlanes.length > 0) {
     const ordered = [...controlPlanes.filter(isRunning), ...controlPlanes.filter((one) => !isRunning(one))];
-    return ordered.slice(0, mostTellers).map(({ address }) => address);
+    return ordered.slice(0, maxControlPlanesToTry).map(({ address }) => address);
   }
   // One unreachable node says nothing about the others, but an expired certificate affects all.
   if (state.trouble !== null && isOfTheView(state.trouble)) return [];

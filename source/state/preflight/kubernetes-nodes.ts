@@ -40,7 +40,7 @@ const firstReadingMs = 60_000;
 const intervalMs = 600_000;
 /** Polling is faster for a while if a machine from Kubernetes is offline, because it may return at another address. */
 const lostIntervalMs = 30_000;
-const longestLostMs = 900_000;
+const maxFastPollDurationMs = 900_000;
 /** Each timeout covers the kubeconfig and the list together. A snapshot's is shorter because the user waits. */
 const limits = { usual: 10_000, snapshot: 4000 };
 
@@ -54,7 +54,7 @@ function hasLost({ nodes }: ClusterState): boolean {
   const at = Date.now();
   return selectNodes(nodes).some(
     ({ sources, contact: { failures, since } }) =>
-      sources.includes('kubernetes') && failures >= triesUntilUnhealthy && at - (since ?? at) < longestLostMs,
+      sources.includes('kubernetes') && failures >= triesUntilUnhealthy && at - (since ?? at) < maxFastPollDurationMs,
   );
 }
 

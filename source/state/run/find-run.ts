@@ -10,9 +10,9 @@ import { isTaken } from './lock.ts';
 import { isReported } from './report-files.ts';
 import { replayTrack } from './run-progress.ts';
 
-const mostFiles = 50;
+const maxJournalsToRead = 50;
 /** The first line of a journal holds the plan. This limit exceeds the size of any real plan. */
-const longestHeader = 4 * 1024 * 1024;
+const maxHeaderBytes = 4 * 1024 * 1024;
 
 export type FoundRun =
   | { readonly kind: 'none' }
@@ -26,8 +26,8 @@ function clusterOf(file: string): string | null {
   try {
     const descriptor = openSync(file, 'r');
     try {
-      const bytes = Buffer.alloc(longestHeader);
-      const text = bytes.toString('utf8', 0, readSync(descriptor, bytes, 0, longestHeader, 0));
+      const bytes = Buffer.alloc(maxHeaderBytes);
+      const text = bytes.toString('utf8', 0, readSync(descriptor, bytes, 0, maxHeaderBytes, 0));
       const { plan } = JSON.parse(text.split('\n', 1)[0] ?? '') as { plan?: { clusterId?: unknown } };
       return typeof plan?.clusterId === 'string' ? plan.clusterId : null;
     } finally {
@@ -69,7 +69,7 @@ function read(file: string): Read {
  */
 export function findRun(stateFolder: string, clusterId: string): FoundRun {
   let isNewest = true;
-  for (const file of journalFiles(stateFolder).slice(0, mostFiles)) {
+  for (const file of journalFiles(stateFolder).slice(0, maxJournalsToRead)) {
     const result = read(file);
     if ('problem' in result) {
       // A journal whose cluster is unknown may belong to this cluster.
@@ -92,7 +92,7 @@ export function endedRuns(
   clusterId: string,
 ): readonly { readonly file: string; readonly state: RunState }[] {
   return journalFiles(stateFolder)
-    .slice(0, mostFiles)
+    .slice(0, maxJournalsToRead)
     .flatMap((file) => {
       const result = read(file);
       const run = 'run' in result ? result.run : null;
@@ -117,7 +117,7 @@ const doing = (task: RunTask): string => (upgradeIn(task) ? 'upgrading Kubernete
  */
 export function unfinishedRun(stateFolder: string, clusterName: string, clusterId: string | null): string | null {
   const unsure = (of: string): string => (clusterId === null ? ` (or ${of}another cluster with this name)` : '');
-  for (const file of journalFiles(stateFolder).slice(0, mostFiles)) {
+  for (const file of journalFiles(stateFolder).slice(0, maxJournalsToRead)) {
     const result = read(file);
     const run = 'run' in result ? result.run : null;
     const { plan } = run?.record ?? {};

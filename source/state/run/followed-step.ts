@@ -7,8 +7,8 @@ import { sanitizeText } from '../../text/sanitize.ts';
 import type { Steps } from './run-tools.ts';
 import type { FollowedStep } from './run-view.ts';
 
-const mostLines = 500;
-const longestLine = 2000;
+const maxOutputLines = 500;
+const maxLineLength = 2000;
 
 /** Holds the last lines of a process's output, sanitised. */
 interface OutputLines {
@@ -22,14 +22,16 @@ function createOutputLines(): OutputLines {
   const open = { stdout: '', stderr: '' };
   let lines: readonly string[] = [];
   const add = (more: readonly string[]): void => {
-    const clean = more.slice(-mostLines).map((line) => hideSecrets(sanitizeText(line.slice(0, longestLine))).trimEnd());
-    lines = [...lines, ...clean.filter((line) => line !== '')].slice(-mostLines);
+    const clean = more
+      .slice(-maxOutputLines)
+      .map((line) => hideSecrets(sanitizeText(line.slice(0, maxLineLength))).trimEnd());
+    lines = [...lines, ...clean.filter((line) => line !== '')].slice(-maxOutputLines);
   };
   return {
     push(stream, text) {
       // A carriage return also ends a line, because progress bars use them.
       const pieces = (open[stream] + text).split(/[\r\n]/);
-      open[stream] = (pieces.pop() ?? '').slice(0, longestLine);
+      open[stream] = (pieces.pop() ?? '').slice(0, maxLineLength);
       if (pieces.length > 0) add(pieces);
     },
     end() {

@@ -20,13 +20,13 @@ const tagLength = 16;
 const chunkLength = 64 * 1024 + tagLength;
 
 /** This is ample, because each recipient takes only a few hundred bytes. */
-const longestHeader = 64 * 1024;
+const maxAgeHeaderBytes = 64 * 1024;
 
 /** Returns the plaintext size of an age-encrypted file, or null if it is not an age file. */
 async function encryptedBytes(path: string): Promise<number | null> {
   const file = await open(path, 'r');
   try {
-    const { buffer, bytesRead } = await file.read(Buffer.alloc(longestHeader), 0, longestHeader, 0);
+    const { buffer, bytesRead } = await file.read(Buffer.alloc(maxAgeHeaderBytes), 0, maxAgeHeaderBytes, 0);
     const text = buffer.toString('latin1', 0, bytesRead);
     const end = lastLine.exec(text);
     if (!text.startsWith(firstLine) || end === null) return null;

@@ -10,12 +10,12 @@ export interface ZipEntry {
 // The layout is from PKWARE's APPNOTE.TXT, sections 4.3.12 and 4.3.16. All numbers are little-endian.
 const endSignature = 0x06054b50;
 const endLength = 22;
-const longestComment = 0xffff;
+const maxCommentBytes = 0xffff;
 const entrySignature = 0x02014b50;
 const entryLength = 46;
 const folderEnding = '/';
 
-const mostBytes = 8 * 1024 * 1024;
+const maxDirectoryBytes = 8 * 1024 * 1024;
 /** Archives over 4 GiB or 65 534 files have these markers, and store the real values elsewhere. */
 const isElsewhere = (count: number, offset: number): boolean => count === 0xffff || offset === 0xffffffff;
 
@@ -42,7 +42,7 @@ function entriesOf(directory: Buffer, count: number): readonly ZipEntry[] | null
 
 async function read(file: FileHandle): Promise<readonly ZipEntry[] | null> {
   const { size } = await file.stat();
-  const tailLength = Math.min(size, endLength + longestComment);
+  const tailLength = Math.min(size, endLength + maxCommentBytes);
   const tail = await bytesAt(file, size - tailLength, tailLength);
   for (let at = tail.length - endLength; at >= 0; at -= 1) {
     if (tail.readUInt32LE(at) !== endSignature) continue;
@@ -51,7 +51,7 @@ async function read(file: FileHandle): Promise<readonly ZipEntry[] | null> {
     const count = tail.readUInt16LE(at + 10);
     const length = tail.readUInt32LE(at + 12);
     const offset = tail.readUInt32LE(at + 16);
-    if (isElsewhere(count, offset) || length > mostBytes || offset + length > size) return null;
+    if (isElsewhere(count, offset) || length > maxDirectoryBytes || offset + length > size) return null;
     return entriesOf(await bytesAt(file, offset, length), count);
   }
   return null;

@@ -6,7 +6,7 @@ import type { NodeRecord } from '../../domain/node.ts';
 import type { Client } from '../../talosctl/client.ts';
 import { needsOneNode } from '../../talosctl/commands.ts';
 import { commandOf, limitsOf, partOf, type WantedPart } from '../../talosctl/tabs/parts.ts';
-import { inGroups, mostNodesPerCall } from '../batches.ts';
+import { inGroups, maxNodesPerCall } from '../batches.ts';
 import type { Channel } from '../channel.ts';
 import { noReadings, type PartResult, partKey, type TabsState, whyUnknown, withPart } from './tab-store.ts';
 
@@ -15,7 +15,7 @@ import { noReadings, type PartResult, partKey, type TabsState, whyUnknown, withP
  * part is therefore split into this many calls, within the limits below.
  */
 const callsPerPart = 3;
-const nodesPerGet = { least: 25, most: 250 };
+const nodesPerGet = { min: 25, max: 250 };
 /** Concurrency is limited because each call costs a process. */
 const callsAtOnce = 8;
 
@@ -45,8 +45,8 @@ function groupsOf(nodes: readonly NodeRecord[], size: number): readonly (readonl
 function sizeOf(part: WantedPart, nodes: number): number {
   const command = commandOf(part);
   if (needsOneNode(command) || isOneText(command)) return 1;
-  if (command[0] !== 'get') return mostNodesPerCall;
-  return Math.min(nodesPerGet.most, Math.max(nodesPerGet.least, Math.ceil(nodes / callsPerPart)));
+  if (command[0] !== 'get') return maxNodesPerCall;
+  return Math.min(nodesPerGet.max, Math.max(nodesPerGet.min, Math.ceil(nodes / callsPerPart)));
 }
 
 interface Late {

@@ -45,7 +45,7 @@ export function readingOf<K extends PartName>(
 }
 
 /** At most this many parts are cached for a node, and the oldest is dropped first. */
-const mostReadings = 40;
+const maxReadings = 40;
 
 export type PartResult = { readonly value: unknown } | { readonly problem: Failure };
 
@@ -67,7 +67,7 @@ export function withPart(state: TabsState, address: string, key: string, result:
   const { [key]: before = unread, ...others } = state.readings;
   const after = next(before, result, at);
   if (after === before) return state;
-  const kept = Object.entries(others).slice(-(mostReadings - 1));
+  const kept = Object.entries(others).slice(-(maxReadings - 1));
   return { ...state, readings: { ...Object.fromEntries(kept), [key]: after } };
 }
 

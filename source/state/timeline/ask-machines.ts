@@ -49,9 +49,9 @@ const smallCluster = 30;
 /** Talos buffers its log for 15 s, so a boot more recent than this is not in the file yet. */
 const bufferedMs = 20_000;
 const retryMs = 60_000;
-const mostTries = 3;
+const maxLogReadAttempts = 3;
 /** This is limited because each service costs a process. */
-const mostServices = 6;
+const maxServiceHistories = 6;
 
 interface Round extends ReadTabsOptions {
   readonly book: Notebook;
@@ -121,7 +121,7 @@ async function readConfigurations(asked: readonly AskedMachine[], allowed: Allow
 
 async function readServices(asked: readonly AskedMachine[], round: Round): Promise<void> {
   const changed = asked.flatMap((one) => changedServices(one, round.since).map((id) => ({ one, id })));
-  for (const [id, some] of [...Map.groupBy(changed, ({ id }) => id)].slice(0, mostServices)) {
+  for (const [id, some] of [...Map.groupBy(changed, ({ id }) => id)].slice(0, maxServiceHistories)) {
     const histories = await read(
       some.map(({ one }) => one),
       'serviceHistory',
@@ -174,7 +174,11 @@ export function createAsker(book: Notebook, options: AskOptions, since: number):
       const isRead = notesOf(one.notes, 'log').some(({ marker }) => marker === one.boot.marker);
       const isWanted = !isContainer(one.node) && (nodes.length <= smallCluster || hasRebooted(one));
       return (
-        isWanted && !isRead && count < mostTries && now() - at >= retryMs && Math.abs(now() - one.boot.at) >= bufferedMs
+        isWanted &&
+        !isRead &&
+        count < maxLogReadAttempts &&
+        now() - at >= retryMs &&
+        Math.abs(now() - one.boot.at) >= bufferedMs
       );
     });
 
@@ -186,7 +190,7 @@ export function createAsker(book: Notebook, options: AskOptions, since: number):
     const result = isMissing ? noKeptLog : await options.readBoots(address, wanted);
     if (signal.aborted) return;
     if ('problem' in result) {
-      const count = result.kind === 'failed' ? (tries.get(tryKey(one))?.count ?? 0) + 1 : mostTries;
+      const count = result.kind === 'failed' ? (tries.get(tryKey(one))?.count ?? 0) + 1 : maxLogReadAttempts;
       tries.set(tryKey(one), { count, at: now() });
       problems.log.set(address, result.problem);
       return;

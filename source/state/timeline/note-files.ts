@@ -12,8 +12,8 @@ import type { ClusterState } from '../cluster.ts';
  * line, and is replaced atomically.
  */
 
-const mostFileBytes = 1_000_000;
-const mostFolderBytes = 4_000_000;
+const maxFileBytes = 1_000_000;
+const maxFolderBytes = 4_000_000;
 /** Even the smallest file takes up this much disk space. */
 const blockBytes = 4096;
 
@@ -69,7 +69,7 @@ export const timelineFolder = (
 
 /** Writes the newest notes that fit in a file. File system errors are thrown. */
 export function writeNotes(folder: string, name: string, notes: readonly TimelineNote[]): void {
-  let room = mostFileBytes;
+  let room = maxFileBytes;
   const lines = notes
     .toSorted((a, b) => lastMomentOf(b) - lastMomentOf(a))
     .map((note) => `${JSON.stringify(note)}\n`)
@@ -118,10 +118,10 @@ export function readNoteFiles(
     .filter(({ stats }) => stats.isFile())
     .sort((a, b) => b.stats.mtimeMs - a.stats.mtimeMs);
   const files: NoteFile[] = [];
-  let room = mostFolderBytes;
+  let room = maxFolderBytes;
   for (const { name, stats } of listed) {
     const [file, writtenAt, bytes] = [path.join(folder, name), stats.mtimeMs, Math.max(stats.size, blockBytes)];
-    if (now - writtenAt > timelineMs || bytes > mostFileBytes || room < bytes) {
+    if (now - writtenAt > timelineMs || bytes > maxFileBytes || room < bytes) {
       orNothing(() => [rmSync(file)]);
       continue;
     }

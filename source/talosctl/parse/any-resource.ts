@@ -91,7 +91,7 @@ export const readResourceTypes: ResourceReader<readonly ResourceType[]> = (resou
   });
 
 /** Longer text is truncated. The limit is in characters, and far exceeds any machine configuration. */
-const mostText = 4_000_000;
+const maxResourceTextLength = 4_000_000;
 
 function objectOf(value: unknown): Readonly<Record<string, unknown>> {
   return typeof value === 'object' && value !== null ? (value as Readonly<Record<string, unknown>>) : {};
@@ -103,7 +103,7 @@ const plain = { type: null, isRedacted: false, specText: null, hiddenSpecText: n
 
 /** Parses `get TYPE ID -o yaml`. A machine configuration's spec is one quoted line, so it is extracted. */
 export function readResourceText(printed: string): ResourceText {
-  const text = sanitizeText(printed.slice(0, mostText)).trimEnd();
+  const text = sanitizeText(printed.slice(0, maxResourceTextLength)).trimEnd();
   let type: string | null;
   let isRedacted: boolean;
   let told: unknown;
@@ -141,9 +141,9 @@ export interface WatchRead {
 export const noWatchRead: WatchRead = { watch: noWatch, rest: '' };
 
 /** An unfinished object with more characters than this is discarded. */
-const mostRest = 4_000_000;
-const mostFields = 500;
-const longestText = 2000;
+const maxPendingLength = 4_000_000;
+const maxFields = 500;
+const maxFieldLength = 2000;
 const deepest = 20;
 
 const told = z.object({
@@ -164,10 +164,10 @@ const isPlain = (value: unknown): boolean => typeof value !== 'object' || value 
 const isOneField = (value: unknown): boolean => isPlain(value) || (Array.isArray(value) && value.every(isPlain));
 
 const textOf = (value: unknown): string =>
-  sanitizeLine(String(typeof value === 'string' ? value : JSON.stringify(value)).slice(0, longestText));
+  sanitizeLine(String(typeof value === 'string' ? value : JSON.stringify(value)).slice(0, maxFieldLength));
 
 function pathBelow(path: string, key: string, isList: boolean): string {
-  const name = sanitizeLine(key).slice(0, longestText);
+  const name = sanitizeLine(key).slice(0, maxFieldLength);
   if (isList) return `${path}[${name}]`;
   return path === '' ? name : `${path}.${name}`;
 }
@@ -176,7 +176,7 @@ function pathBelow(path: string, key: string, isList: boolean): string {
 function fieldsOf(spec: unknown): readonly ResourceField[] {
   const fields: ResourceField[] = [];
   function add(path: string, value: unknown, depth: number): void {
-    if (fields.length >= mostFields || value === null || value === undefined) return;
+    if (fields.length >= maxFields || value === null || value === undefined) return;
     if (isOneField(value) || depth >= deepest) fields.push({ path, text: textOf(value) });
     else {
       for (const [key, inner] of Object.entries(value)) {
@@ -208,7 +208,7 @@ export function readWatch({ watch, rest, hasGaps }: WatchRead, piece: string): W
   // talosctl indents its objects, so an object ends at a closing brace at the start of a line.
   const end = all.lastIndexOf('\n}\n');
   const gaps = (isNew: boolean) => (hasGaps || isNew ? ({ hasGaps: true } as const) : {});
-  if (end === -1) return { watch, rest: all.length > mostRest ? '' : all, ...gaps(/^\s*[^\s{]/.test(all)) };
+  if (end === -1) return { watch, rest: all.length > maxPendingLength ? '' : all, ...gaps(/^\s*[^\s{]/.test(all)) };
   const { objects, broken } = readJsonStream(all.slice(0, end + 3));
   const events = objects.map(eventOf).filter((event) => event !== null);
   return {

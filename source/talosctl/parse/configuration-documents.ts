@@ -4,7 +4,7 @@ import { isFields } from '../../domain/fields.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 
 /** This limit is in characters. Even configurations with long manifests are only a few hundred kB. */
-const longest = 2_000_000;
+const maxConfigLength = 2_000_000;
 
 /** The reason never quotes the text, because a configuration contains secrets. */
 export interface ConfigurationMistake {
@@ -64,7 +64,8 @@ function keepTexts(document: YAML.Document.Parsed): void {
 
 /** Returns the documents of a YAML text, or its first error. Empty documents are left out. */
 export function readDocuments(text: string): ReadDocuments {
-  if (text.length > longest) return { reason: `longer than ${longest / 1_000_000} million characters`, line: null };
+  if (text.length > maxConfigLength)
+    return { reason: `longer than ${maxConfigLength / 1_000_000} million characters`, line: null };
   const counter = new YAML.LineCounter();
   const documents: ConfigurationDocument[] = [];
   for (const one of YAML.parseAllDocuments(text, { ...yamlOptions, merge: true, lineCounter: counter })) {

@@ -3,7 +3,7 @@ import { type ConfigurationText, withoutSecrets } from '../../domain/tabs/secret
 import { sanitizeText } from '../../text/sanitize.ts';
 
 /** No talosctl adds this many layers of quotes. */
-const mostLayers = 3;
+const maxQuoteLayers = 3;
 
 /** This matches the start of a quoted or block scalar. A configuration starts with a key or a comment. */
 const quoteMark = /^\s*["'|>]/;
@@ -15,14 +15,14 @@ const quoteMark = /^\s*["'|>]/;
  */
 export function unquoted(spec: unknown): unknown {
   let text = spec;
-  for (let layer = 0; layer < mostLayers && typeof text === 'string' && quoteMark.test(text); layer++) {
+  for (let layer = 0; layer < maxQuoteLayers && typeof text === 'string' && quoteMark.test(text); layer++) {
     text = YAML.parse(text, { logLevel: 'silent', prettyErrors: false });
   }
   return text;
 }
 
 /** Longer text is not parsed. Even configurations with long manifests are only a few hundred kB. */
-const longest = 2_000_000;
+const maxConfigLength = 2_000_000;
 
 /** Errors and warnings are never printed, because they quote the text, which contains secrets. */
 const options = {
@@ -57,7 +57,7 @@ export function withoutConfigurationSecrets(text: string): string | null {
  * mapping itself. @throws Error that does not quote the configuration
  */
 export function readConfigurationText(stdout: string): ConfigurationText {
-  if (stdout.length > longest) return { whole: linesOf(stdout), hidden: null };
+  if (stdout.length > maxConfigLength) return { whole: linesOf(stdout), hidden: null };
   const [first] = YAML.parseAllDocuments(stdout, options);
   if (!first || first.errors.length > 0) throw new Error('no YAML');
   const resource: unknown = first.toJS({ maxAliasCount: 100 });

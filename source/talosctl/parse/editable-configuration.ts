@@ -18,7 +18,7 @@ export interface EditableConfiguration {
   readonly secrets: PlaceholderSecrets;
 }
 
-const longestStep = 60;
+const maxPathSegmentLength = 60;
 
 /** Converts line endings to those that YAML reads, and removes a byte order mark. */
 export const withPlainLines = (text: string): string => text.replace(/^\uFEFF/, '').replace(/\r\n?/g, '\n');
@@ -36,7 +36,7 @@ function createCollector(text: string) {
   const edits = new Map<number, TextEdit>();
 
   function placeholderFor(path: readonly string[], hidden: HiddenValue): string {
-    const steps = path.map((step) => step.replace(/[^\w./-]+/g, '-').slice(0, longestStep));
+    const steps = path.map((step) => step.replace(/[^\w./-]+/g, '-').slice(0, maxPathSegmentLength));
     const wanted = steps.join('.');
     let name = wanted;
     for (let count = 2; secrets.has(name); count++) name = `${wanted}-${count}`;

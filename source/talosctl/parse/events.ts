@@ -72,7 +72,7 @@ export const noEventsRead: EventsRead = { events: [], rest: '' };
 const header = /^(?:NODE +)?ID +EVENT\b/;
 
 /** An unfinished line with more characters than this cannot be an event. */
-const longestRest = 65_536;
+const maxPendingLength = 65_536;
 
 /**
  * Parses the next chunk of one node's `talosctl events`, without side effects. Lines that are not events are skipped,
@@ -88,7 +88,7 @@ export function readEvents({ events, rest, notUnderstood }: EventsRead, piece: s
     ({ id, kind, subject, message }): MachineEvent => ({ id, at: eventTime(id), kind, subject, message }),
   );
   const left = begun + open;
-  const read = { events: withEvents(events, more), rest: left.length > longestRest ? '' : left };
+  const read = { events: withEvents(events, more), rest: left.length > maxPendingLength ? '' : left };
   if (read.events.length > 0) return read;
   const unknown = lines.find((line) => line.trim() !== '' && !header.test(line) && !firstLine.test(line));
   const quoted = notUnderstood ?? (unknown && quoteOutput(unknown));

@@ -3,11 +3,11 @@ import { sanitizeLine, sanitizeMessage } from '../../text/sanitize.ts';
 import { essence } from '../failures.ts';
 
 /** No version of talosctl has this many steps. */
-const mostSteps = 100;
+const maxSteps = 100;
 /** talosctl lists each node that delays a step, but the first few are enough. */
-const mostWords = 4;
-const longestMessage = 300;
-const longestLine = 4096;
+const maxMessageLines = 4;
+const maxMessageLength = 300;
+const maxLineLength = 4096;
 
 /** Parses the progress that `talosctl health` prints to standard error. */
 export interface HealthProgress {
@@ -22,7 +22,7 @@ const endLine = /^(healthcheck error: |rpc error: |error )/;
 const countLine = /^\d+ errors? occurred:$/;
 
 function messageOf(words: readonly string[]): string | null {
-  return words.length === 0 ? null : words.join('; ').slice(0, longestMessage);
+  return words.length === 0 ? null : words.join('; ').slice(0, maxMessageLength);
 }
 
 /** A step is `waiting for NAME: ...`, then OK, SKIP (nothing to check) or lines on what it is waiting for. */
@@ -33,7 +33,7 @@ export function createHealthProgress(): HealthProgress {
   let words: readonly string[] = [];
 
   function tell(name: string, text: string): void {
-    if (steps.size >= mostSteps && !steps.has(name)) return;
+    if (steps.size >= maxSteps && !steps.has(name)) return;
     current = name;
     words = text === '...' || text === 'OK' || text === 'SKIP' || countLine.test(text) ? [] : [text];
     const state = text === 'OK' || text === 'SKIP' ? 'passed' : 'waiting';
@@ -42,7 +42,7 @@ export function createHealthProgress(): HealthProgress {
 
   function addWord(text: string): void {
     const step = current === null ? undefined : steps.get(current);
-    if (step?.state !== 'waiting' || words.length >= mostWords) return;
+    if (step?.state !== 'waiting' || words.length >= maxMessageLines) return;
     words = [...words, text];
     steps.set(step.name, { ...step, message: messageOf(words) });
   }
@@ -61,8 +61,8 @@ export function createHealthProgress(): HealthProgress {
   return {
     push(text) {
       const lines = (open + text).split('\n');
-      open = (lines.pop() ?? '').slice(0, longestLine);
-      for (const line of lines) read(line.slice(0, longestLine));
+      open = (lines.pop() ?? '').slice(0, maxLineLength);
+      for (const line of lines) read(line.slice(0, maxLineLength));
     },
     steps: () => [...steps.values()],
   };

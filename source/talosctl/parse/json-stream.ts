@@ -2,7 +2,7 @@ import type { FirstState } from '../../domain/node.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 
 /** This is far more than any real talosctl response has. */
-const mostObjects = 100_000;
+const maxObjects = 100_000;
 
 /** Holds the JSON objects that `get -o json` or `version --json` print one after another. */
 interface JsonStream {
@@ -36,7 +36,7 @@ export function readJsonStream(text: string): JsonStream {
   const objects: unknown[] = [];
   let broken = false;
   let position = 0;
-  while (position < text.length && objects.length < mostObjects) {
+  while (position < text.length && objects.length < maxObjects) {
     const start = text.indexOf('{', position);
     const between = start === -1 ? text.slice(position) : text.slice(position, start);
     if (between.trim() !== '') broken = true;
@@ -53,7 +53,7 @@ export function readJsonStream(text: string): JsonStream {
     }
     position = end;
   }
-  return { objects, broken: broken || objects.length === mostObjects };
+  return { objects, broken: broken || objects.length === maxObjects };
 }
 
 interface Printed {

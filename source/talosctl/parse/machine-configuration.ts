@@ -8,7 +8,7 @@ import { digestOf } from './configuration-digest.ts';
 import { unquoted } from './configuration-text.ts';
 
 /** Longer text is not parsed. Even configurations with long manifests are only a few hundred kB. */
-const longest = 1_000_000;
+const maxConfigLength = 1_000_000;
 
 /** Errors and warnings are never printed, because they quote the text, which contains secrets. */
 const options = { logLevel: 'error', prettyErrors: false, uniqueKeys: false } as const;
@@ -180,7 +180,7 @@ const resource = z.object({
 function readOne(text: string): PrintedConfiguration {
   const node = /^node: *["']?([^\s"']+)["']? *$/m.exec(text)?.[1] ?? null;
   const isOnDisk = /^ {4}id: *["']?persistent\b/m.test(text);
-  if (text.length > longest) return { node, isOnDisk, value: null };
+  if (text.length > maxConfigLength) return { node, isOnDisk, value: null };
   try {
     const { metadata, spec } = resource.parse(YAML.parse(text, options));
     const documents = documentsOf(spec).filter((one) => one !== null);

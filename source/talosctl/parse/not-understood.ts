@@ -2,7 +2,7 @@ import { isSecretText } from '../../domain/tabs/resources.ts';
 import { sanitizeLine, sanitizeMessage } from '../../text/sanitize.ts';
 import { clip } from '../../text/width.ts';
 
-const longest = 100;
+const maxQuoteLength = 100;
 
 /** Quotes the first line of output that no parser understands, so that users can see and report it. */
 export function quoteOutput(output: string): string {
@@ -11,7 +11,7 @@ export function quoteOutput(output: string): string {
       .trim()
       .split('\n', 1)
       .join()
-      .slice(0, 10 * longest),
+      .slice(0, 10 * maxQuoteLength),
   );
-  return isSecretText(line) ? 'a line that may contain a secret' : `"${clip(sanitizeMessage(line), longest)}"`;
+  return isSecretText(line) ? 'a line that may contain a secret' : `"${clip(sanitizeMessage(line), maxQuoteLength)}"`;
 }

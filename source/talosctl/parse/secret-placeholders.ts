@@ -61,13 +61,15 @@ export function commentsOf(text: string): readonly Part[] {
 }
 
 /** Shorter secrets are matched only as whole words, because they occur inside many other words. */
-const shortest = 8;
+const minSubstringMatchLength = 8;
 
 /** The matcher returns true if a comment quotes one of these secrets, or a line of one. */
 function createQuoteFinder(hidden: readonly HiddenValue[]): (comment: string) => boolean {
   const lines = new Set(hidden.flatMap(({ value }) => String(value).split('\n')).map((line) => line.trim()));
   lines.delete('');
-  const long = hidden.map(({ value }) => String(value)).filter((one) => one.length >= shortest && !one.includes('\n'));
+  const long = hidden
+    .map(({ value }) => String(value))
+    .filter((one) => one.length >= minSubstringMatchLength && !one.includes('\n'));
   return (comment) =>
     lines.has(comment.replace(/^[#\s]+/, '')) ||
     comment.split(/[\s"'`,;()]+/).some((word) => lines.has(word)) ||

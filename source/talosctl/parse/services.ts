@@ -38,7 +38,7 @@ export function readService(row: Row, now: number): Service | null {
 const rowStart = /^\S+ {3,}\S+ {3,}\S/;
 
 /** The first lines of a message say enough. */
-const mostLines = 10;
+const maxMessageLines = 10;
 
 /**
  * Puts each message of `talosctl service` on one line, because a list of errors spans several. A truncated last line
@@ -54,7 +54,7 @@ export function withWholeMessages(text: string): string {
       row = [line.trimEnd()];
       whole.push(row);
     } else if (row === null) whole.push([line]);
-    else if (line.trim() !== '' && row.length < mostLines) row.push(line.trim());
+    else if (line.trim() !== '' && row.length < maxMessageLines) row.push(line.trim());
   }
   return [...whole.map((parts) => parts.join(' ')), last].join('\n');
 }

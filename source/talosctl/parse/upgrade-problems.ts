@@ -3,9 +3,9 @@ import type { Eviction, ToldProblem, ToldProblemKind } from '../../domain/run/pr
 import { classify, essence } from '../failures.ts';
 
 /** Further problems would say nothing new. */
-const mostProblems = 20;
-const longestText = 4096;
-const longestMessage = 300;
+const maxProblems = 20;
+const maxErrorTextLength = 4096;
+const maxMessageLength = 300;
 
 interface Told {
   readonly text: string;
@@ -93,9 +93,9 @@ function messageOf(told: Told): string {
   const { kind, text } = told;
   if (isInterrupted(told)) return 'it was killed while draining the node';
   const installer = failedInstaller.exec(text)?.[1];
-  if (installer !== undefined) return `the installer failed: ${installer}`.slice(0, longestMessage);
+  if (installer !== undefined) return `the installer failed: ${installer}`.slice(0, maxMessageLength);
   const message = kind === 'image' ? imageMessage(text) : unwrapped(text);
-  return message.slice(0, longestMessage);
+  return message.slice(0, maxMessageLength);
 }
 
 function hintOf(told: Told): string | null {
@@ -112,14 +112,14 @@ export function createUpgradeProblems(): UpgradeProblems {
   const told: Told[] = [];
   return {
     add(kind, said, wasBegun) {
-      const text = said.slice(0, longestText);
-      if (told.length < mostProblems && !told.some((known) => known.text === text)) {
+      const text = said.slice(0, maxErrorTextLength);
+      if (told.length < maxProblems && !told.some((known) => known.text === text)) {
         told.push({ kind, text, wasBegun });
       }
     },
     goOn(text) {
       const last = told.at(-1);
-      if (last) told[told.length - 1] = { ...last, text: `${last.text} ${text}`.slice(0, longestText) };
+      if (last) told[told.length - 1] = { ...last, text: `${last.text} ${text}`.slice(0, maxErrorTextLength) };
     },
     all: () =>
       told.map((problem) => ({
@@ -132,10 +132,10 @@ export function createUpgradeProblems(): UpgradeProblems {
 }
 
 /** This is more than a node's default pod limit (110), and few enough to hold in memory. */
-const mostPods = 500;
-const longestReason = 300;
+const maxPods = 500;
+const maxReasonLength = 300;
 /** A key consists of two DNS names of the maximum length that Kubernetes accepts. */
-const longestKey = 2 * 253 + 1;
+const maxPodKeyLength = 2 * 253 + 1;
 
 /** Tracks the pods that a drain is evicting. */
 export interface Evictions {
@@ -165,12 +165,12 @@ export function createEvictions(): Evictions {
   function put(namespace: string, name: string, at: number, reason: string | null): void {
     const key = keyOf(namespace, name);
     const known = pods.get(key);
-    if (!known && (pods.size >= mostPods || key.length > longestKey)) return;
+    if (!known && (pods.size >= maxPods || key.length > maxPodKeyLength)) return;
     pods.set(key, {
       namespace,
       name,
       since: known?.since ?? at,
-      reason: reason?.slice(0, longestReason) ?? known?.reason ?? null,
+      reason: reason?.slice(0, maxReasonLength) ?? known?.reason ?? null,
     });
   }
 

@@ -97,7 +97,7 @@ function createUpgradeReading(command: FollowedCommand, startedAt: number): Upgr
 }
 
 /** talosctl's own lines have fewer characters than this, but an installer may print anything. */
-const longestLine = 8192;
+const maxLineLength = 8192;
 
 /** Follows the output of `talosctl upgrade` or `reboot`, either live or from a file. */
 interface UpgradeProgress {
@@ -123,8 +123,8 @@ export function createUpgradeProgress(command: FollowedCommand, at: number): Upg
     push(stream, text, now) {
       // A carriage return also ends a line, because progress bars use them.
       const lines = (open[stream] + text).split(/[\r\n]/);
-      open[stream] = (lines.pop() ?? '').slice(0, longestLine);
-      for (const line of lines) read(line.slice(0, longestLine), now);
+      open[stream] = (lines.pop() ?? '').slice(0, maxLineLength);
+      for (const line of lines) read(line.slice(0, maxLineLength), now);
     },
     end(now) {
       reading.end([open.stderr, open.stdout], now);

@@ -10,7 +10,7 @@ import type { UpgradeLine } from './upgrade-lines.ts';
 import { type Evictions, problemKindOf, type UpgradeProblems } from './upgrade-problems.ts';
 
 /** This is more characters than fit on one line of the screen. */
-const longestWords = 300;
+const maxStepTextLength = 300;
 
 /** Tracks the steps of one command. A step never goes back to an earlier state. */
 interface UpgradeSteps {
@@ -75,7 +75,7 @@ export function createUpgradeSteps(command: FollowedCommand, at: number): Upgrad
       if (isOpen(name)) change(name, { state: 'failed', endedAt: now });
     },
     refute: (name, now) => change(name, { state: 'failed', endedAt: now }),
-    say: (name, words) => change(name, { words: words.slice(0, longestWords) }),
+    say: (name, words) => change(name, { words: words.slice(0, maxStepTextLength) }),
     running: () => order.findLast((name) => stateOf(name) === 'running') ?? null,
     hasBegun: (name) => steps.has(name) && stateOf(name) !== 'waiting',
     hasEnded: (name) => steps.has(name) && !isOpen(name),

@@ -161,7 +161,7 @@ export const overviewParts = {
 } as const;
 
 /** Each lookup starts talosctl once, so processes beyond this number get no parent. */
-const mostParents = 400;
+const maxParentLookups = 400;
 
 /** talosctl's table lacks the parent, so it is read from /proc, which needs os:admin and a call per process. */
 const processParents: EachPart<Parents> = {
@@ -169,7 +169,7 @@ const processParents: EachPart<Parents> = {
   of: 'processes',
   initial: { byPid: {}, all: 0 },
   begin({ byPid }, items) {
-    const pids = (items as readonly Process[]).map(({ pid }) => String(pid)).slice(0, mostParents);
+    const pids = (items as readonly Process[]).map(({ pid }) => String(pid)).slice(0, maxParentLookups);
     const kept = pids.flatMap((pid) => {
       const parent = byPid[pid];
       return parent === undefined ? [] : [[pid, parent] as const];

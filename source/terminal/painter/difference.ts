@@ -117,7 +117,7 @@ function findMovedRows(before: readonly PaintedLine[], after: readonly PaintedLi
   const changed = after.map((line, row) => line.text !== before[row]?.text);
   if (changed.filter(Boolean).length <= fewestRows) return null;
   let best: MovedRows | null = null;
-  let most = fewestRows - 1;
+  let bestCount = fewestRows - 1;
   for (let up = 1 - rows; up < rows; up++) {
     let count = 0;
     let first = 0;
@@ -129,8 +129,8 @@ function findMovedRows(before: readonly PaintedLine[], after: readonly PaintedLi
       }
       if (count === 0) first = row;
       count++;
-      if (count > most && changed[row] && text !== '') {
-        most = count;
+      if (count > bestCount && changed[row] && text !== '') {
+        bestCount = count;
         best = { top: Math.min(first, first + up), bottom: Math.max(row, row + up), up };
       }
     }
@@ -145,7 +145,7 @@ export interface Frame {
 }
 
 /** From this many cells on, CSI K is no longer than writing blanks. */
-const shortestErase = 3;
+const minEraseLength = 3;
 
 /** Returns the output that turns one frame into another of the same size. */
 export function difference(before: Frame, after: Frame): string {
@@ -201,7 +201,7 @@ function writeChanges(pen: Pen, row: number, before: PaintedLine, after: Painted
   const [end, shownEnd] = [after.cells.length, before.cells.length];
   if (shownEnd <= end) return;
   pen.moveOver(row, end, after.cells.slice(behind, end));
-  if (shownEnd - end >= shortestErase) pen.erase();
+  if (shownEnd - end >= minEraseLength) pen.erase();
   else for (let column = end; column < shownEnd; column++) pen.write(plainBlank);
 }
 

@@ -42,13 +42,13 @@ interface Row {
 }
 
 /** This holds a few screens, enough for a scrolling log or a page that the user returns to. */
-const mostRows = 300;
+const maxCachedRows = 300;
 
-const { NEGATIVE_INFINITY: least, POSITIVE_INFINITY: most } = Number;
-const everywhere: Clip = { x1: least, x2: most, y1: least, y2: most };
+const { NEGATIVE_INFINITY: min, POSITIVE_INFINITY: max } = Number;
+const everywhere: Clip = { x1: min, x2: max, y1: min, y2: max };
 
 /** Ink may pass an open bound as undefined. */
-function within(outer: Clip, { x1 = least, x2 = most, y1 = least, y2 = most }: Partial<Clip>): Clip {
+function within(outer: Clip, { x1 = min, x2 = max, y1 = min, y2 = max }: Partial<Clip>): Clip {
   return {
     x1: Math.max(outer.x1, x1),
     x2: Math.min(outer.x2, x2),
@@ -115,7 +115,7 @@ export function keepRows(Output: InkOutputClass): void {
 
   Output.prototype.get = function get(this: InkOutput) {
     const { width } = this;
-    if (madeFor !== width || made.size > mostRows) made.clear();
+    if (madeFor !== width || made.size > maxCachedRows) made.clear();
     madeFor = width;
     const texts = rowsOf(this).map(({ key, pieces }) => {
       const text = made.get(key) ?? plainRow(pieces, width) ?? byInk(pieces, width);

@@ -121,7 +121,7 @@ function stepDetails(screen: Screen, at: StepAt, columns: number): readonly Line
 }
 
 const gap = '  ';
-const widestName = 40;
+const maxNameWidth = 40;
 
 function isTicking(screen: Screen): boolean {
   const state = openRequest(screen);
@@ -138,7 +138,7 @@ function timeText({ progress: { startedAt, endedAt, state } }: StepAt, now: numb
 /** With several steps, each row also shows its last event. A single step's event is in the details below. */
 function rowsOf(steps: readonly StepAt[], now: number): readonly Line[] {
   const width = (texts: readonly string[]): number => Math.max(0, ...texts.map(displayWidth));
-  const nameWidth = Math.min(widestName, width(steps.map(({ step }) => step.name)));
+  const nameWidth = Math.min(maxNameWidth, width(steps.map(({ step }) => step.name)));
   const wordsWidth = width(steps.map((at) => standingWords[actionStanding(at)]));
   const times = steps.map((at) => timeText(at, now));
   const timeWidth = width(times);

@@ -269,14 +269,14 @@ export function commandsAtCursor(screen: Screen): readonly string[] {
 }
 
 /** With more nodes than this, only their count is shown. */
-const mostNamed = 4;
+const maxNamedNodes = 4;
 
 /** Returns a text such as "for 2 marked nodes: ryzen, intel". */
 function targetsText(screen: Screen): string {
   const { marked } = screen.view.getState();
   const targets = targetNodes(screen);
   const names = targets.map(screen.nodeName);
-  const listed = names.length > mostNamed ? '' : names.join(', ');
+  const listed = names.length > maxNamedNodes ? '' : names.join(', ');
   // Marks are ignored on a node's own screen.
   const areMarked = marked.length > 0 && marked.every((address) => targets.includes(address));
   if (!areMarked) return names.length === 0 ? 'no node' : `for ${listed}`;

@@ -12,7 +12,7 @@ import { selectEtcd, selectIsVirtual, selectNodes, selectVerdict, selectWhyIncom
 import { clip, wrapWords } from '../../text/width.ts';
 
 /** With more nodes than this, some are off-screen, so the notice names an unhealthy one. */
-const mostAtAGlance = 20;
+const maxVisibleNodes = 20;
 
 /** A notice is a plain string, so that an unchanged one causes no redraw. Its first glyph gives its severity. */
 const errorMark = '✖';
@@ -30,7 +30,7 @@ function etcdReasons(etcd: EtcdSummary): readonly string[] {
 type HiddenBy = 'order' | 'filter' | null;
 
 function unwellNode({ nodes }: ClusterState, hiddenBy: HiddenBy): string | null {
-  if (hiddenBy === null || nodes.ids.length <= mostAtAGlance) return null;
+  if (hiddenBy === null || nodes.ids.length <= maxVisibleNodes) return null;
   const unwell = selectNodes(nodes).filter((node) => selectVerdict(node).health === 'unhealthy');
   const [first, ...others] = unwell;
   if (!first) return null;

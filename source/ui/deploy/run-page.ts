@@ -107,9 +107,9 @@ function content(screen: Screen, columns: number): PageContent {
     endedAt: null,
     usualMs: null,
   }));
-  const widest = (texts: readonly string[]): number => Math.min(20, Math.max(0, ...texts.map(displayWidth))) + 2;
-  const nameWidth = widest(machines.map(({ hostname }) => hostname));
-  const addressWidth = widest(machines.map(({ address }) => address));
+  const columnWidth = (texts: readonly string[]): number => Math.min(20, Math.max(0, ...texts.map(displayWidth))) + 2;
+  const nameWidth = columnWidth(machines.map(({ hostname }) => hostname));
+  const addressWidth = columnWidth(machines.map(({ address }) => address));
   return {
     head: [...progressLines(phases, screen.now(), columns, 0), blank],
     rows: machines.map((machine) => {

@@ -94,10 +94,10 @@ export function healthText(node: NodeRecord): string {
 }
 
 /** The cell shows only the start of a longer reason, and the card shows all of it. */
-const longestReason = 24;
+const maxReasonLength = 24;
 
 function shortReason([reason]: readonly string[]): string | undefined {
-  if (reason === undefined || reason.length <= longestReason) return reason;
+  if (reason === undefined || reason.length <= maxReasonLength) return reason;
   const [head = ''] = reason.split(': ', 1);
   return head.length < reason.length ? head : reason;
 }

@@ -63,9 +63,9 @@ export function wholeColumns<Name extends ColumnName>(
 ): readonly NodeColumn<Name>[] {
   const widths: Partial<Record<Name, number>> = {};
   for (const name of Object.keys(rows[0] ?? {}) as Name[]) {
-    const widest = Math.max(...rows.map((row) => displayWidth(row[name])));
-    const least = name === 'cpu' || name === 'memory' ? figureWidth : titles[name].length;
-    if (widest > 0) widths[name] = Math.max(least, widest);
+    const textWidth = Math.max(...rows.map((row) => displayWidth(row[name])));
+    const minWidth = name === 'cpu' || name === 'memory' ? figureWidth : titles[name].length;
+    if (textWidth > 0) widths[name] = Math.max(minWidth, textWidth);
   }
   return inOrder(widths);
 }
@@ -83,18 +83,18 @@ export interface TableShape {
 }
 
 /** With more nodes than this, the graphs would only be noise. */
-const mostWithGraphs = 24;
+const maxNodesWithGraphs = 24;
 /** Each temperature needs a separate call, so larger clusters show it only on the card. */
-const mostWithTemperature = 6;
+const maxNodesWithTemperature = 6;
 /** This fits an IPv4 address, which is shown while a node's name is still unknown. */
-const widestStandIn = 15;
+const maxAddressAsNameWidth = 15;
 
 type Widths = Partial<Record<ColumnName, number>>;
 
 /** Lists the columns to add or widen as more space becomes available, in order of priority. */
 function stepsOf({ nodes, name, address }: TableShape): readonly Widths[] {
   const graphs = (cells: number): Widths[] =>
-    nodes > mostWithGraphs ? [] : [{ cpu: cells + 1 + figureWidth, memory: cells + 1 + figureWidth }];
+    nodes > maxNodesWithGraphs ? [] : [{ cpu: cells + 1 + figureWidth, memory: cells + 1 + figureWidth }];
   return [
     { talos: 8 },
     { services: 8 },
@@ -102,7 +102,7 @@ function stepsOf({ nodes, name, address }: TableShape): readonly Widths[] {
     { etcd: 8 },
     { disk: figureWidth },
     ...graphs(8),
-    ...(nodes > mostWithTemperature ? [] : [{ temperature: 5 }]),
+    ...(nodes > maxNodesWithTemperature ? [] : [{ temperature: 5 }]),
     { uptime: 7 },
     { address: Math.max(titles.address.length, address) },
     { role: 13 },
@@ -128,20 +128,20 @@ function grown(widths: Widths, step: Widths): Widths {
 }
 
 /** A graph grows up to this width into space that no other column needs. */
-const widestGraph = 40;
+const maxGraphWidth = 40;
 
 /** Divides the free space between the two graphs, if they are shown. */
 function withWiderGraphs(widths: Widths, room: number): Widths {
   const { cpu = 0 } = widths;
   if (cpu <= figureWidth) return widths;
-  const width = Math.min(widestGraph + 1 + figureWidth, cpu + Math.floor((room - widthOf(widths)) / 2));
+  const width = Math.min(maxGraphWidth + 1 + figureWidth, cpu + Math.floor((room - widthOf(widths)) / 2));
   return grown(widths, { cpu: width, memory: width });
 }
 
 /** Returns the columns that fit, with their widths. Name and health are always included. */
 export function placeNodeColumns(shape: TableShape): readonly NodeColumn[] {
   const room = shape.columns - markWidth - 1;
-  const wished = Math.max(titles.name.length, shape.name, Math.min(widestStandIn, shape.address));
+  const wished = Math.max(titles.name.length, shape.name, Math.min(maxAddressAsNameWidth, shape.address));
   const name = Math.max(1, Math.min(wished, wishedName, Math.floor(room * 0.6)));
   let widths: Widths = { name, health: Math.max(1, Math.min(18, room - name - columnSpaces.length)) };
   const steps = stepsOf(shape);

@@ -1,5 +1,5 @@
 /** File names are limited to 255 bytes. */
-const mostOfTitle = 100;
+const maxTitleLength = 100;
 
 /** Returns a shell-safe name such as "ryzen-kubelet-20261123-055100.log". `extension` has no leading dot. */
 export function fileName(title: string, extension: string, now: Date): string {
@@ -9,7 +9,7 @@ export function fileName(title: string, extension: string, now: Date): string {
   // Other programs would take a leading - for an option, and a leading dot would hide the file.
   const name = title
     .replace(/[^A-Za-z0-9.]+/g, '-')
-    .slice(0, mostOfTitle)
+    .slice(0, maxTitleLength)
     .replace(/^[-.]+|[-.]+$/g, '');
   return `${name || 'log'}-${day}-${time}.${extension}`;
 }

@@ -27,8 +27,8 @@ export function graphTop(values: Values): number {
 
 /** Returns two parts that can be coloured separately. The bar is empty only at 0 % and full only from 95 %. */
 export function meterBar(percent: number, width: number): { filled: string; rest: string } {
-  const [least, most] = [percent > 0 ? 1 : 0, percent >= 95 ? width : width - 1];
-  const cells = Math.max(0, Math.min(most, Math.max(least, Math.round((percent * width) / 100))));
+  const [minCells, maxCells] = [percent > 0 ? 1 : 0, percent >= 95 ? width : width - 1];
+  const cells = Math.max(0, Math.min(maxCells, Math.max(minCells, Math.round((percent * width) / 100))));
   // Full blocks would merge with the rows above and below. The Linux console has both characters.
   return { filled: '■'.repeat(cells), rest: '·'.repeat(width - cells) };
 }

@@ -211,7 +211,7 @@ export const separators: Readonly<Record<Side, string>> = { left: ' · ', right:
 /** The header has one blank at each edge, and at least two between its sides. */
 const margins = 4;
 /** This much of the name is reserved first. A longer name gets more if space is left over. */
-const leastName = 16;
+const minNameWidth = 16;
 
 export interface PlacedPart {
   readonly kind: HeaderPart['kind'];
@@ -246,7 +246,7 @@ export function placeHeader(parts: readonly HeaderPart[], columns: number): read
     return true;
   };
   const place = (one: HeaderPart): void => {
-    const text = one.kind === 'name' ? clip(one.text, leastName) : one.text;
+    const text = one.kind === 'name' ? clip(one.text, minNameWidth) : one.text;
     if (take(one, text) || take(one, one.short ?? text)) return;
     if (one.kind === 'name' || one.kind === 'health') take(one, clip(text, room));
   };

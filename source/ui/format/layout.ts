@@ -40,15 +40,15 @@ export interface MeasuredLayout extends Layout {
 }
 
 /** With fewer rows, the table and the panes would both be unreadable. */
-const leastRowsForPanes = 16;
-const leastColumnsForSide = 110;
+const minRowsForPanes = 16;
+const minColumnsForSidePane = 110;
 const sideShare = 0.42;
 /** This fits a title, and one line each for facts, figures, graphs and services. */
 const smallCard = 5;
 /** This fits a title, one line for the facts or the problem, and one for the services. */
 const smallestCard = 3;
 /** The lines are those that the card and the log have together. */
-const leastForLargeCard = { lines: 20, columns: 100 };
+const minSizeForLargeCard = { lines: 20, columns: 100 };
 const largestCard = 16;
 /** The lines are those below the table. At this size, the graphs of three nodes fit side by side. */
 const minForStrip = { lines: 36, columns: 150 };
@@ -58,14 +58,14 @@ const cardBelowStrip = 11;
 /** This fits a title and the services of a control plane. */
 const unfoldedServices = 15;
 /** Whatever the table's share, the table and the panes each get a heading and a few rows. */
-const leastTable = 4;
-const leastPanes = 4;
+const minTableHeight = 4;
+const minPanesHeight = 4;
 const noticeFrom = 8;
-const mostNotice = 3;
+const maxNoticeLines = 3;
 
 export const usualShare = 55;
 const shareStep = 10;
-const shares = { least: 10, most: 90 };
+const shares = { min: 10, max: 90 };
 
 /** Counts the heading, the rows (or one line saying that there are none) and the notice line. */
 const tableLines = (nodes: number): number => Math.max(1, nodes) + 2;
@@ -78,24 +78,24 @@ function stripHeight(lines: number, { columns, nodes }: LayoutNeeds): number {
 
 /** `lines` is the space that the card shares with the log. */
 function cardHeight(lines: number, { columns, pane }: LayoutNeeds): number {
-  if (lines < smallCard + leastPanes) {
+  if (lines < smallCard + minPanesHeight) {
     if (pane === 'services') return lines;
-    return lines < smallestCard + leastPanes ? 0 : smallestCard;
+    return lines < smallestCard + minPanesHeight ? 0 : smallestCard;
   }
-  const isLarge = lines >= leastForLargeCard.lines && columns >= leastForLargeCard.columns;
+  const isLarge = lines >= minSizeForLargeCard.lines && columns >= minSizeForLargeCard.columns;
   const card = isLarge ? Math.min(largestCard, Math.round(lines / 2)) : smallCard;
-  return pane === 'services' ? Math.max(card, Math.min(unfoldedServices, lines - leastPanes)) : card;
+  return pane === 'services' ? Math.max(card, Math.min(unfoldedServices, lines - minPanesHeight)) : card;
 }
 
-function mostTableLines(page: number, tableShare: number): number {
-  return Math.min(page - leastPanes, Math.max(leastTable, Math.round((page * tableShare) / 100)));
+function getMaxTableHeight(page: number, tableShare: number): number {
+  return Math.min(page - minPanesHeight, Math.max(minTableHeight, Math.round((page * tableShare) / 100)));
 }
 
 /** Unless the user has set its share, the table grows by one step if that makes all nodes fit. */
 function tableHeight(lines: number, { nodes, tableShare }: LayoutNeeds): number {
   const whole = tableLines(nodes);
-  const isWithinReach = tableShare === usualShare && whole <= mostTableLines(lines, usualShare + shareStep);
-  return isWithinReach ? whole : Math.min(whole, mostTableLines(lines, tableShare));
+  const isWithinReach = tableShare === usualShare && whole <= getMaxTableHeight(lines, usualShare + shareStep);
+  return isWithinReach ? whole : Math.min(whole, getMaxTableHeight(lines, tableShare));
 }
 
 /**
@@ -105,11 +105,11 @@ function tableHeight(lines: number, { nodes, tableShare }: LayoutNeeds): number 
  */
 export function layoutScreen(needs: LayoutNeeds): Layout {
   const { columns, rows, noticeLines, nodes, pane } = needs;
-  const notice = Math.min(noticeLines, rows >= leastRowsForPanes ? mostNotice : rows >= noticeFrom ? 1 : 0);
+  const notice = Math.min(noticeLines, rows >= minRowsForPanes ? maxNoticeLines : rows >= noticeFrom ? 1 : 0);
   const page = Math.max(1, rows - 2 - notice);
   const nothing = { notice, page, table: 0, graphs: 0, card: 0, side: 0, log: 0 };
   const lines = page + notice;
-  const isSmall = rows < leastRowsForPanes;
+  const isSmall = rows < minRowsForPanes;
   if (pane === 'log' && (needs.isLogFull || isSmall)) return { ...nothing, log: page };
   if (isSmall && pane === 'services') return { ...nothing, card: page };
   if (isSmall) {
@@ -119,7 +119,7 @@ export function layoutScreen(needs: LayoutNeeds): Layout {
   const table = tableHeight(lines, needs) + Math.max(0, notice - 1);
   const graphs = stripHeight(lines - table, needs);
   const card = graphs > 0 && pane !== 'services' ? cardBelowStrip : cardHeight(lines - table - graphs, needs);
-  const side = card > 0 && columns >= leastColumnsForSide ? Math.round(columns * sideShare) : 0;
+  const side = card > 0 && columns >= minColumnsForSidePane ? Math.round(columns * sideShare) : 0;
   return { notice, page, table, graphs, card, side, log: lines - table - graphs - card };
 }
 
@@ -128,13 +128,13 @@ export function nextShare({ page, notice, table, needs }: MeasuredLayout, direct
   const { tableShare, nodes } = needs;
   const now = tableLines(nodes) > table ? tableShare : Math.min(tableShare, Math.ceil((table / (page + notice)) * 100));
   const from = direction === 1 ? tableShare : now;
-  return Math.min(shares.most, Math.max(shares.least, from + direction * shareStep));
+  return Math.min(shares.max, Math.max(shares.min, from + direction * shareStep));
 }
 
-export const isShare = (value: number): boolean => value >= shares.least && value <= shares.most;
+export const isShare = (value: number): boolean => value >= shares.min && value <= shares.max;
 
 export function shareFor(lines: number, page: number): number {
-  return Math.min(shares.most, Math.max(shares.least, (lines / page) * 100));
+  return Math.min(shares.max, Math.max(shares.min, (lines / page) * 100));
 }
 
 /** The rules above and below the text take two lines. */
@@ -187,16 +187,16 @@ interface Share extends Wish {
 }
 
 /** This fits a title and one line below it. */
-const leastDetails = 2;
-const leastForDetails = 6;
+const minDetailsHeight = 2;
+const minRowsForDetails = 6;
 
 /** The details, with their title, get what the list leaves, but at least half of the space if they need it. */
 function detailLines(room: number, { rows, details }: Wish): number {
-  if (room < leastForDetails) return 0;
+  if (room < minRowsForDetails) return 0;
   const wanted = details + 1;
-  const least = Math.min(wanted, Math.floor(room / 2));
-  const lines = Math.max(least, room - rows);
-  return lines < leastDetails ? 0 : lines;
+  const minHeight = Math.min(wanted, Math.floor(room / 2));
+  const lines = Math.max(minHeight, room - rows);
+  return lines < minDetailsHeight ? 0 : lines;
 }
 
 /** Divides the lines below the steps line. The list takes priority over the details. */
@@ -204,7 +204,7 @@ export function divide(lines: number, wish: Wish): Share {
   const head = Math.min(wish.head, Math.max(0, Math.floor(lines / 3)));
   const room = Math.max(1, lines - head);
   if (wish.rows === 0) {
-    const hasTitle = room > leastDetails;
+    const hasTitle = room > minDetailsHeight;
     return { head, rows: 0, hasTitle, details: room - Number(hasTitle) };
   }
   const details = detailLines(room, wish);
@@ -226,13 +226,13 @@ export interface LayoutContent {
 }
 
 /** A page this tall has a blank line above its head, and one below its list. */
-const leastForGaps = 32;
+const minRowsForGaps = 32;
 
 export function shareOf(
   { head, gapAfter = 0, rows, details }: LayoutContent,
   lines: number,
 ): Share & { readonly hasGaps: boolean } {
-  const hasGaps = lines >= leastForGaps;
+  const hasGaps = lines >= minRowsForGaps;
   const gaps = hasGaps ? 1 + Math.min(1, rows.length) + Math.min(1, gapAfter) : 0;
   const wish = { head: head.length, rows: rows.length, details: details.length };
   return { ...divide(Math.max(1, lines - gaps), wish), hasGaps };

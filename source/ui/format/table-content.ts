@@ -38,11 +38,11 @@ let last: Remembered | null = null;
 const namesOf = memoizeSteady((nodes: ClusterState['nodes']) => {
   const all = selectNodes(nodes);
   const names = all.map((node) => hostnameOf(node) ?? node.remembered?.hostname ?? node.address);
-  const widest = (texts: readonly string[]): number => Math.max(0, ...texts.map(displayWidth));
+  const maxWidth = (texts: readonly string[]): number => Math.max(0, ...texts.map(displayWidth));
   return {
     nodes: all.length,
-    name: widest(names),
-    address: widest(nodes.ids),
+    name: maxWidth(names),
+    address: maxWidth(nodes.ids),
     areAlike: lookAlike(names, wishedName),
   };
 });

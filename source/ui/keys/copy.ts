@@ -67,10 +67,10 @@ function whySecret({ view }: Screen, text: string): string | null {
 }
 
 /** The confirmation message quotes at most this many columns of the copied text. */
-const widestName = 40;
+const maxPreviewWidth = 40;
 
 async function copy(screen: Screen, text: string): Promise<void> {
-  const what = text.includes('\n') ? undefined : clip(text, widestName);
+  const what = text.includes('\n') ? undefined : clip(text, maxPreviewWidth);
   screen.tell(await screen.takeAway.copy(text, what));
 }
 

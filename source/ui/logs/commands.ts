@@ -186,16 +186,16 @@ export function whyNoCopy(screen: Screen): string | null {
 }
 
 /** Copying holds all lines in memory at once, and clipboards have a size limit. */
-const mostCopied = 100_000;
+const maxCopiedLines = 100_000;
 
 export async function copyLines(screen: Screen): Promise<void> {
   if (!hasChosen(screen)) pauseAtNewest(screen);
   const log = logOf(screen);
   const texts: string[] = [];
   for (const text of textsOf(screen, takenPlaces(screen.reader, log))) {
-    if (texts.push(text) <= mostCopied) continue;
+    if (texts.push(text) <= maxCopiedLines) continue;
     screen.tell(
-      `more than ${mostCopied.toLocaleString('en-US')} lines; select fewer, or press ${userKey('save', 's')} to save them`,
+      `more than ${maxCopiedLines.toLocaleString('en-US')} lines; select fewer, or press ${userKey('save', 's')} to save them`,
     );
     return;
   }

@@ -115,7 +115,7 @@ const fieldLabels: Readonly<Record<LogFieldKind, string>> = {
 };
 
 /** Only the end of a longer folder path is shown. */
-const mostFolder = 14;
+const maxFolderLength = 14;
 
 /** A save label names the folder, unless the typed path has its own or an error message needs the space. */
 function label({ takeAway }: Screen, { kind, state, problem }: LogField): string {
@@ -123,7 +123,7 @@ function label({ takeAway }: Screen, { kind, state, problem }: LogField): string
   if (!kind.startsWith('save')) return words;
   if (problem !== null || /^\s*[~/]/.test(state.text)) return `${words} as:`;
   const letters = [...takeAway.folder];
-  const folder = letters.length > mostFolder ? `…${letters.slice(1 - mostFolder).join('')}` : takeAway.folder;
+  const folder = letters.length > maxFolderLength ? `…${letters.slice(1 - maxFolderLength).join('')}` : takeAway.folder;
   return `${words} in ${folder} as:`;
 }
 

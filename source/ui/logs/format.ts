@@ -7,7 +7,7 @@ import { clockText, shortClockText } from '../../domain/logs/times.ts';
 import { clip, displayWidth, graphemes, padEnd, toWidth } from '../../text/width.ts';
 import type { LogView } from '../core/log-view.ts';
 import { type Body, bodyOf, wrappedHeight } from './line-rows.ts';
-import { mostOfSource, type SourceName } from './source-names.ts';
+import { maxSourceLabelWidth, type SourceName } from './source-names.ts';
 
 /** Widths are in terminal columns. */
 export interface LogFormat {
@@ -33,7 +33,7 @@ const narrow = { withoutTime: 50, withoutMilliseconds: 110 };
 /** These fit "04:58:06" and "04:58:06.551". */
 const timeWidths = { short: 8, long: 12 };
 /** A line of 64 KiB must not fill more than the screen. */
-export const mostWrapped = 200;
+export const maxWrappedRows = 200;
 
 function timeWidthOf(columns: number): number {
   if (columns < narrow.withoutTime) return 0;
@@ -51,8 +51,8 @@ export function formatOf(
   clock: number,
 ): LogFormat {
   const { columns, rows } = size;
-  const widest = Math.max(0, ...[...names.values()].map(({ text }) => displayWidth(text)));
-  const sourceWidth = names.size < 2 ? 0 : Math.min(widest, mostOfSource, Math.floor(columns / 4));
+  const maxNameWidth = Math.max(0, ...[...names.values()].map(({ text }) => displayWidth(text)));
+  const sourceWidth = names.size < 2 ? 0 : Math.min(maxNameWidth, maxSourceLabelWidth, Math.floor(columns / 4));
   const timeWidth = view.raw ? 0 : timeWidthOf(columns);
   const before =
     signWidth +
@@ -77,8 +77,8 @@ export function bodyAt(place: LinePlace, { view }: LogFormat): Body {
 /** The returned function gives a line's height in rows, and is valid until the layout changes. */
 export function heightsOf(format: LogFormat): (place: LinePlace) => number {
   if (!format.view.wrap) return () => 1;
-  const most = Math.min(mostWrapped, format.rows);
-  return (place) => (place.ring.mark(place.line) ? 1 : wrappedHeight(bodyAt(place, format), format.bodyWidth, most));
+  const maxRows = Math.min(maxWrappedRows, format.rows);
+  return (place) => (place.ring.mark(place.line) ? 1 : wrappedHeight(bodyAt(place, format), format.bodyWidth, maxRows));
 }
 
 /** The time, level and log name that precede a line's text, each padded to its column. */

@@ -105,11 +105,11 @@ function rowEnd(text: string, fits: number): number {
 }
 
 /** Wraps the body into at most `maxRows` rows, and ends it with `…` if there is more. */
-export function wrapRows(body: Body, hits: readonly Range[], columns: number, most: number): readonly PieceRow[] {
+export function wrapRows(body: Body, hits: readonly Range[], columns: number, maxRows: number): readonly PieceRow[] {
   const width = Math.max(2, columns);
   const rows: PieceRow[] = [];
   let from = 0;
-  while (rows.length < most && (from < body.text.length || rows.length === 0)) {
+  while (rows.length < maxRows && (from < body.text.length || rows.length === 0)) {
     // Only text that could fit into a row is measured. Graphemes are rarely longer than 16 code units.
     const ahead = body.text.slice(from, from + width * 16);
     const { to } = sliceColumns(ahead, 0, width);
@@ -124,7 +124,7 @@ export function wrapRows(body: Body, hits: readonly Range[], columns: number, mo
   return [...rows.slice(0, -1), [...piecesOf(body, { from: start, to: start + to }, hits), cutSign]];
 }
 
-export function wrappedHeight({ text }: Body, columns: number, most: number): number {
+export function wrappedHeight({ text }: Body, columns: number, maxRows: number): number {
   if (text.length <= columns && !/[^\x20-\x7e]/.test(text)) return 1;
-  return wrapRows({ text, messageEnd: text.length }, [], columns, most).length;
+  return wrapRows({ text, messageEnd: text.length }, [], columns, maxRows).length;
 }

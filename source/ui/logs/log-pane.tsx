@@ -74,7 +74,7 @@ function NoLog({ columns, rows }: Omit<PaneProps, 'focused'>): ReactElement {
 }
 
 /** The pane needs this many rows to show its title, and its error line. */
-const least = { withTitle: 2, withTrouble: 3 };
+const minPaneRows = { withTitle: 2, withTrouble: 3 };
 
 interface LogPaneProps extends PaneProps {
   /** The column of the divider between the two panes above this one. */
@@ -105,7 +105,7 @@ export const LogPane = memo(function LogPane({ columns, rows, focused, joint }: 
     emptyText(log, isWarningsOnly && passed?.progress === 1 ? null : passed, reader.hidesRequests(view));
   return (
     <Box flexDirection="column" height={rows} overflow="hidden">
-      {rows < least.withTitle ? null : (
+      {rows < minPaneRows.withTitle ? null : (
         <Rule
           title={logTitle(log, view, reader, page, { nodeNames, columns: columns - 6, silence, filterLabel })}
           columns={columns}
@@ -120,7 +120,7 @@ export const LogPane = memo(function LogPane({ columns, rows, focused, joint }: 
       ) : (
         <Lines page={page} format={format} view={view} focused={focused} />
       )}
-      {trouble === null || rows < least.withTrouble ? null : (
+      {trouble === null || rows < minPaneRows.withTrouble ? null : (
         <Text color="yellow" wrap="truncate">{` ✖ ${clip(trouble, columns - 4)}`}</Text>
       )}
     </Box>

@@ -9,7 +9,7 @@ import { ListRow } from '../components/lines.tsx';
 import type { LogReader } from '../core/log-view.ts';
 import { levelColours } from '../core/theme.ts';
 import type { Tone } from '../text/lines.ts';
-import { headOf, type LineHead, type LogFormat, logLineAt, markText, mostWrapped } from './format.ts';
+import { headOf, type LineHead, type LogFormat, logLineAt, markText, maxWrappedRows } from './format.ts';
 import { bodyOf, cutRow, type LogPiece, type PieceRow, wrapRows } from './line-rows.ts';
 
 interface DrawnLine {
@@ -61,7 +61,7 @@ export function createDrawer(reader: LogReader, nodeNames: (address: string) => 
       head: headOf(place, line, format),
       level: line.level,
       rows: view.wrap
-        ? wrapRows(body, hits, bodyWidth, Math.min(mostWrapped, rows))
+        ? wrapRows(body, hits, bodyWidth, Math.min(maxWrappedRows, rows))
         : [cutRow(body, hits, view.shift, bodyWidth)],
       isHit: hits.length > 0 || reader.hitsIn(view, line.text).length > 0,
     };

@@ -19,16 +19,16 @@ export interface LogSourcesProps {
   readonly colours: boolean;
 }
 
-const leastName = 24;
+const minNameWidth = 24;
 const usualName = 33;
-const widestName = 64;
+const maxNameWidth = 64;
 /** This fits "control-plane-1, not running". */
 const placeWidth = 30;
 
 /** Node names are aligned in one column, which moves right to make space for long container names. */
 function nameWidthOf(choices: readonly LogChoice[], columns: number): number {
-  const longest = choices.reduce((most, { name }) => Math.max(most, name.length), 0);
-  return Math.max(usualName, Math.min(longest, widestName, columns - placeWidth));
+  const maxLength = choices.reduce((max, { name }) => Math.max(max, name.length), 0);
+  return Math.max(usualName, Math.min(maxLength, maxNameWidth, columns - placeWidth));
 }
 
 const boxes = { all: '[x]', some: '[~]', none: '[ ]' } as const;
@@ -43,7 +43,7 @@ function labelOf({ name, place, sources }: LogChoice, nameWidth: number, columns
   // The count is omitted if it would only repeat the number in a label like "12 nodes".
   const count = sources.length > 1 && Number.parseInt(place, 10) !== sources.length ? ` (${sources.length} logs)` : '';
   const rest = place === '' ? '' : `  ${place}${count}`;
-  const room = Math.min(nameWidth, Math.max(leastName, columns - displayWidth(rest)));
+  const room = Math.min(nameWidth, Math.max(minNameWidth, columns - displayWidth(rest)));
   return [piece(clipMiddle(name, room).padEnd(room)), piece(rest, 'dim')];
 }
 

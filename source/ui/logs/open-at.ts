@@ -33,7 +33,7 @@ function sourceAt(screen: Screen, address: string, id: string, moment: LogMoment
 
 const seekMs = 200;
 /** Attempts count once lines are arriving. All past lines have arrived after this many. */
-const mostLooks = 15;
+const maxSeekAttempts = 15;
 
 /** Jumps to the time as soon as its line has arrived, unless the user has moved on. */
 function seek(screen: Screen, source: LogSource, at: number, looks = 0): void {
@@ -43,7 +43,7 @@ function seek(screen: Screen, source: LogSource, at: number, looks = 0): void {
     const problem = goToMoment(screen, at);
     if (problem === null) return;
     const status = screen.log().sources[0]?.status;
-    if (status !== 'ended' && looks < mostLooks) seek(screen, source, at, looks + Number(status === 'following'));
+    if (status !== 'ended' && looks < maxSeekAttempts) seek(screen, source, at, looks + Number(status === 'following'));
     else if (screen.reader.archive.rings.some(({ next }) => next > 0)) screen.tell(problem);
   });
 }

@@ -15,13 +15,13 @@ import { createLooker, hasFilter, type LookerOptions, patternOf } from './looker
 import { createFollowWindow, fillDown, followCursor, isWholeIn, nearest, topOf } from './window.ts';
 
 /** Beyond this number, new lines are not checked one by one. */
-const mostCounted = 1000;
+const maxCountedLines = 1000;
 
 /** Moving up by at least this many lines always goes to the first line. */
 const toTheFirst = 100_000;
 
 function unseenOf(order: LogOrder, arrived: number, last: LinePlace | undefined): number {
-  if (!last || arrived === 0 || arrived > mostCounted) return arrived;
+  if (!last || arrived === 0 || arrived > maxCountedLines) return arrived;
   return Math.min(arrived, order.after(last, arrived).filter(({ ring, line }) => !ring.mark(line)).length);
 }
 

@@ -8,7 +8,7 @@ export interface SourceName {
 }
 
 /** Longer labels are ignored when the labels are aligned. */
-export const mostOfSource = 24;
+export const maxSourceLabelWidth = 24;
 
 /**
  * Red and yellow are reserved for severity. Bright colours come last because they are hard to read on a light
@@ -83,10 +83,10 @@ export function nameSources(
   );
 }
 
-const mostListed = 4;
+const maxListedNames = 4;
 
 const listed = (names: readonly string[], what: string): string =>
-  names.length > mostListed ? `${names.length} ${what}` : names.join(', ');
+  names.length > maxListedNames ? `${names.length} ${what}` : names.join(', ');
 
 /** Returns e.g. "ryzen · kubelet log", "3 logs: etcd of ryzen, intel, m1mac" or "14 logs: 14 kinds of ryzen". */
 export function describeSources(sources: readonly LogSource[], nodeNames: (address: string) => string): string {

@@ -39,12 +39,12 @@ function setContainers(screen: Screen, address: string, containers: Containers):
   if (now >= 0) changePicker(screen, { cursor: now });
 }
 
-const mostAskedAtOnce = 8;
+const maxPreloadedNodes = 8;
 
 /** The search needs container names, so they are read when the picker opens, unless there are many nodes. */
 function readAllContainers(screen: Screen): void {
   const unread = screen.choices().flatMap(({ containersOf }) => containersOf ?? []);
-  if (unread.length <= mostAskedAtOnce) for (const address of unread) void readContainers(screen, address);
+  if (unread.length <= maxPreloadedNodes) for (const address of unread) void readContainers(screen, address);
 }
 
 async function readContainers(screen: Screen, address: string): Promise<void> {

@@ -77,15 +77,16 @@ function searchText(view: LogView, hits: SearchHit | null, typedWidth: number): 
   return hits && `/ ${clip(view.search, typedWidth)}: ${foundText(hits, 'line', 'lines')}`;
 }
 
-const mostChosen = 1000;
+const maxCountedLines = 1000;
 
 export function chosenText(reader: LogReader, view: LogView): string {
   let chosen = 0;
-  for (const _ of takenPlaces(reader, view)) if (++chosen > mostChosen) return `over ${count(mostChosen)} lines`;
+  for (const _ of takenPlaces(reader, view))
+    if (++chosen > maxCountedLines) return `over ${count(maxCountedLines)} lines`;
   return chosen === 1 ? '1 line' : `${count(chosen)} lines`;
 }
 
-const leastName = 16;
+const minLogNameWidth = 16;
 const between = ' · ';
 
 interface TitleOptions {
@@ -128,8 +129,8 @@ export function logTitle(
       .join(between);
   const roomBeside = (others: string): number => columns - displayWidth(others) - between.length;
   const texts = typedWidths.map(othersWith);
-  const others = texts.find((text) => roomBeside(text) >= leastName) ?? texts.at(-1) ?? '';
-  return [clip(name, Math.max(leastName, roomBeside(others))), others].filter(Boolean).join(between);
+  const others = texts.find((text) => roomBeside(text) >= minLogNameWidth) ?? texts.at(-1) ?? '';
+  return [clip(name, Math.max(minLogNameWidth, roomBeside(others))), others].filter(Boolean).join(between);
 }
 
 /** Returns the first error and the number of other failing logs as one line, or null. */

@@ -73,7 +73,7 @@ export function followCursor(
   return { top: topOf(order, cursor, rows, heightOf) ?? cursor, cursor };
 }
 
-const mostFree = 8;
+const maxFreeRowsAfterScroll = 8;
 
 /**
  * Creates the window of a followed log. New lines fill the free rows at the bottom, and then the log scrolls by several
@@ -107,7 +107,7 @@ export function createFollowWindow(archive: LogArchive) {
       before = { ...known, last };
       return filled;
     }
-    const free = Math.min(mostFree, Math.floor(rows / 4));
+    const free = Math.min(maxFreeRowsAfterScroll, Math.floor(rows / 4));
     const isBurst = order.after(known.last, free).length >= free;
     return turned(order, size, isBurst ? 0 : free);
   }

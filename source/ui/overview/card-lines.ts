@@ -29,7 +29,7 @@ export interface CardInput {
 }
 
 const gap = 3;
-const leastRoomy = 9;
+const minRowsForBlankLines = 9;
 
 /** Lists the facts whose table columns are dropped at some widths. */
 function factsLine({ node, cells, columns }: CardInput): Line {
@@ -98,7 +98,7 @@ function gaugesLine(input: CardInput): Line {
 }
 
 /** The count includes the title line. */
-export const leastWithPods = 15;
+export const minCardRowsForPods = 15;
 const shownPods = 3;
 
 /** The number of lines is constant, so that the graphs keep their height while the pods are read. */
@@ -116,13 +116,13 @@ function podLines({ node, meters, columns }: CardInput): readonly Line[] {
 }
 
 /** From this width on, half of the card is wide enough for pod names. */
-const leastSideBySide = 100;
+const minSideBySideWidth = 100;
 const gaugeNameWidth = 10;
 
 /** In a wide card, the pods go below the first graph and the gauges below the second. */
 function belowGraphs(input: CardInput, hasPods: boolean): readonly Line[] {
   if (!hasPods) return [gaugesLine(input), blank];
-  if (input.columns < leastSideBySide) return [gaugesLine(input), blank, ...podLines(input)];
+  if (input.columns < minSideBySideWidth) return [gaugesLine(input), blank, ...podLines(input)];
   const width = graphWidth(input);
   const gauges = gaugesOf(input);
   const beside = podLines({ ...input, columns: width }).map((line, at) => {
@@ -187,9 +187,9 @@ function servicesLine({ node, planned, columns }: CardInput): Line {
 }
 
 function linesWithGraphs(input: CardInput, rows: number): readonly Line[] {
-  const isRoomy = rows + 1 >= leastRoomy;
+  const isRoomy = rows + 1 >= minRowsForBlankLines;
   const above = isRoomy ? [factsLine(input), blank] : [factsLine(input)];
-  const hasPods = rows + 2 >= leastWithPods && !isSilent(input.node);
+  const hasPods = rows + 2 >= minCardRowsForPods && !isSilent(input.node);
   const below = isRoomy ? belowGraphs(input, hasPods) : [];
   const height = rows - above.length - 1 - below.length;
   return height < 1 ? [...above, gaugesLine(input)] : [...above, ...bothGraphs(input, height), ...below];

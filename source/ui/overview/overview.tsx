@@ -1,7 +1,7 @@
 import type { ReactElement } from 'react';
 import type { Screen } from '../core/screen.ts';
 import type { Layout } from '../format/layout.ts';
-import { leastWithPods } from './card-lines.ts';
+import { minCardRowsForPods } from './card-lines.ts';
 import { NodeTable } from './node-table.tsx';
 import { Panes } from './panes.tsx';
 import { usePlannedOutage } from './planned.ts';
@@ -26,7 +26,7 @@ export function Overview({ screen, columns, layout, notice }: OverviewProps): Re
           planned={planned}
           everyday={screen.everyday}
           hasCard={layout.card > 0}
-          hasPods={layout.card >= leastWithPods || layout.graphs > 0}
+          hasPods={layout.card >= minCardRowsForPods || layout.graphs > 0}
           graphRows={layout.graphs}
         />
       )}

@@ -14,11 +14,11 @@ import { type Line, piece } from '../text/lines.ts';
 
 const markWidth = 3;
 const gap = '  ';
-const widestName = 20;
+const maxNameWidth = 20;
 
 function rowsOf(services: readonly Service[], columns: number, clock: number): readonly Line[] {
   const ages = services.map(({ changedAt }) => timeSince(changedAt, clock));
-  const nameWidth = Math.min(widestName, Math.max(0, ...services.map(({ id }) => displayWidth(id))));
+  const nameWidth = Math.min(maxNameWidth, Math.max(0, ...services.map(({ id }) => displayWidth(id))));
   const ageWidth = Math.max(0, ...ages.map(displayWidth));
   const stateWidth = Math.max(1, columns - markWidth - nameWidth - ageWidth - 2 * gap.length - 1);
   return services.map((service, index) => [

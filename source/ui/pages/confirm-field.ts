@@ -19,11 +19,11 @@ interface ConfirmOptions extends Partial<Pick<FieldDefinition, 'cancelled' | 'hi
 }
 
 /** More words than this do not fit before the field. */
-const mostNamed = 3;
+const maxListedWords = 3;
 
 function whatToType({ word, purpose }: ConfirmQuestion): string {
   const words = [word].flat();
-  return `${words.length > mostNamed ? 'the node’s name' : words.join(' or ')} to ${purpose}`;
+  return `${words.length > maxListedWords ? 'the node’s name' : words.join(' or ')} to ${purpose}`;
 }
 
 /**

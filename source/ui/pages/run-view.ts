@@ -46,7 +46,7 @@ export const isTyped = (choice: string): choice is TypedChoice => Object.hasOwn(
 /** Users refer to the choice by this name when they assign custom keys. */
 export const choiceName = (choice: Choice): string => `run-${choice.replace(' ', '-')}`;
 
-export const leastColumnsForBoth = 160;
+export const minWidthForBothLogs = 160;
 
 /** Until the user chooses a log, talosctl's output appears only after a failure. */
 export const shownRunLog = ({ log }: RunPageView, view: RunView): RunLogName =>

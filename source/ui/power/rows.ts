@@ -25,7 +25,7 @@ const maxNameWidth = 20;
 /** On narrower screens, a node's role is hidden to leave space for what happens to the node. */
 const roleFrom = 80;
 /** More nodes would push the checks off the screen, so the checks then come first. */
-const mostNodesFirst = 5;
+const maxNodesBeforeChecks = 5;
 
 const widthOf = (texts: readonly string[]): number => Math.max(0, ...texts.map(displayWidth));
 
@@ -135,7 +135,7 @@ function makeRows(now: PowerNow, columns: number): readonly PowerRow[] {
   return inGroups([
     storyRow(now),
     ...optionRows(now),
-    ...(now.request.addresses.length > mostNodesFirst ? [...checks, ...nodes] : [...nodes, ...checks]),
+    ...(now.request.addresses.length > maxNodesBeforeChecks ? [...checks, ...nodes] : [...nodes, ...checks]),
     ...afterwardsRows(now),
   ]);
 }

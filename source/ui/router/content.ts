@@ -24,7 +24,7 @@ function roomOf(screen: Screen, name: PageName, content: LayoutContent): number 
   return content.rows.length === 0 ? details : rows;
 }
 
-const within = (value: number, most: number): number => Math.min(most, Math.max(0, value));
+const within = (value: number, max: number): number => Math.min(max, Math.max(0, value));
 
 /** Moves the cursor of the top page, or scrolls its text if it has no rows. */
 export function movePage(screen: Screen, steps: number): void {

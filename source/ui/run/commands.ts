@@ -11,7 +11,7 @@ import type { Screen } from '../core/screen.ts';
 import { fileName } from '../format/file-name.ts';
 import { changePage, openPageField, pageView } from '../pages/commands.ts';
 import type { ConfirmQuestion } from '../pages/confirm-field.ts';
-import { leastColumnsForBoth, nodeAtTurn, runOf, shownRunLog, type TypedChoice } from '../pages/run-view.ts';
+import { minWidthForBothLogs, nodeAtTurn, runOf, shownRunLog, type TypedChoice } from '../pages/run-view.ts';
 import { changeUpgrade, goToPage, readOnly, upgradeViewOf } from '../pages/upgrade-view.ts';
 
 export function changeRun(screen: Screen, change: Partial<RunPageView>): void {
@@ -163,7 +163,7 @@ export async function collectSupport(screen: Screen): Promise<void> {
 export function switchLog(screen: Screen): void {
   const view = screen.upgrade.run.getState();
   const shown = shownRunLog(upgradeViewOf(screen).run, view);
-  const isLast = shown === 'kernel' || screen.layout().needs.columns >= leastColumnsForBoth;
+  const isLast = shown === 'kernel' || screen.layout().needs.columns >= minWidthForBothLogs;
   const isStarted = ['working', 'failed'].includes(stateOf(screen)?.phase ?? '');
   if (shown === 'none') changeRun(screen, { log: isStarted ? 'talosctl' : 'kernel' });
   else changeRun(screen, { log: isLast ? 'none' : 'kernel' });

@@ -112,11 +112,11 @@ const tones: Readonly<Record<NodeState['state'], Tone>> = {
   skipped: 'dim',
 };
 
-const widestName = 24;
+const maxNameWidth = 24;
 /** This is wide enough for "12 min". */
-const leastTime = 6;
+const minTimeWidth = 6;
 /** On narrower screens, the address would appear and disappear as the status text changes length. */
-const leastForAddress = 100;
+const minWidthForAddress = 100;
 const gap = 3;
 /** The columns are the name, the address, the versions, the duration and the status. */
 const columns: readonly ColumnLayout[] = [
@@ -124,7 +124,7 @@ const columns: readonly ColumnLayout[] = [
   { dropOrder: 3, hidesEmpty: true },
   { dropOrder: 1, hidesEmpty: true },
   { dropOrder: 2 },
-  { grows: true, least: 30 },
+  { grows: true, min: 30 },
 ];
 
 function timeText(own: NodeState, times: TurnTimes | undefined, now: number): string {
@@ -156,17 +156,17 @@ export function nodeRows({ run, now, columns: room }: NodeLinesInput): readonly 
   const { state, turns } = run;
   // A node with several steps has several rows with the same name.
   const machines = [...new Map(state.plan.nodes.map((node) => [node.address, node])).values()];
-  const fitted = fitNames(machines, widestName);
+  const fitted = fitNames(machines, maxNameWidth);
   const rows = state.plan.nodes.flatMap((node, index) => {
     const own = state.nodes[index];
     if (!own) return [];
     const isTurn = index === state.at && state.phase !== 'ended' && own.state === 'waiting';
     const cells = [
       fitted[machines.findIndex(({ address }) => address === node.address)] ?? node.name,
-      node.name === node.address || room < leastForAddress ? '' : node.address,
+      node.name === node.address || room < minWidthForAddress ? '' : node.address,
       // These are Talos versions, so a Kubernetes upgrade does not show them.
       upgradeIn(state.plan.task) === null ? versionsOf(node, own) : '',
-      padEnd(timeText(own, turns[index], now), leastTime),
+      padEnd(timeText(own, turns[index], now), minTimeWidth),
       nodeWords(state, index, true),
     ];
     return { cells, glyph: isTurn ? '▸' : glyphs[own.state], tone: isTurn ? 'bold' : tones[own.state] };

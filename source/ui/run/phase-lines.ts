@@ -93,10 +93,10 @@ function activityLines({ run, columns }: BodyInput): readonly Line[] {
   return hanging(' … ', `${activity.words}${until}`, columns);
 }
 
-const leastForGaps = 34;
+const minRowsForGaps = 34;
 
 /** A tall page has blank lines between its parts. */
-export const hasRoomForGaps = (screen: Screen): boolean => screen.layout().page >= leastForGaps;
+export const hasRoomForGaps = (screen: Screen): boolean => screen.layout().page >= minRowsForGaps;
 
 function confirming(input: BodyInput): readonly Line[] {
   const { screen, run, columns } = input;

@@ -162,10 +162,10 @@ function questionOf(screen: Screen, run: RunProgress): Line | null {
 }
 
 /** A log needs a title and two lines. */
-const leastLog = 3;
+const minLogRows = 3;
 
 /** These rows are reserved for the text, an open log and the nodes, so that the progress bars rarely change layout. */
-const [usualBody, usualLog, leastNodes] = [4, 8, 3];
+const [usualBody, usualLog, minNodes] = [4, 8, 3];
 
 /** An open log gets this share of a tall page. */
 const logShare = 1 / 3;
@@ -186,11 +186,11 @@ function nodesWithWork(screen: Screen, input: NodeLinesInput, rows: number, belo
   if (isReportOpen(screen, input.run)) return [];
   const all = nodeRows(input);
   const { at } = input.run.state;
-  const work = workLines(input, rows - 1 - Math.min(all.length, leastNodes) - below);
-  const share = Math.max(Math.floor(rows * nodesShare) - 1 - work.length, work.length > 0 ? leastNodes : 1);
+  const work = workLines(input, rows - 1 - Math.min(all.length, minNodes) - below);
+  const share = Math.max(Math.floor(rows * nodesShare) - 1 - work.length, work.length > 0 ? minNodes : 1);
   // The text takes priority over the waiting nodes, which get whatever space it leaves.
-  const most = Math.max(Math.min(share, leastNodes), rows - 1 - work.length - below);
-  const nodes = windowOfNodes(all, at, most);
+  const maxNodeRows = Math.max(Math.min(share, minNodes), rows - 1 - work.length - below);
+  const nodes = windowOfNodes(all, at, maxNodeRows);
   return nodes.toSpliced(nodes.indexOf(all[at] ?? []) + 1, 0, ...work);
 }
 
@@ -224,7 +224,7 @@ export function runLayout(screen: Screen, columns: number, pageRows: number, now
     ...gap,
   ].slice(0, Math.max(1, rows - 2 - questionRows));
   const room = Math.max(0, rows - above.length - titleRows - questionRows);
-  const hasLog = wantsLog && room - length >= leastLog;
+  const hasLog = wantsLog && room - length >= minLogRows;
   const bodyRows = hasLog ? length : room;
   return {
     above,

@@ -13,7 +13,7 @@ import type { Screen } from '../core/screen.ts';
 import { useCluster, useLog, useReader, useView } from '../core/stores.tsx';
 import { createDrawer, LogRow } from '../logs/log-row.tsx';
 import { logFormat } from '../logs/window.ts';
-import { leastColumnsForBoth, nodeAtTurn, runOf, shownRunLog } from '../pages/run-view.ts';
+import { minWidthForBothLogs, nodeAtTurn, runOf, shownRunLog } from '../pages/run-view.ts';
 import { stepsLine } from '../upgrade/target-page.ts';
 import { quitLines } from './quit.ts';
 import { runLayout } from './run-layout.ts';
@@ -35,8 +35,8 @@ function KernelLog({ node, columns, rows }: PartProps & { readonly node: RunNode
   const source = kernelLog(node.address);
   const own = log.sources.filter((one) => sourceKey(one.source) === sourceKey(source));
   const ring = reader.archive.ring(source);
-  const most = rows - 1;
-  const first = ring ? Math.max(ring.first, ring.next - most) : 0;
+  const maxLines = rows - 1;
+  const first = ring ? Math.max(ring.first, ring.next - maxLines) : 0;
   const places = ring ? Array.from({ length: ring.next - first }, (_, index) => ({ ring, line: first + index })) : [];
   const format = logFormat({ ...log, sources: own }, initialLogView, { columns, rows }, { nodeNames, clock });
   const isSilent = own[0]?.status === 'waiting';
@@ -77,7 +77,7 @@ interface RunLogProps extends PartProps {
 
 /** Shows talosctl's output and the node's kernel log. */
 function RunLog({ node, output, shown, columns, rows }: RunLogProps): ReactElement {
-  if (columns < leastColumnsForBoth) {
+  if (columns < minWidthForBothLogs) {
     return shown === 'kernel' ? (
       <KernelLog node={node} columns={columns} rows={rows} />
     ) : (

@@ -101,18 +101,18 @@ function noteOf({ hint, state, problem }: OpenField): { readonly text: string; r
 }
 
 /** This much of a field's text stays visible, however long its label and note are. */
-const leastField = { besideLabel: 10, besideNote: 24 };
+const minFieldWidths = { besideLabel: 10, besideNote: 24 };
 
 function FieldLine({
   field,
   columns,
   colours,
 }: Omit<FooterProps, 'screen'> & { readonly field: OpenField }): ReactElement {
-  const label = clip(field.label, columns - leastField.besideLabel);
+  const label = clip(field.label, columns - minFieldWidths.besideLabel);
   const note = noteOf(field);
   const room = columns - displayWidth(label) - 3;
   // This leaves space for the cursor after the text, and for a blank after the cursor.
-  const needed = Math.min(leastField.besideNote, displayWidth(field.state.text) + 3);
+  const needed = Math.min(minFieldWidths.besideNote, displayWidth(field.state.text) + 3);
   const noteRoom = Math.max(0, Math.min(displayWidth(note.text), room - needed));
   return (
     <Box width={columns}>

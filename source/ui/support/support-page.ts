@@ -17,7 +17,7 @@ import type { PageContent, PageDefinition } from '../pages/page.ts';
 import { exactCommandLines } from '../text/commands.ts';
 import { blank, hanging, type Line, lineOf, piece, statusGlyphs, type Tone } from '../text/lines.ts';
 
-const widestName = 30;
+const maxNameWidth = 30;
 
 function openSupport(screen: Screen): void {
   const { support } = screen.everyday.files;
@@ -125,7 +125,7 @@ function planOf(screen: Screen, address: string): SupportPlan | undefined {
 function rowsOf(screen: Screen): readonly Line[] {
   const settings = settingsOf(screen);
   const nodes = wantedOf(screen).addresses.map((address) => ({ name: screen.nodeName(address), address }));
-  const names = fitNames(nodes, widestName);
+  const names = fitNames(nodes, maxNameWidth);
   const width = Math.max(...[...settings.map(({ label }) => label), ...names].map(displayWidth));
   const states = nodes.map(({ address, name }, at) => {
     const [glyph, words, tone] = standing(partOf(screen, address));

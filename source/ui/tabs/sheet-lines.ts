@@ -71,7 +71,7 @@ function makeLines(section: Section, room: number, alike: readonly Section[]): S
 }
 
 /** This limit leaves most of the line for the text. */
-const mostLabel = 24;
+const maxLabelWidth = 24;
 
 /** Arranges names in columns that are read downwards, using as few lines as possible. */
 function nameRows(names: readonly string[], room: number, height = 1): readonly string[] {
@@ -91,7 +91,7 @@ export function detailLines(
   detail: Detail,
   columns: number,
   width: number = labelWidth,
-  most: number = Number.POSITIVE_INFINITY,
+  maxLines: number = Number.POSITIVE_INFINITY,
 ): readonly Line[] {
   const { label, text, kind, tone = 'plain' } = detail;
   if (kind === 'command') return exactCommandLines(text, columns);
@@ -105,13 +105,13 @@ export function detailLines(
     return hanging(` ${mark}`, text.slice(mark.length), columns, tones[tone]);
   }
   const rest = (lines: number): string => `… ${lines} lines: ${userKey('details', 'd')}`;
-  return linesOfDetail(detail, most, rest).flatMap((line, at) =>
+  return linesOfDetail(detail, maxLines, rest).flatMap((line, at) =>
     labelled(at === 0 ? label : '', line, columns, tones[tone], width),
   );
 }
 
 /** Shows all details of a row with aligned texts, keeping event times and field names whole. */
 export function allDetailLines(details: readonly Detail[], columns: number): readonly Line[] {
-  const widest = details.reduce((so, { label }) => Math.max(so, displayWidth(label ?? '')), labelWidth);
-  return details.flatMap((detail) => detailLines(detail, columns, Math.min(widest, mostLabel)));
+  const longestLabelWidth = details.reduce((so, { label }) => Math.max(so, displayWidth(label ?? '')), labelWidth);
+  return details.flatMap((detail) => detailLines(detail, columns, Math.min(longestLabelWidth, maxLabelWidth)));
 }

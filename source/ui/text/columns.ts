@@ -3,7 +3,7 @@ import type { SheetColumn } from '../../views/sheet.ts';
 
 export const columnGap = 2;
 /** Other columns are dropped before a growing column gets narrower than this, in terminal columns. */
-const leastGrowing = 16;
+const minGrowingWidth = 16;
 
 /** Holds the settings that decide a column's position and width. */
 export interface ColumnLayout extends Omit<SheetColumn, 'title' | 'hasTone' | 'isLabel'> {
@@ -22,23 +22,24 @@ export interface PlacedColumn {
 
 /** Returns the width that a column needs to show all its cells in full. */
 function naturalWidth(
-  { grows, least = 0, most = Number.POSITIVE_INFINITY }: ColumnLayout,
+  { grows, min = 0, max = Number.POSITIVE_INFINITY }: ColumnLayout,
   rows: readonly Row[],
   at: number,
 ): number {
   return Math.min(
-    most,
-    rows.reduce((so, cells) => Math.max(so, displayWidth(cells[at] ?? '')), grows ? 0 : least),
+    max,
+    rows.reduce((so, cells) => Math.max(so, displayWidth(cells[at] ?? '')), grows ? 0 : min),
   );
 }
 
-const leastOf = ({ grows, least = leastGrowing }: ColumnLayout, natural: number): number =>
-  grows ? Math.min(natural, least) : natural;
+const getMinWidth = ({ grows, min = minGrowingWidth }: ColumnLayout, natural: number): number =>
+  grows ? Math.min(natural, min) : natural;
 
 /** Returns the indices of the columns that fit. Those with the highest `dropOrder` are dropped first. */
 function staying(columns: readonly ColumnLayout[], natural: readonly number[], room: number, gap: number) {
   let left = columns.map((_, at) => at).filter((at) => !columns[at]?.hidesEmpty || (natural[at] ?? 0) > 0);
-  const needs = (): number => left.reduce((sum, at) => sum + leastOf(columns[at] ?? {}, natural[at] ?? 0) + gap, -gap);
+  const needs = (): number =>
+    left.reduce((sum, at) => sum + getMinWidth(columns[at] ?? {}, natural[at] ?? 0) + gap, -gap);
   const leavers = left
     .filter((at) => columns[at]?.dropOrder !== undefined)
     .toSorted((a, b) => (columns[b]?.dropOrder ?? 0) - (columns[a]?.dropOrder ?? 0));

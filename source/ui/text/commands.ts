@@ -51,7 +51,7 @@ const shortHash = (whole: string): string => `${whole.slice(0, 8)}…`;
 
 const target = / -n ([\w.:-]+)/;
 /** If at least this many commands differ only in their node, one is shown, followed by a list of the other nodes. */
-const leastAlike = 4;
+const minCommandsToGroup = 4;
 
 function commandsLines(commands: readonly string[], columns: number): readonly Line[] {
   const groups: string[][] = [];
@@ -62,7 +62,8 @@ function commandsLines(commands: readonly string[], columns: number): readonly L
   }
   return groups.flatMap(([command = '', ...others]) => {
     const nodes = others.flatMap((one) => target.exec(one)?.[1] ?? []);
-    if (nodes.length + 1 < leastAlike) return [command, ...others].flatMap((one) => exactCommandLines(one, columns));
+    if (nodes.length + 1 < minCommandsToGroup)
+      return [command, ...others].flatMap((one) => exactCommandLines(one, columns));
     const same = `the same command for ${listed(nodes)}`;
     return [...exactCommandLines(command, columns), ...hanging(' '.repeat(first), same, columns, 'dim', further)];
   });

@@ -14,22 +14,22 @@ import { blank, type Line, lineOf, piece } from '../text/lines.ts';
 
 const tones = { bad: 'blocked', warning: 'warning', calm: 'passed' } as const;
 const ranks = { bad: 0, warning: 1, calm: 2 } as const;
-const longestSubject = 16;
+const maxSubjectWidth = 16;
 
 /** In a narrower pane, events that are more than a day old show only their day. */
-const leastForMinutes = 60;
+const minWidthForMinutes = 60;
 
 /** Shows "2 nodes" if both names do not fit, because truncating would leave only the first. */
 const shortSubject = (entry: TimelineEntry): string =>
-  entry.nodes.length === 2 && displayWidth(entrySubject(entry)) > longestSubject ? '2 nodes' : entrySubject(entry);
+  entry.nodes.length === 2 && displayWidth(entrySubject(entry)) > maxSubjectWidth ? '2 nodes' : entrySubject(entry);
 
 /** Returns the lines of each entry, with aligned columns. An entry gets at most three lines. */
 function blocksOf(entries: readonly TimelineEntry[], now: number, columns: number): readonly Line[][] {
-  const format = columns < leastForMinutes ? dayOrMinute : dayAndMinute;
+  const format = columns < minWidthForMinutes ? dayOrMinute : dayAndMinute;
   const timeOf = (entry: TimelineEntry): string => entryTime(entry, (at) => format(at, now));
-  const widest = (texts: readonly string[]): number => Math.max(0, ...texts.map(displayWidth));
-  const timeWidth = widest(entries.map(timeOf));
-  const subjectWidth = Math.min(longestSubject, widest(entries.map(shortSubject)));
+  const getMaxWidth = (texts: readonly string[]): number => Math.max(0, ...texts.map(displayWidth));
+  const timeWidth = getMaxWidth(entries.map(timeOf));
+  const subjectWidth = Math.min(maxSubjectWidth, getMaxWidth(entries.map(shortSubject)));
   return entries.map((entry) => {
     const subject = entry.nodes.length === 0 ? '' : `${toWidth(shortSubject(entry), subjectWidth)}  `;
     const indent = timeWidth + 3 + displayWidth(subject);

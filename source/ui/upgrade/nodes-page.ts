@@ -98,7 +98,7 @@ function placeText({ part, place }: NodePlan): string {
   return part === 'left out' ? partWords[part] : (place ?? partWords[part]);
 }
 
-const widestName = 20;
+const maxNameWidth = 20;
 const markWidth = 3;
 
 /** The columns are position, name, role, versions, image, installer, findings and reason for the position. */
@@ -108,9 +108,9 @@ const columns: readonly ColumnLayout[] = [
   { dropOrder: 1 },
   {},
   { dropOrder: 2, hidesEmpty: true },
-  { dropOrder: 3, most: 28, hidesEmpty: true },
+  { dropOrder: 3, max: 28, hidesEmpty: true },
   { hidesEmpty: true },
-  { grows: true, least: 22, hidesEmpty: true },
+  { grows: true, min: 22, hidesEmpty: true },
 ];
 const [standsAt, placeAt] = [6, 7];
 
@@ -119,7 +119,7 @@ const firstClause = (text: string, width: number): string =>
   displayWidth(text) > width ? (text.split(', ')[0] ?? text) : text;
 
 function rowsOf(plan: Plan, room: number): readonly Line[] {
-  const names = fitNames(plan.nodes, widestName);
+  const names = fitNames(plan.nodes, maxNameWidth);
   const images = plan.nodes.map(imageTexts);
   const installersDiffer = new Set(images.flatMap(({ installer }) => installer || [])).size > 1;
   const rows = plan.nodes.map((node, index) => {

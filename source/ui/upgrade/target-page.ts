@@ -146,7 +146,7 @@ function rowTexts({ target, suggestion, kubernetes }: TargetRow, screen: Screen)
 }
 
 const gap = '   ';
-const widestCell = 60;
+const maxCellWidth = 60;
 /** Any further cells are left out if they do not fit. */
 const keptCells = 3;
 /** The prefix holds the cursor and the mark of the chosen target. */
@@ -159,7 +159,7 @@ function listOf(screen: Screen, columns: number): readonly Line[] {
   const isVersionRow = ({ target, kubernetes }: TargetRow) => Boolean(kubernetes) || target?.image === null;
   const versions = rows.filter(({ row }) => isVersionRow(row));
   const widthOf = (column: number): number =>
-    Math.min(widestCell, Math.max(0, ...versions.map(({ texts }) => displayWidth(texts[column] ?? ''))));
+    Math.min(maxCellWidth, Math.max(0, ...versions.map(({ texts }) => displayWidth(texts[column] ?? ''))));
   return rows.map(({ row, texts }) => {
     const isChosen = upgrade ? row.kubernetes === (upgrade.way ?? upgrade).to : sameTarget(chosen, row.target);
     const box = isChosen ? '●' : ' ';

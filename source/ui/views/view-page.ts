@@ -92,7 +92,7 @@ const labelledOnce = (details: readonly Detail[]): readonly Detail[] =>
   details.map((one, at) => (one.label && one.label === details[at - 1]?.label ? { ...one, label: '' } : one));
 
 /** Pressing `d` shows the details in full. */
-const mostLines = 3;
+const maxLinesPerDetail = 3;
 
 function contentOf(screen: Screen, name: ViewName, extras: Extras, columns: number): PageContent {
   const view = viewOf(name);
@@ -116,7 +116,7 @@ function contentOf(screen: Screen, name: ViewName, extras: Extras, columns: numb
   const key = view.keyOf(row);
   const selected = table.rows.find((one) => one.key === key);
   const told = selected?.details?.() ?? [];
-  const most = pageView(screen, name).isWhole ? Number.POSITIVE_INFINITY : mostLines;
+  const maxLines = pageView(screen, name).isWhole ? Number.POSITIVE_INFINITY : maxLinesPerDetail;
   const title = selected?.title ?? view.titleOf(row);
   // Both the row and the divider truncate a long title, so the details repeat it in full.
   const isCut = displayWidth(title) > columns - 4 && told.every(({ text }) => !text.includes(title));
@@ -130,7 +130,7 @@ function contentOf(screen: Screen, name: ViewName, extras: Extras, columns: numb
     details: [
       ...progress,
       ...(isCut ? hanging(' ', title, columns) : []),
-      ...labelledOnce(told).flatMap((detail) => detailLines(detail, columns, undefined, most)),
+      ...labelledOnce(told).flatMap((detail) => detailLines(detail, columns, undefined, maxLines)),
       ...(extras.outlook?.(screen, columns) ?? []),
       ...(view.actions.length === 0 ? [] : [blank, ...actionLines(screen, name, columns)]),
     ],

@@ -152,8 +152,8 @@ function remarks({ own }: DriftInput): readonly Detail[] {
   ];
 }
 
-const mostFiles = 3;
-const filesText = (files: readonly string[]): string => sanitizeLine(someOf([...new Set(files)], mostFiles));
+const maxListedFiles = 3;
+const filesText = (files: readonly string[]): string => sanitizeLine(someOf([...new Set(files)], maxListedFiles));
 
 const filesOf = ({ nodes }: DriftState, addresses: readonly string[]): string =>
   filesText(
@@ -197,7 +197,7 @@ function differenceDetails(
   ];
 }
 
-const mostNames = 6;
+const maxListedNodeNames = 6;
 
 function detailsOf(input: DriftInput, { finding, addresses }: DriftRow): readonly Detail[] {
   const { roles } = input.cluster;
@@ -210,16 +210,16 @@ function detailsOf(input: DriftInput, { finding, addresses }: DriftRow): readonl
           label: at === 0 ? 'why' : 'what to do',
         }))),
     // The names are listed here only if the table does not show them all.
-    ...(nodesText(names) === names.join(', ') ? [] : [{ label: 'nodes', text: someOf(names, mostNames) }]),
+    ...(nodesText(names) === names.join(', ') ? [] : [{ label: 'nodes', text: someOf(names, maxListedNodeNames) }]),
   ];
 }
 
-const widestNames = 20;
-const widestValue = 24;
+const maxNodesCellWidth = 20;
+const maxValueWidth = 24;
 
 const columns: readonly SheetColumn[] = [
-  { title: 'DIFFERENCE', grows: true, least: 38, isName: true },
-  { title: 'NODES', most: widestNames },
+  { title: 'DIFFERENCE', grows: true, min: 38, isName: true },
+  { title: 'NODES', max: maxNodesCellWidth },
   { title: 'IN FOLDER', dropOrder: 1 },
   { title: 'ON NODE', dropOrder: 2 },
 ];
@@ -227,7 +227,9 @@ const columns: readonly SheetColumn[] = [
 /** Returns the names of the nodes, or their count if the names do not fit. */
 function nodesText(names: readonly string[]): string {
   const text = names.slice(0, 3).join(', ');
-  return names.length > 1 && (names.length > 3 || displayWidth(text) > widestNames) ? `${names.length} nodes` : text;
+  return names.length > 1 && (names.length > 3 || displayWidth(text) > maxNodesCellWidth)
+    ? `${names.length} nodes`
+    : text;
 }
 
 function tableRow(input: DriftInput, row: DriftRow): SheetRow {
@@ -240,7 +242,7 @@ function tableRow(input: DriftInput, row: DriftRow): SheetRow {
     cells: [
       sanitizeLine(findingPlace(finding)),
       nodesText(names),
-      ...(isDifference ? shortValues(folder, node, widestValue) : []),
+      ...(isDifference ? shortValues(folder, node, maxValueWidth) : []),
     ],
     words: `${names.join(' ')} ${findingSummary(finding)}`,
     ...(isDifference || names.length === 0 ? {} : { title: nodesText(names) }),

@@ -41,7 +41,7 @@ function marksOf(lines: readonly string[], differences: readonly Difference[]): 
 }
 
 /** The folder's value is truncated to this width, because the configuration line matters more. */
-const mostValue = 20;
+const maxValueWidth = 20;
 
 function markText(differences: readonly Difference[]): string {
   const [first, ...others] = differences;
@@ -49,7 +49,7 @@ function markText(differences: readonly Difference[]): string {
   if (others.length > 0) return `▲ ${differences.length} differ`;
   if (first.folder === undefined) return '▲ not in the folder';
   if (first.node === undefined) return '▲ folder has more';
-  return `▲ folder: ${shortValues(first.folder, first.node, mostValue)[0]}`;
+  return `▲ folder: ${shortValues(first.folder, first.node, maxValueWidth)[0]}`;
 }
 
 function markDetails(differences: readonly Difference[], talosVersion: string | null): readonly Detail[] {

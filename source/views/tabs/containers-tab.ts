@@ -28,7 +28,7 @@ import type { TabDefinition } from './tab.ts';
 import { want, wantedKey } from './wanted.ts';
 
 const containerColumns = (first: string, more: readonly SheetColumn[] = []): readonly SheetColumn[] => [
-  { title: first, grows: true, least: 44, most: 64, isName: true },
+  { title: first, grows: true, min: 44, max: 64, isName: true },
   { title: 'STATUS' },
   cpuColumn,
   { title: 'MEMORY', align: 'right' },
@@ -37,7 +37,7 @@ const containerColumns = (first: string, more: readonly SheetColumn[] = []): rea
 ];
 
 /** Only a wide screen has space for this column. The details always show the image. */
-const imageColumn: SheetColumn = { title: 'IMAGE', most: 72, dropOrder: 4 };
+const imageColumn: SheetColumn = { title: 'IMAGE', max: 72, dropOrder: 4 };
 
 const reportColumns: readonly SheetColumn[] = [
   { title: 'LIMIT', align: 'right', dropOrder: 2 },

@@ -162,7 +162,7 @@ export const diagnosticsTab: TabDefinition = {
           key: 'problems',
           title: 'Problems',
           columns: [
-            { title: 'PROBLEM', grows: true, least: 50 },
+            { title: 'PROBLEM', grows: true, min: 50 },
             { title: '↵ OPENS', dropOrder: 1 },
             { title: 'READ FROM', dropOrder: 2 },
           ],
@@ -175,7 +175,7 @@ export const diagnosticsTab: TabDefinition = {
           title: 'Checks',
           columns: [
             { title: 'CHECK' },
-            { title: 'RESULT', most: 100, hasTone: true },
+            { title: 'RESULT', max: 100, hasTone: true },
             { title: 'READ FROM', dropOrder: 1, isLabel: true },
           ],
           rows: checks.map((check) => checkRow(check, input)),

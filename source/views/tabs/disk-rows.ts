@@ -52,9 +52,9 @@ export const diskColumns: readonly SheetColumn[] = [
   { title: 'DEVICE' },
   { title: 'SIZE', align: 'right' },
   { title: 'USED', align: 'right' },
-  { title: 'TYPE', most: 24 },
+  { title: 'TYPE', max: 24 },
   { title: 'MODEL, LABEL', grows: true },
-  { title: 'MOUNTED ON', dropOrder: 1, most: 40 },
+  { title: 'MOUNTED ON', dropOrder: 1, max: 40 },
 ];
 
 /** Returns e.g. "nvme, system", "sata hdd, read-only" or "of sda and 3 more". */

@@ -25,11 +25,11 @@ import type { TabDefinition, TabInput } from './tab.ts';
 import { type WantedPart, want, wantedKey } from './wanted.ts';
 
 const mountColumns: readonly SheetColumn[] = [
-  { title: 'MOUNTED ON', grows: true, most: 44, isName: true },
+  { title: 'MOUNTED ON', grows: true, max: 44, isName: true },
   { title: 'USED', align: 'right' },
   { title: 'SIZE', align: 'right' },
   { title: 'AVAILABLE', align: 'right' },
-  { title: 'FILESYSTEM', dropOrder: 1, most: 40 },
+  { title: 'FILESYSTEM', dropOrder: 1, max: 40 },
 ];
 
 const whyWords = {
@@ -106,7 +106,7 @@ function summaryOf({ disks, fileSystems }: Told): string {
 }
 
 /** Further problems appear only at the top of their tables. */
-const namedAtMost = 3;
+const maxNotesPerKind = 3;
 
 function fillingNote(fileSystem: FileSystem): readonly Detail[] {
   const { fullness, places, usedPercent } = fileSystem;
@@ -137,7 +137,11 @@ function notesOf({ disks, fileSystems, volumes }: Told): readonly Detail[] {
   const failing = (disks ?? []).filter(({ health }) => health?.isHealthy === false).map(failingNote);
   const filling = (fileSystems ?? []).flatMap(fillingNote);
   const troubled = (volumes ?? []).filter(isTroubled).map(troubleNote);
-  return [...failing.slice(0, namedAtMost), ...filling.slice(0, namedAtMost), ...troubled.slice(0, namedAtMost)];
+  return [
+    ...failing.slice(0, maxNotesPerKind),
+    ...filling.slice(0, maxNotesPerKind),
+    ...troubled.slice(0, maxNotesPerKind),
+  ];
 }
 
 const volumeSection = (volumes: readonly VolumeStatus[]): Section => ({

@@ -8,7 +8,7 @@ import { want, wantedKey } from './wanted.ts';
 const columns: readonly SheetColumn[] = [
   { title: 'TIME' },
   { title: 'TYPE', dropOrder: 1 },
-  { title: 'SUBJECT', most: 24 },
+  { title: 'SUBJECT', max: 24 },
   { title: 'DETAILS', grows: true },
 ];
 

@@ -134,14 +134,14 @@ interface Shown {
   readonly mount: Mount | null;
 }
 
-const mostInside = 6;
+const maxListedSubfolders = 6;
 
 /** Lists the largest subdirectories, so that users can see what takes the space without opening them. */
 function insideDetails(input: TabInput, path: string): readonly Detail[] {
   const inside = shownUsage(input, path);
   if (inside === null) return [];
   if (inside.totalBytes === null) return [{ label: 'holds', text: 'Talos does not report the size of this directory' }];
-  const largest = [...inside.folders].toSorted(([, a], [, b]) => b - a).slice(0, mostInside);
+  const largest = [...inside.folders].toSorted(([, a], [, b]) => b - a).slice(0, maxListedSubfolders);
   return largest.map(([name, bytes], at) => ({
     label: at === 0 ? 'holds' : '',
     text: `${bytesText(bytes)} in ${name}/`,

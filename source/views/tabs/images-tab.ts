@@ -8,7 +8,7 @@ import type { TabChoices, TabDefinition, TabInput } from './tab.ts';
 import { want, wantedKey } from './wanted.ts';
 
 const columns: readonly SheetColumn[] = [
-  { title: 'IMAGE', grows: true, least: 44 },
+  { title: 'IMAGE', grows: true, min: 44 },
   { title: 'SIZE', align: 'right' },
   { title: 'CONTAINERS', align: 'right', dropOrder: 1 },
   { title: 'PULLED', dropOrder: 2 },

@@ -47,7 +47,7 @@ const unansweredText = ({ unanswered }: ConnectionGroup): string =>
   unanswered === 0 ? '' : `▲ ${unanswered} unanswered · `;
 
 /** A machine may have thousands of peers, so show only a few. */
-const mostPeers = 12;
+const maxListedPeers = 12;
 
 function peersText(connections: readonly Connection[], naming: Naming): string {
   const peers = [...Map.groupBy(connections, ({ remote }) => naming(remote.address))].toSorted(
@@ -55,7 +55,7 @@ function peersText(connections: readonly Connection[], naming: Naming): string {
   );
   return joinFirst(
     peers.map(([name, same]) => `${name} ${same.length}`),
-    mostPeers,
+    maxListedPeers,
   );
 }
 
@@ -202,22 +202,22 @@ export function connectionsOf({ read, choices }: TabInput): readonly Connection[
 }
 
 /** This column comes last, because it is dropped unless programs were requested. */
-const program: SheetColumn = { title: 'PROGRAM', most: 24, dropOrder: 4 };
+const program: SheetColumn = { title: 'PROGRAM', max: 24, dropOrder: 4 };
 
 const columns: Readonly<Record<Choice['connections'], readonly SheetColumn[]>> = {
   port: [
     { title: 'PORT' },
     { title: 'WAY', dropOrder: 2 },
     { title: 'COUNT', align: 'right' },
-    { title: 'FOR', most: 24 },
+    { title: 'FOR', max: 24 },
     { title: 'WITH', grows: true, dropOrder: 1 },
     program,
   ],
   machine: [
-    { title: 'MACHINE', most: 48 },
+    { title: 'MACHINE', max: 48 },
     { title: 'COUNT', align: 'right' },
     { title: 'FOR', grows: true },
-    { title: 'STATES', dropOrder: 1, most: 40 },
+    { title: 'STATES', dropOrder: 1, max: 40 },
     program,
   ],
   each: [
@@ -227,7 +227,7 @@ const columns: Readonly<Record<Choice['connections'], readonly SheetColumn[]>> =
     { title: 'LOCAL ADDRESS' },
     { title: 'FOREIGN ADDRESS', grows: true },
     { title: 'STATE', dropOrder: 1 },
-    { title: 'FOR', dropOrder: 2, most: 24 },
+    { title: 'FOR', dropOrder: 2, max: 24 },
     program,
   ],
 };

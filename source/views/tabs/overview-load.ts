@@ -112,7 +112,7 @@ export function loadSection(input: TabInput): Section {
     title: 'Load',
     columns: [
       labelColumn,
-      { title: '', most: 60, hasTone: true },
+      { title: '', max: 60, hasTone: true },
       { title: '', dropOrder: 1 },
       { title: '', grows: true },
     ],

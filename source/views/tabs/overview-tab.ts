@@ -253,10 +253,10 @@ function linksSection({ read, node }: TabInput): Section {
     key: 'links',
     title: 'Links',
     columns: [
-      { title: 'LINK', least: 10 },
+      { title: 'LINK', min: 10 },
       { title: 'STATE' },
-      { title: 'RECEIVES', align: 'right', least: 8, dropOrder: 2 },
-      { title: 'SENDS', align: 'right', least: 8, dropOrder: 1 },
+      { title: 'RECEIVES', align: 'right', min: 8, dropOrder: 2 },
+      { title: 'SENDS', align: 'right', min: 8, dropOrder: 1 },
       { title: 'ADDRESSES', grows: true },
     ],
     rows: own.map((link) =>

@@ -25,8 +25,8 @@ const columnsOf = (hasLabels: boolean): readonly SheetColumn[] => [
   { title: 'MEM', align: 'right', dropOrder: 1 },
   { title: 'RESMEM', align: 'right' },
   { title: 'VIRTMEM', align: 'right', dropOrder: 5 },
-  ...(hasLabels ? [{ title: 'LABEL', dropOrder: 6, most: 30 }] : []),
-  { title: 'COMMAND', grows: true, least: 30 },
+  ...(hasLabels ? [{ title: 'LABEL', dropOrder: 6, max: 30 }] : []),
+  { title: 'COMMAND', grows: true, min: 30 },
 ];
 
 /** These are the state codes of /proc/PID/stat; see proc(5). */

@@ -58,7 +58,7 @@ function tableColumns(titles: readonly string[]): readonly SheetColumn[] {
     return {
       title,
       ...(dropOrder === undefined ? {} : { dropOrder }),
-      ...(at === titles.length - 1 ? { grows: true } : isOwn ? { most: 40 } : {}),
+      ...(at === titles.length - 1 ? { grows: true } : isOwn ? { max: 40 } : {}),
     };
   });
 }

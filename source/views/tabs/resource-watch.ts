@@ -21,7 +21,7 @@ import { wantedKey } from './wanted.ts';
 const changeColumns: readonly SheetColumn[] = [
   { title: 'TIME' },
   { title: 'EVENT' },
-  { title: 'ID', most: 40 },
+  { title: 'ID', max: 40 },
   { title: 'CHANGE', grows: true },
 ];
 
@@ -118,7 +118,7 @@ function resourceColumns(own: readonly PrintColumn[]): readonly SheetColumn[] {
       ({ title }, at): SheetColumn => ({
         title,
         ...(at > 0 ? { dropOrder: at } : {}),
-        ...(at === own.length - 1 ? { grows: true } : { most: 40 }),
+        ...(at === own.length - 1 ? { grows: true } : { max: 40 }),
       }),
     ),
   ];

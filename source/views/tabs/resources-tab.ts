@@ -21,7 +21,7 @@ import { type WantedPart, want, wantedKey } from './wanted.ts';
 import { yamlRows } from './yaml-rows.ts';
 
 const columns: readonly SheetColumn[] = [
-  { title: 'TYPE', most: 50 },
+  { title: 'TYPE', max: 50 },
   { title: 'NAMESPACE', dropOrder: 2 },
   { title: 'SECRET', dropOrder: 1 },
   { title: 'ALIASES', grows: true },

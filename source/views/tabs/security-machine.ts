@@ -17,7 +17,7 @@ import { type WantedPart, want, wantedKey } from './wanted.ts';
 
 export const lineColumns: readonly SheetColumn[] = [
   { title: 'ITEM' },
-  { title: 'STATE', grows: true, least: 60, hasTone: true },
+  { title: 'STATE', grows: true, min: 60, hasTone: true },
   { title: 'READ FROM', dropOrder: 1 },
 ];
 

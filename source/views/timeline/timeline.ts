@@ -54,8 +54,8 @@ const sectionOf = (rows: readonly SheetRow[]): Section => ({
   key: 'entries',
   columns: [
     { title: 'TIME', align: 'right' },
-    { title: 'NODE', most: 28, isName: true },
-    { title: 'EVENT', grows: true, least: 30, hasTone: true },
+    { title: 'NODE', max: 28, isName: true },
+    { title: 'EVENT', grows: true, min: 30, hasTone: true },
   ],
   rows,
 });

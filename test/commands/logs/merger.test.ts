@@ -22,9 +22,9 @@ const words = (entry: Entry): string =>
       ? `<${entry.mark.kind}>`
       : `<${entry.count} dropped>`;
 
-function taken(merger: Merger, rings: readonly LogRing[], most = 1000): readonly string[] {
+function taken(merger: Merger, rings: readonly LogRing[], max = 1000): readonly string[] {
   for (const ring of rings) merger.admit(ring);
-  return merger.take(most).map(words);
+  return merger.take(max).map(words);
 }
 
 function open(...names: readonly string[]) {

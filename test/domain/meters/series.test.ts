@@ -16,8 +16,8 @@ describe('a graph', () => {
   });
 
   it('spans more time as the history grows, up to the limit', () => {
-    const span = (minutes: number, most?: number) =>
-      graphOf(ending(1000, times(minutes, 5)), 'a', 'cpu', 12, most).minutes;
+    const span = (minutes: number, max?: number) =>
+      graphOf(ending(1000, times(minutes, 5)), 'a', 'cpu', 12, max).minutes;
     expect([span(12), span(13), span(31), span(480), span(480, 60)]).toEqual([12, 24, 60, 480, 60]);
   });
 

@@ -267,10 +267,10 @@ describe.each(['upgrade-ok', 'upgrade-never-comes-back', 'upgrade-killed-in-drai
     ])('at most one row runs, and none when the step is over: %s', (_name, observation) => {
       const run = atWork();
       run.see(observation);
-      const most = run.state().nodes[0]?.state === 'working' ? 1 : 0;
+      const max = run.state().nodes[0]?.state === 'working' ? 1 : 0;
       const texts = tolds.flatMap((told) => sightings.map((seen) => shown(run.state(), told, seen)));
       expect(texts.length).toBeGreaterThan(10);
-      expect(texts.filter((text) => (text.match(/running/g)?.length ?? 0) > most)).toEqual([]);
+      expect(texts.filter((text) => (text.match(/running/g)?.length ?? 0) > max)).toEqual([]);
     });
   },
 );

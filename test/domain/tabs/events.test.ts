@@ -3,7 +3,7 @@ import {
   eventKind,
   eventWeight,
   type MachineEvent,
-  mostEvents,
+  maxMachineEvents,
   withEvents,
 } from '../../../source/domain/tabs/events.ts';
 
@@ -48,9 +48,9 @@ describe('the list of events', () => {
   });
 
   it('is bounded: the oldest go', () => {
-    const many = Array.from({ length: mostEvents + 5 }, (_, at) => event('A', '', `e${at}`));
+    const many = Array.from({ length: maxMachineEvents + 5 }, (_, at) => event('A', '', `e${at}`));
     const kept = withEvents([], many);
-    expect(kept).toHaveLength(mostEvents);
+    expect(kept).toHaveLength(maxMachineEvents);
     expect(kept[0]?.id).toBe('e5');
   });
 });

@@ -13,11 +13,11 @@ const healthy: ContextCheck = { kind: 'checked', health: 'healthy', summary: '3 
 
 /** Clusters that take a second to respond. */
 function clusters(count: number) {
-  const asked = { now: 0, most: 0, all: 0 };
+  const asked = { now: 0, max: 0, all: 0 };
   const ask = async (signal: AbortSignal): Promise<ContextCheck> => {
     asked.all += 1;
     asked.now += 1;
-    asked.most = Math.max(asked.most, asked.now);
+    asked.max = Math.max(asked.max, asked.now);
     await new Promise((resolve) => setTimeout(resolve, 1000));
     asked.now -= 1;
     return signal.aborted ? { kind: 'unknown', why: 'canceled' } : healthy;
@@ -51,7 +51,7 @@ describe('the list of contexts', () => {
     expect(checksOf(list)).toEqual([...Array(3).fill('checked'), ...Array(4).fill('checking')]);
     await vi.advanceTimersByTimeAsync(2000);
     expect(checksOf(list)).toEqual(Array(7).fill('checked'));
-    expect(asked.most).toBe(3);
+    expect(asked.max).toBe(3);
     list.stop();
   });
 

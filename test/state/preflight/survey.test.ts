@@ -164,7 +164,7 @@ describe('a survey', () => {
     };
     const lab = begin({ cluster: clusterOf(fleet(300)), run });
     await complete(lab);
-    expect(lab.running.most).toBeLessThanOrEqual(11);
+    expect(lab.running.max).toBeLessThanOrEqual(11);
     expect(Object.keys(lab.survey.getState().nodes)).toHaveLength(300);
   });
 
@@ -176,7 +176,7 @@ describe('a survey', () => {
     };
     const lab = begin({ cluster: clusterOf(fleet(200)), run });
     await complete(lab);
-    expect(lab.running.most).toBeLessThanOrEqual(11);
+    expect(lab.running.max).toBeLessThanOrEqual(11);
     const all = Object.values(lab.survey.getState().nodes);
     expect(all).toHaveLength(200);
     expect(all.every(({ security }) => security.status === 'failed')).toBe(true);
@@ -245,7 +245,7 @@ describe('a survey', () => {
     const lab = begin({ cluster: clusterOf(fleet(200)), run });
     await complete(lab);
     expect(callsOf(lab, 'read /proc/cmdline')).toHaveLength(200);
-    expect(lab.running.most).toBeLessThanOrEqual(18);
+    expect(lab.running.max).toBeLessThanOrEqual(18);
     const words = Object.values(lab.survey.getState().nodes).map((node) => lastValue(node.kernelArguments));
     expect(words).toEqual(words.map(() => ['talos.platform=metal']));
   });

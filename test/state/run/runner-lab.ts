@@ -189,8 +189,8 @@ export function attend(runner: RunDriver): void {
 }
 
 /** Lets the time go by, with the user at hand, until the run has ended or nobody waits any longer. */
-export async function attendToEnd(runner: RunDriver, mostMs = 600_000): Promise<void> {
-  for (let past = 0; past < mostMs; past += 100) {
+export async function attendToEnd(runner: RunDriver, maxMs = 600_000): Promise<void> {
+  for (let past = 0; past < maxMs; past += 100) {
     attend(runner);
     await vi.advanceTimersByTimeAsync(100);
     const view = runner.getState();
@@ -199,8 +199,8 @@ export async function attendToEnd(runner: RunDriver, mostMs = 600_000): Promise<
 }
 
 /** Until the run is in this phase. */
-export async function until(runner: RunDriver, phase: RunState['phase'], mostMs = 60_000): Promise<RunState> {
-  for (let past = 0; past < mostMs; past += 100) {
+export async function until(runner: RunDriver, phase: RunState['phase'], maxMs = 60_000): Promise<RunState> {
+  for (let past = 0; past < maxMs; past += 100) {
     const view = runner.getState();
     if (view.kind === 'ours' && view.run.state.phase === phase) return view.run.state;
     await vi.advanceTimersByTimeAsync(100);

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { createNodeFileReader } from '../../../source/state/tabs/node-file.ts';
-import { mostBytes } from '../../../source/state/take-file.ts';
+import { maxNodeFileBytes } from '../../../source/state/take-file.ts';
 import type { StreamEnd } from '../../../source/talosctl/runner.ts';
 
 const ended: StreamEnd = { stderr: '', exitCode: 0, durationMs: 1, failure: null };
@@ -49,7 +49,7 @@ describe('a file of a node', () => {
     const { files, printed } = reader(endless, { exitCode: null, failure: null });
     const file = await files.read('ryzen', '/var/log/x');
     const lines = file && 'lines' in file ? await gathered(file.lines) : [];
-    expect(lines).toHaveLength(mostBytes / 1024 ** 2 + 1);
+    expect(lines).toHaveLength(maxNodeFileBytes / 1024 ** 2 + 1);
     expect(lines.at(-1)).toBe('… only the first 16 MiB are shown: talosctl read prints all of it');
     expect(printed()).toBe(17);
   });

@@ -121,13 +121,13 @@ describe('a line that is wrapped', () => {
 
   it('takes no more rows than it may', () => {
     fc.assert(
-      fc.property(bodies, columns, fc.integer({ min: 1, max: 4 }), (body, width, most) => {
-        const rows = wrapRows(body, [], width, most);
-        expect(rows.length).toBeLessThanOrEqual(most);
-        expect(wrappedHeight(body, width, most)).toBe(rows.length);
+      fc.property(bodies, columns, fc.integer({ min: 1, max: 4 }), (body, width, max) => {
+        const rows = wrapRows(body, [], width, max);
+        expect(rows.length).toBeLessThanOrEqual(max);
+        expect(wrappedHeight(body, width, max)).toBe(rows.length);
         for (const row of rows) expect(widthOf(row)).toBeLessThanOrEqual(Math.max(2, width));
         const isCut = rows.at(-1)?.some(({ kind }) => kind === 'sign') ?? false;
-        expect(isCut).toBe(wrappedHeight(body, width, 200) > most);
+        expect(isCut).toBe(wrappedHeight(body, width, 200) > max);
       }),
     );
   });

@@ -45,7 +45,7 @@ describe('the lines of a section', () => {
 
   it('never are wider than there is room, whatever stands in them', () => {
     const wide = section(
-      [{ title: 'NAME' }, { title: 'MORE', dropOrder: 1, most: 6 }, { title: 'REST', grows: true }],
+      [{ title: 'NAME' }, { title: 'MORE', dropOrder: 1, max: 6 }, { title: 'REST', grows: true }],
       ['名前', 'more than six', '日本語のテキスト'],
       ['é'.repeat(3), '', '👩‍👩‍👧‍👦 family'],
     );

@@ -88,13 +88,13 @@ function nodeLines({ cluster }: Planning): readonly string[] {
 }
 
 /** The plan lists the remaining nodes. */
-const nodesAtMost = 20;
+const maxPrintedNodes = 20;
 
 async function tellNodes(options: PlainOptions): Promise<void> {
   const lines = nodeLines(options);
-  const others = lines.length - nodesAtMost;
+  const others = lines.length - maxPrintedNodes;
   const rest = others > 0 ? [`and ${others} other nodes`] : [];
-  await options.dialogue.say([...lines.slice(0, nodesAtMost), ...rest]);
+  await options.dialogue.say([...lines.slice(0, maxPrintedNodes), ...rest]);
 }
 
 /** A node must fail repeatedly to count as unreachable, because one failure may be a lost packet. */
@@ -122,7 +122,7 @@ async function connect(options: PlainOptions): Promise<Choices | null> {
   const name = lastValue(clusterName) ?? context;
   const unfinished = run.unfinished(name);
   await dialogue.say([`connecting to ${name}`, ...(unfinished === null ? [] : [unfinished])]);
-  dialogue.setStanding(() => [`still connecting to ${name}`, ...nodeLines(options).slice(0, nodesAtMost)]);
+  dialogue.setStanding(() => [`still connecting to ${name}`, ...nodeLines(options).slice(0, maxPrintedNodes)]);
   run.open();
   const looked = whenLooked(run);
   const choosing = upgrade.commandLine?.() ?? Promise.resolve(upgrade.defaults);

@@ -9,13 +9,13 @@ interface Line {
 }
 
 /** Above this count, the short reasons are used, so that nodes with the same text share a line. */
-const linesAtMost = 10;
-const reasonsAtMost = 3;
-const namesAtMost = 30;
+const maxDetailedLines = 10;
+const maxReasonsPerLine = 3;
+const maxNamesPerLine = 30;
 
 /** `since` is a suffix such as " since 18:41". */
 function healthWords({ health, reasons, short }: HealthLook, since: string, isShort: boolean): string {
-  const why = isShort ? short : reasons.length === 0 ? null : someOf(reasons, reasonsAtMost);
+  const why = isShort ? short : reasons.length === 0 ? null : someOf(reasons, maxReasonsPerLine);
   return `${health}${since}${why === null ? '' : `: ${why}`}`;
 }
 
@@ -45,7 +45,7 @@ function joined(lines: readonly Line[]): readonly string[] {
   return [...namesBy].map(([words, own]) => {
     const names = someOf(
       own.map(({ name }) => name),
-      namesAtMost,
+      maxNamesPerLine,
     );
     return `${names}: ${words}`;
   });
@@ -53,13 +53,13 @@ function joined(lines: readonly Line[]): readonly string[] {
 
 /** Returns one line per change, with the node, what changed and since when. */
 export function changeLines(changes: readonly NoticedChange[]): readonly string[] {
-  const isShort = changes.length > linesAtMost;
+  const isShort = changes.length > maxDetailedLines;
   return joined(changes.flatMap((change) => linesOf(change, isShort)));
 }
 
 /** Lists everything that is currently not healthy. */
 export function troubleLines(looks: readonly HealthLook[]): readonly string[] {
   const troubled = looks.filter(({ health }) => health !== 'healthy');
-  const isShort = troubled.length > linesAtMost;
+  const isShort = troubled.length > maxDetailedLines;
   return joined(troubled.map((look) => ({ name: look.name, words: healthWords(look, '', isShort) })));
 }

@@ -10,7 +10,7 @@ import { type CheckRule, conclude, type Draft, targetsOf } from './check.ts';
 
 /** This covers the image pull, the reboot and the checks, but not the drain. */
 const perNode = 10 * minute;
-const atLeast = 60 * minute;
+const minValidityMs = 60 * minute;
 
 function dayAndTime(at: number): string {
   return `${new Date(at).toISOString().slice(0, 16).replace('T', ' ')} UTC`;
@@ -30,7 +30,7 @@ function expiryFindings(input: PlanInput, draft: Draft): readonly Finding[] {
   }
   const controlPlane = draft.nodes.find(({ role }) => role === 'controlplane')?.address ?? 'CONTROL-PLANE';
   const targets = targetsOf(draft).length;
-  const needed = Math.max(atLeast, targets * (perNode + choices.drainTimeout * 1000));
+  const needed = Math.max(minValidityMs, targets * (perNode + choices.drainTimeout * 1000));
   return talosconfigCheck(input, controlPlane).findings.map((found) => {
     const isTooSoon = notAfter > now && notAfter < now + needed;
     const reason = isTooSoon

@@ -15,7 +15,7 @@ import { nameInKubernetes, setCordon } from './cordon.ts';
 import { notWanted } from './read.ts';
 
 const waitMs = volumeWaitMinutes * 60_000;
-const mostNamed = 3;
+const maxListedNames = 3;
 
 interface Job extends DrainProgress {
   readonly options: HandsOptions;
@@ -54,7 +54,7 @@ async function waitFor(
   while (!signal.aborted) {
     const left = await leftNow().catch((error: unknown) => [whyFailed(error)]);
     if (left.length === 0 || signal.aborted) return;
-    const words = someOf(left, mostNamed);
+    const words = someOf(left, maxListedNames);
     if (options.now() >= until) {
       return proceedDespite(job, `gave up waiting for ${goal} after ${durationText(waitMs)}: ${words}`);
     }

@@ -9,7 +9,7 @@ import { notWanted } from './read.ts';
 const timeLimitMs = 10 * 60_000;
 const betweenTriesMs = 15_000;
 /** The command's last line of output is truncated to this many characters. */
-const longestWords = 200;
+const maxOutputLength = 200;
 
 function lastWords(output: string): string {
   const last =
@@ -17,7 +17,7 @@ function lastWords(output: string): string {
       .trimEnd()
       .split(/\r?\n|\r/)
       .at(-1) ?? '';
-  const words = [...sanitizeMessage(last)].slice(0, longestWords).join('').trim();
+  const words = [...sanitizeMessage(last)].slice(0, maxOutputLength).join('').trim();
   return words === '' ? '' : `: ${words}`;
 }
 

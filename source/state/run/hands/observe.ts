@@ -15,7 +15,7 @@ import { inputNow } from './read.ts';
 /** This is short because the next observation follows soon. */
 const callMs = 5000;
 /** Several endpoints are tried, because one may have gone down with the node or before it. */
-const mostEndpoints = 3;
+const maxEndpointAttempts = 3;
 
 interface Answered {
   readonly reading: Reading<MachineStatus>;
@@ -34,7 +34,7 @@ async function askFirst(
 ): Promise<Answered | null> {
   let { endpoints } = input;
   let unsure: Answered | null = null;
-  for (let tries = 0; tries < mostEndpoints && !signal.aborted; tries += 1) {
+  for (let tries = 0; tries < maxEndpointAttempts && !signal.aborted; tries += 1) {
     const { endpoint } = endpointFor(address, { ...input, endpoints });
     if (endpoint === null) return unsure;
     const via = { endpoint, timeoutMs: callMs, signal };

@@ -45,14 +45,14 @@ export function kubernetesNode(screen: Screen, { plan: { nodes } }: KubernetesNo
   return optionAtCursor(screen) ? undefined : (nodes.find(({ address }) => address === cursor) ?? nodes[0]);
 }
 
-const widestName = 20;
+const maxNameWidth = 20;
 const markWidth = 3;
 /** The columns are the position in the order, the name, the role and the components. */
 const rowColumns: readonly ColumnLayout[] = [{ align: 'right' }, {}, { dropOrder: 1 }, {}];
 
 function nodeRows(screen: Screen, now: KubernetesNow, columns: number): readonly Line[] {
   const { nodes, checks } = now.plan;
-  const names = fitNames(nodes, widestName);
+  const names = fitNames(nodes, maxNameWidth);
   const steps = Map.groupBy(stepsOf(screen, now), ({ node }) => node);
   const isReading = checks.some(({ id, status }) => id === 'configuration' && status === 'reading');
   const rows = nodes.map((node, index) => {
