@@ -134,7 +134,7 @@ function drawCaption(caption: string, width: number): string {
 
 function drawRow(row: Row): string {
   const behind = drawBoxes(row, (here) => (isFilled(here) ? [whole] : []), fillBehind);
-  return behind + drawBoxes(row, ({ text }) => shapes[text] ?? [], fillOf) + drawWords(row);
+  return behind + drawBoxes(row, ({ text }) => shapes[text] ?? [], fillOf) + drawText(row);
 }
 
 /** One path for each colour. Neighbouring boxes of the same height become one. */
@@ -163,7 +163,7 @@ const isAscii = (text: string): boolean => /^[\x21-\x7e]/.test(text);
  * Each group of words has its own position and length, and so does each symbol: fonts differ in the width of ● and ▲,
  * and the text after them must stay in its column.
  */
-function drawWords(row: Row): string {
+function drawText(row: Row): string {
   const groups: { column: number; text: string; style: string }[] = [];
   for (const [column, here] of row.entries()) {
     if (here.text.trim() === '' || here.text in shapes) continue;

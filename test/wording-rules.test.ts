@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { findMatchedWords } from './helpers/matched-words.ts';
+import { findMatchedText } from './helpers/matched-words.ts';
 
 /*
  * No rule may depend on the wording of our own messages: give the data a `kind` or a field instead.
@@ -19,7 +19,7 @@ it('source/ matches only words of other programs, each with its source', () => {
   const files = readdirSync('source', { recursive: true, encoding: 'utf8' }).filter(
     (file) => /\.tsx?$/.test(file) && !file.startsWith('simulator'),
   );
-  const found = findMatchedWords(new Map(files.map((file) => [file, readFileSync(join('source', file), 'utf8')])));
+  const found = findMatchedText(new Map(files.map((file) => [file, readFileSync(join('source', file), 'utf8')])));
   const uncited = found.filter(({ words }) => !cited.has(words));
   expect(uncited.map(({ file, line, words }) => `source/${file}:${line}: ${words}`)).toEqual([]);
   expect(found.length).toBeGreaterThan(100);
@@ -28,7 +28,7 @@ it('source/ matches only words of other programs, each with its source', () => {
 describe('the search', () => {
   const wordsIn = (code: string) => {
     const sources = { 'a.ts': code, 'b.ts': "export const away = 'is away';" };
-    return [...new Set(findMatchedWords(new Map(Object.entries(sources))).map(({ words }) => words))];
+    return [...new Set(findMatchedText(new Map(Object.entries(sources))).map(({ words }) => words))];
   };
 
   it.each([

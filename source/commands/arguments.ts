@@ -5,7 +5,7 @@ import { AppError } from '../text/errors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import { commands } from './all.ts';
 import { type AnyCommand, type HelpPage, type Values, withSubcommands } from './command.ts';
-import { firstWordAt, parseOptions, parseUnfinished, respell, type sharedOptions } from './options.ts';
+import { findFirstPositionalIndex, parseOptions, parseUnfinished, respell, type sharedOptions } from './options.ts';
 import { aliasFor, commandHint, explainedBy } from './other-names.ts';
 import { listOf, oneOf, pointingToHelp, usage } from './usage.ts';
 import { view } from './view/command.ts';
@@ -99,7 +99,7 @@ function programOf(values: Shared, command: AnyCommand): ProgramOptions {
 
 /** Expands aliases recursively, because there can be several, as in `help dmesg`. */
 function withoutAliases(argv: readonly string[]): readonly string[] {
-  const at = firstWordAt(argv);
+  const at = findFirstPositionalIndex(argv);
   if (at === null) return argv;
   const typed = argv[at] ?? '';
   const meant = names.includes(typed) ? null : aliasFor(typed);

@@ -163,7 +163,7 @@ export function parseUnfinished(argv: readonly string[]): Unfinished {
 }
 
 /** Returns null if there is no positional argument. `argv` must have passed through `normalizeArgv`. */
-export function firstWordAt(argv: readonly string[]): number | null {
+export function findFirstPositionalIndex(argv: readonly string[]): number | null {
   const { tokens } = parseArgs({ args: [...argv], options, strict: false, tokens: true });
   return tokens.find(({ kind }) => kind === 'positional')?.index ?? null;
 }

@@ -26,7 +26,7 @@ export function nodesOf(words: readonly string[]): readonly string[] {
 }
 
 /** @throws AppError `configuration` if `words` is not empty */
-export function refuseWords(command: string, words: readonly string[], hint: string): void {
+export function rejectExtraArguments(command: string, words: readonly string[], hint: string): void {
   if (words.length === 0) return;
   throw usage(`${command} does not take ${JSON.stringify(sanitizeLine(words.join(' ')))}${hint}`);
 }

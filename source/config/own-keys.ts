@@ -1,7 +1,8 @@
 import { type OwnKeys, withOwnKeys } from '../domain/own-keys.ts';
 import { keyTable } from './key-table.ts';
 
-const words = (text = ''): readonly string[] => text.split(' ').map((word) => (word === 'space' ? ' ' : word));
+const parseSpaceSeparated = (text = ''): readonly string[] =>
+  text.split(' ').map((word) => (word === 'space' ? ' ' : word));
 
 const table = keyTable
   .trim()
@@ -10,8 +11,8 @@ const table = keyTable
   .map(([name = '-', keys, focus, yields]) => ({
     ...(name !== '-' && { name }),
     ...(yields === 'yields' && { yields: true as const }),
-    keys: words(keys),
-    focus: words(focus),
+    keys: parseSpaceSeparated(keys),
+    focus: parseSpaceSeparated(focus),
   }));
 
 export const actionNames = [...new Set(table.flatMap(({ name }) => name ?? []))].toSorted();

@@ -7,7 +7,7 @@ export const apiServerProblemOf = ({ apiServer, facts }: NodeRecord): ApiServerP
   (lastValue(facts.machineStatus)?.stage === 'running' && apiServer) || null;
 
 /** Returns a summary and details, e.g. "API server restarting" and "exit code 255". */
-export function apiServerWords(problem: ApiServerProblem): readonly [short: string, details: string | null] {
+export function describeApiServerProblem(problem: ApiServerProblem): readonly [short: string, details: string | null] {
   if (problem.kind === 'unread') return ['API server state unknown', problem.message];
   if (problem.kind === 'not serving') {
     const { checks } = problem;

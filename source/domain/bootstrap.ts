@@ -3,7 +3,7 @@ import { lastValue } from './loaded.ts';
 import { type NodeRecord, roleOfNode, type Service } from './node.ts';
 
 /** This describes a new cluster, but also applies briefly while a whole cluster boots. */
-export const awaitsBootstrapWords =
+export const awaitingBootstrapMessage =
   'etcd has not started on any control plane: a new cluster waits for `talosctl bootstrap`';
 
 export const bootstrapHint = (): string =>

@@ -8,9 +8,9 @@ export const day = 24 * hour;
 export function durationText(ms: number): string {
   const whole = Math.max(0, Math.round(ms / second)) * second;
   if (whole < minute) return `${whole / second} s`;
-  const [big, bigWord, small, smallWord] = whole < hour ? [minute, 'min', second, 's'] : [hour, 'h', minute, 'min'];
+  const [big, bigUnit, small, smallUnit] = whole < hour ? [minute, 'min', second, 's'] : [hour, 'h', minute, 'min'];
   const rest = Math.floor((whole % big) / small);
-  return `${Math.floor(whole / big)} ${bigWord}${rest > 0 ? ` ${rest} ${smallWord}` : ''}`;
+  return `${Math.floor(whole / big)} ${bigUnit}${rest > 0 ? ` ${rest} ${smallUnit}` : ''}`;
 }
 
 /** Uses coarse steps so that the text rarely changes, e.g. "<10 s", "20 s", "3 min" or "2 h". */
@@ -32,7 +32,7 @@ export function usualTime(durationsMs: readonly number[], work: keyof typeof usu
 }
 
 /** Describes a node that is down. `respondedAt` is in epoch milliseconds, or null if it never responded. */
-export function lastSeenWords(answeredAt: number | null, now: number, isBackSoon: boolean): string {
+export function describeLastSeen(answeredAt: number | null, now: number, isBackSoon: boolean): string {
   const seen = answeredAt === null ? 'not seen yet' : `last seen ${coarseDuration(now - answeredAt)} ago`;
   return isBackSoon ? `${seen} · usually back after 1–5 min` : seen;
 }

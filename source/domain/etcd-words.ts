@@ -2,13 +2,13 @@ import { type EtcdSummary, tooFewRead } from './etcd.ts';
 import { isOfNoMember } from './etcd-members.ts';
 import type { EtcdAlarm } from './node.ts';
 
-export interface EtcdWords {
+export interface EtcdStatusText {
   readonly text: string;
   readonly gravity: 'fine' | 'warning' | 'grave' | 'not known';
 }
 
 /** Returns e.g. "3 of 3 members healthy, can lose 1". */
-export function etcdWords(etcd: EtcdSummary): EtcdWords {
+export function describeEtcd(etcd: EtcdSummary): EtcdStatusText {
   const { members, quorum, healthyVoters, alarms, learners } = etcd;
   if (etcd.notAllowed) return { text: 'not allowed to read its status', gravity: 'not known' };
   if (members === null || quorum === null) {

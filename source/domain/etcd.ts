@@ -1,5 +1,5 @@
 import { hostOf } from './address.ts';
-import { awaitsBootstrap, awaitsBootstrapWords, bootstrapHint } from './bootstrap.ts';
+import { awaitingBootstrapMessage, awaitsBootstrap, bootstrapHint } from './bootstrap.ts';
 import type { VolumeStatus } from './disks.ts';
 import type { Failure } from './failure.ts';
 import { errorOf, isNotAllowed, type Loaded, lastValue } from './loaded.ts';
@@ -294,7 +294,7 @@ export function tooFewRead({ members, quorum, readVoters }: EtcdSummary): string
 /** Prefers the error of a control plane that otherwise responds over the reason why none responds. */
 function statusError(nodes: readonly NodeRecord[]): Failure | null {
   if (awaitsBootstrap(nodes)) {
-    return { kind: 'unavailable', message: awaitsBootstrapWords, hint: bootstrapHint() };
+    return { kind: 'unavailable', message: awaitingBootstrapMessage, hint: bootstrapHint() };
   }
   const controlPlanes = nodes.filter((node) => roleOfNode(node) === 'controlplane');
   const refused = controlPlanes.map((node) => (node.contact.failures > 0 ? null : errorOf(node.facts.etcdStatus)));

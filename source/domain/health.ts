@@ -1,4 +1,4 @@
-import { apiServerProblemOf, apiServerWords } from './api-server.ts';
+import { apiServerProblemOf, describeApiServerProblem } from './api-server.ts';
 import { clockOffset } from './clocks.ts';
 import type { Failure, FailureKind } from './failure.ts';
 import { errorOf, isNotAllowed, lastValue } from './loaded.ts';
@@ -75,7 +75,7 @@ export const hasServiceFailed = ({ state, message }: Pick<Service, 'state' | 'me
   state === 'Failed' || (state === 'Waiting' && restarts.test(message));
 
 /** Returns the state in lower case, or "failed" for a service that has crashed. */
-export const serviceStateWord = (service: Service): string =>
+export const formatServiceState = (service: Service): string =>
   hasServiceFailed(service) ? 'failed' : service.state.toLowerCase();
 
 /** Talos appends the end of the log to an exit event. A multi-line one is usage text or a stack trace. */
@@ -91,7 +91,7 @@ export const lastEventOf = ({ message }: Pick<Service, 'message'>): string =>
 function reasonOfService(service: Service): HealthReason {
   const { id, state } = service;
   const key = `service ${id} ${state}`;
-  const short = `${id} ${state === 'Running' ? 'not healthy' : serviceStateWord(service)}`;
+  const short = `${id} ${state === 'Running' ? 'not healthy' : formatServiceState(service)}`;
   // Talos repeats the state in the message: "Waiting for file …", "Failed to run pre stage: …".
   const why = lastEventOf(service);
   if (why.startsWith(`${state} `)) return { key, short, text: `${short}${why.slice(state.length)}` };
@@ -195,7 +195,7 @@ export function nodeAssessment(node: NodeRecord): Assessment {
   }
   const problem = apiServerProblemOf(node);
   // All problems share one key, because a server in a crash loop alternates between them.
-  const ofServer = problem ? [healthReason('api server', ...apiServerWords(problem))] : [];
+  const ofServer = problem ? [healthReason('api server', ...describeApiServerProblem(problem))] : [];
   const isUnread = problem?.kind === 'unread';
   const degraded = [...signsOf(node).map(reasonOfSign), ...(isUnread ? [] : ofServer)];
   const unread = [...unreadReasons(node), ...(isUnread ? ofServer : [])];

@@ -78,18 +78,17 @@ function endOf(outcome: string): PastChange['end'] {
 const isAddressing = (word: string | undefined): boolean => ['-e', '-n', '--nodes', '--endpoints'].includes(word ?? '');
 
 /** Returns every value of `--flag VALUE` and `--flag=VALUE`. */
-const valuesOf = (words: readonly string[], flag: string): readonly string[] =>
-  words.flatMap((word, at) => {
-    if (word === flag) return words.slice(at + 1, at + 2);
+const valuesOf = (args: readonly string[], flag: string): readonly string[] =>
+  args.flatMap((word, at) => {
+    if (word === flag) return args.slice(at + 1, at + 2);
     return word.startsWith(`${flag}=`) ? [word.slice(flag.length + 1)] : [];
   });
 
-const isOn = (words: readonly string[], flag: string): boolean =>
-  words.includes(flag) || words.includes(`${flag}=true`);
+const isOn = (args: readonly string[], flag: string): boolean => args.includes(flag) || args.includes(`${flag}=true`);
 
-function resetIn(words: readonly string[]): Deed {
-  const labels = valuesOf(words, '--system-labels-to-wipe').flatMap((value) => value.split(','));
-  const wipesSystem = !valuesOf(words, '--wipe-mode').includes('user-disks');
+function resetIn(args: readonly string[]): Deed {
+  const labels = valuesOf(args, '--system-labels-to-wipe').flatMap((value) => value.split(','));
+  const wipesSystem = !valuesOf(args, '--wipe-mode').includes('user-disks');
   // Without labels, Talos wipes the whole system disk.
   const wipes = (label: string): boolean => wipesSystem && (labels.length === 0 || labels.includes(label));
   return {
@@ -99,9 +98,9 @@ function resetIn(words: readonly string[]): Deed {
   };
 }
 
-function configurationIn(words: readonly string[], { summary }: AuditLine): Deed {
-  const [mode = 'auto'] = valuesOf(words, '--mode');
-  const seconds = /^(\d+)s$/.exec(valuesOf(words, '--timeout')[0] ?? '')?.[1];
+function configurationIn(args: readonly string[], { summary }: AuditLine): Deed {
+  const [mode = 'auto'] = valuesOf(args, '--mode');
+  const seconds = /^(\d+)s$/.exec(valuesOf(args, '--timeout')[0] ?? '')?.[1];
   return {
     kind: 'configure',
     mode,
@@ -112,15 +111,15 @@ function configurationIn(words: readonly string[], { summary }: AuditLine): Deed
 
 const reads = ['support', 'kubeconfig', 'config', 'image pull'];
 
-function deedIn(words: readonly string[], line: AuditLine): Deed {
+function deedIn(args: readonly string[], line: AuditLine): Deed {
   const { member = null, hosts = [] } = line;
-  const [command, verb] = words;
+  const [command, verb] = args;
   if (command === 'etcd' && verb === 'snapshot') return { kind: 'read', isSnapshot: true };
   const isRead = reads.includes(command ?? '') || reads.includes(`${command} ${verb}`);
-  if (isRead || isOn(words, '--dry-run')) return { kind: 'read' };
+  if (isRead || isOn(args, '--dry-run')) return { kind: 'read' };
   switch (command) {
     case 'upgrade': {
-      const [image = ''] = valuesOf(words, '--image');
+      const [image = ''] = valuesOf(args, '--image');
       return { kind: 'upgrade', version: /:(v\d+\.\d+\.\d+[\w.-]*)/.exec(image)?.[1] ?? null };
     }
     case 'reboot':
@@ -128,15 +127,15 @@ function deedIn(words: readonly string[], line: AuditLine): Deed {
     case 'rollback':
       return { kind: command };
     case 'reset':
-      return resetIn(words);
+      return resetIn(args);
     case 'apply-config':
     case 'patch':
-      if (isOn(words, '--insecure')) return { kind: 'install' };
-      return configurationIn(words, line);
+      if (isOn(args, '--insecure')) return { kind: 'install' };
+      return configurationIn(args, line);
     case 'upgrade-k8s':
       return { kind: 'manifests' };
     case 'bootstrap':
-      return { kind: valuesOf(words, '--recover-from').length > 0 ? 'restore' : 'other' };
+      return { kind: valuesOf(args, '--recover-from').length > 0 ? 'restore' : 'other' };
     case 'etcd':
       return verb === 'remove-member' ? { kind: 'remove member', name: member, hosts } : { kind: 'other' };
     default:
@@ -144,9 +143,9 @@ function deedIn(words: readonly string[], line: AuditLine): Deed {
   }
 }
 
-function isRestart(deed: Deed, words: readonly string[]): boolean {
-  if (deed.kind === 'upgrade') return !isOn(words, '--no-reboot');
-  if (deed.kind === 'reset') return isOn(words, '--reboot');
+function isRestart(deed: Deed, args: readonly string[]): boolean {
+  if (deed.kind === 'upgrade') return !isOn(args, '--no-reboot');
+  if (deed.kind === 'reset') return isOn(args, '--reboot');
   if (deed.kind === 'configure') return deed.mode === 'reboot';
   return deed.kind === 'reboot' || deed.kind === 'rollback' || deed.kind === 'install';
 }
@@ -168,13 +167,13 @@ function requestIn([method, path = '', body = '']: readonly string[]): Meaning |
 }
 
 function commandIn(line: AuditLine): Meaning {
-  const words = line.what.slice(1).filter((word, at, all) => !isAddressing(word) && !isAddressing(all[at - 1]));
-  const deed = deedIn(words, line);
+  const args = line.what.slice(1).filter((word, at, all) => !isAddressing(word) && !isAddressing(all[at - 1]));
+  const deed = deedIn(args, line);
   return {
     ...deed,
-    restarts: isRestart(deed, words),
-    waits: (deed.kind === 'upgrade' || deed.kind === 'reboot') && !words.includes('--wait=false'),
-    what: `${words.join(' ')}${line.member === undefined ? '' : ` (${line.member})`}`,
+    restarts: isRestart(deed, args),
+    waits: (deed.kind === 'upgrade' || deed.kind === 'reboot') && !args.includes('--wait=false'),
+    what: `${args.join(' ')}${line.member === undefined ? '' : ` (${line.member})`}`,
   };
 }
 

@@ -11,8 +11,8 @@ function quoted(word: string, index: number): string {
  * Formats a command for display and copying, so that a POSIX shell would parse it into the same arguments. Words
  * without special characters stay unquoted.
  */
-export function quoteForShell(words: readonly string[]): string {
-  return words.map(quoted).join(' ');
+export function quoteForShell(args: readonly string[]): string {
+  return args.map(quoted).join(' ');
 }
 
 /** These characters have no special meaning in any shell. A leading `=` is special in zsh, and `%` was in fish. */
@@ -24,7 +24,7 @@ const plainInAnyShell = /^[A-Za-z0-9_@+:,./-][A-Za-z0-9_@%+=:,./-]*$/;
  * an escape and csh treats an exclamation mark as history expansion.
  * @throws Error if the word contains a NUL, which no argument can have
  */
-export function quoteWord(word: string): string {
+export function quoteRemoteWord(word: string): string {
   if (word.includes('\0')) throw new Error('an argument cannot have a NUL');
   if (plainInAnyShell.test(word)) return word;
   return word === '' ? "''" : word.replaceAll(/['\\!]|[^'\\!]+/g, quotePiece);
@@ -33,6 +33,6 @@ export function quoteWord(word: string): string {
 const quotePiece = (piece: string): string => (/['\\!]/.test(piece) ? `\\${piece}` : `'${piece}'`);
 
 /** Joins the arguments into a command line for the remote shell. Throws an Error if one contains a NUL. */
-export function quoteLine(words: readonly string[]): string {
-  return words.map(quoteWord).join(' ');
+export function quoteLine(args: readonly string[]): string {
+  return args.map(quoteRemoteWord).join(' ');
 }

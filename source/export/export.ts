@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expandPath, type Places, stateFolder } from '../config/paths.ts';
 import { createFile, isThere, makePrivateFolder, replaceFile } from '../config/private-file.ts';
 import { clipboardSequence } from '../terminal/clipboard.ts';
-import { fileWords, shownPath } from '../text/file-words.ts';
+import { describeFileError, shownPath } from '../text/file-words.ts';
 import { createOpener, type ExportedLines, type OpenerOptions, type ProgramKind, writeLines } from './open-lines.ts';
 
 const countLines = (count: number): string => `${count} line${count === 1 ? '' : 's'}`;
@@ -32,7 +32,7 @@ async function saveLines(places: Places, typed: string, lines: ExportedLines): P
     return { sentence: `saved ${countLines(count)} to ${shown}` };
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'EEXIST') return isTaken;
-    const { why, next } = fileWords(error);
+    const { why, next } = describeFileError(error);
     return { problem: `not saved, ${why}. ${next} (${shown})` };
   }
 }
@@ -68,7 +68,7 @@ async function copyText(
     await makePrivateFolder(stateFolder(places));
     await replaceFile(path, (file) => file.writeFile(ended));
   } catch (error) {
-    const { why } = fileWords(error);
+    const { why } = describeFileError(error);
     if (sequence === null) return `${count} not copied: ${note}; not written to ${shown} either: ${why}`;
     return `copied ${count} ${note}, but not written to ${shown}: ${why}`;
   }

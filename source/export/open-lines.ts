@@ -1,7 +1,7 @@
 import { type FileHandle, mkdtemp, open, rm, stat } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import type { Places } from '../config/paths.ts';
-import { fileWords } from '../text/file-words.ts';
+import { describeFileError } from '../text/file-words.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import type { ForegroundProgram, ProgramEnd, StartProgram } from './foreground-program.ts';
 
@@ -35,7 +35,7 @@ export async function writeLines(file: FileHandle, lines: ExportedLines): Promis
 
 /** Matches a quoted or unquoted run of characters. The last alternative matches an unclosed quote. */
 const part = /'[^']*'|"[^"]*"|[^\s'"]+|['"]/;
-const word = new RegExp(`(?:${part.source})+`, 'g');
+const shellWordPattern = new RegExp(`(?:${part.source})+`, 'g');
 const parts = new RegExp(part.source, 'g');
 
 /**
@@ -43,7 +43,7 @@ const parts = new RegExp(part.source, 'g');
  * variables, backslashes and command separators have no special meaning. Returns null if a quote is never closed.
  */
 export function splitCommand(text: string): readonly string[] | null {
-  const words = text.match(word) ?? [];
+  const words = text.match(shellWordPattern) ?? [];
   const pieces = words.map((each) => each.match(parts) ?? []);
   if (pieces.flat().some((piece) => piece === "'" || piece === '"')) return null;
   return pieces.map((each) => each.map((piece) => piece.replace(/^(['"])(.*)\1$/s, '$2')).join(''));
@@ -161,7 +161,7 @@ export function createOpener({ places, temporaryFolder, handOver, start }: Opene
     } catch (error) {
       // Closing the opener may have deleted the temporary folder.
       if (isClosed) return null;
-      return `not opened: cannot write to ${sanitizeLine(temporaryFolder)}: ${fileWords(error).why}`;
+      return `not opened: cannot write to ${sanitizeLine(temporaryFolder)}: ${describeFileError(error).why}`;
     }
     return handOverTo(program, wanted, path, at);
   };

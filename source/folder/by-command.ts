@@ -40,11 +40,11 @@ export function createCommandFolder(command: readonly string[], renderer: Render
     signal: AbortSignal,
   ): Promise<FolderConfiguration> {
     const name = hostname?.split('.', 1)[0] ?? '';
-    const [file = '', ...words] = command.map((word) => word.replaceAll(placeholder, name));
-    const its = { file: sanitizeLine(quoteForShell([file, ...words])), addresses: [address] };
+    const [file = '', ...args] = command.map((word) => word.replaceAll(placeholder, name));
+    const its = { file: sanitizeLine(quoteForShell([file, ...args])), addresses: [address] };
     const fail = (problem: string): FolderConfiguration => withoutDocuments({ ...its, problem });
     if (name === '' || name.startsWith('-')) return fail('the command needs the host name of the node');
-    const program = { file, arguments: words, folder, timeoutMs };
+    const program = { file, arguments: args, folder, timeoutMs };
     const rendered = await renderer.render({ program, state: String(edition), whyFailed: whyAnswerIncomplete }, signal);
     if (!('documents' in rendered)) return fail(rendered.reason);
     const { documents } = rendered;

@@ -117,7 +117,7 @@ export function withWritten(
  * @param patches - the documents of each patch
  * @param left - the settings that each node keeps
  */
-export function givenWords(
+export function describeInferredInputs(
   given: Given,
   written: WrittenValues,
   patches: readonly Documents[],
@@ -126,7 +126,7 @@ export function givenWords(
   const isSaid = (where: (documents: Documents) => string | null): boolean =>
     patches.some((documents) => where(documents) !== null);
   const lacking = (lines: readonly (readonly [isSaid: boolean, words: string])[]): readonly string[] =>
-    lines.flatMap(([isThere, words]) => (isThere ? [] : [sanitizeLine(words)]));
+    lines.flatMap(([isThere, text]) => (isThere ? [] : [sanitizeLine(text)]));
   const ofCluster = lacking([
     [written.clusterName !== undefined || isSaid(clusterName), `cluster name ${given.clusterName}`],
     [written.endpoint !== undefined || isSaid(endpoint), `endpoint ${given.endpoint}`],

@@ -177,11 +177,11 @@ export function openFolder(options: FolderOptions): OpenFolder {
   async function readByCommand(
     path: string,
     printed: CommandFolder,
-    words: readonly string[],
+    commandLine: readonly string[],
     cluster: RunningCluster,
     signal: AbortSignal,
   ): Promise<FolderReading> {
-    if (!(await trust.isTrusted(path, words))) return { kind: 'untrusted', path, command: words };
+    if (!(await trust.isTrusted(path, commandLine))) return { kind: 'untrusted', path, command: commandLine };
     return { kind: 'read', path, ...(await printed.read(path, cluster, signal)) };
   }
 

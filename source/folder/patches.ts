@@ -159,20 +159,20 @@ export async function findRefused(
 }
 
 /** Returns the line of the field that talosctl does not know, or of the document that its message names. */
-function lineOf({ documents, lineOf: find }: PatchFile, words: string, unknownField: string | null): number | null {
+function lineOf({ documents, lineOf: find }: PatchFile, message: string, unknownField: string | null): number | null {
   const field = unknownField?.split('.') ?? [];
   const document = documents.find((one) => valueAt([one], one.kind, ...field) !== undefined);
   if (field.length > 0 && document) return find(document, field);
-  const line = /\(line (\d+)\)/.exec(words)?.[1];
+  const line = /\(line (\d+)\)/.exec(message)?.[1];
   return line === undefined ? null : Number(line);
 }
 
 /** Returns undefined if there is no advice beyond correcting the patch. */
-function nextStep(words: string, unknownField: string | null): string | undefined {
-  if (words.includes('JSON6902')) {
+function nextStep(message: string, unknownField: string | null): string | undefined {
+  if (message.includes('JSON6902')) {
     return 'Write it as a strategic merge patch, with the fields as they are in a configuration.';
   }
-  if (unknownField !== null || namesUnknownKind(words)) {
+  if (unknownField !== null || namesUnknownKind(message)) {
     return 'Correct it, or use a talosctl as new as the Talos that the patch is for.';
   }
   return undefined;
@@ -180,12 +180,12 @@ function nextStep(words: string, unknownField: string | null): string | undefine
 
 /** @param reason - talosctl's error message */
 export function refusedPatch(patch: PatchFile, reason: string, unknownField: string | null): FolderMistake {
-  const words = reason.replace(/^error parsing config JSON patch: /, '');
-  const next = nextStep(words, unknownField);
+  const message = reason.replace(/^error parsing config JSON patch: /, '');
+  const next = nextStep(message, unknownField);
   return {
     file: patch.file,
-    line: lineOf(patch, words, unknownField),
-    reason: `talosctl refuses it: ${words}`,
+    line: lineOf(patch, message, unknownField),
+    reason: `talosctl refuses it: ${message}`,
     ...(next !== undefined && { next }),
   };
 }

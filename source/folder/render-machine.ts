@@ -115,9 +115,9 @@ export const withChecked = <T>(
 
 /** Generates new secrets, or extracts them from a control plane's configuration. Throws an AppError on failure. */
 export function generateSecrets(contract: string, controlPlane: string | null, tools: RenderTools): Promise<string> {
-  const words = ['gen', 'secrets', '--output-file', '-', '--talos-version', contract];
+  const baseArgs = ['gen', 'secrets', '--output-file', '-', '--talos-version', contract];
   const make = (more: readonly string[]): Promise<string> =>
-    runTalosctl([...words, ...more], 'the secrets cannot be generated', tools);
+    runTalosctl([...baseArgs, ...more], 'the secrets cannot be generated', tools);
   if (controlPlane === null) return make([]);
   return withPrivateFile('controlplane.yaml', controlPlane, (file) => make(['--from-controlplane-config', file]));
 }
@@ -128,8 +128,8 @@ export function generateTalosconfig(
   { clusterName, endpoint }: Pick<Given, 'clusterName' | 'endpoint'>,
   tools: RenderTools,
 ): Promise<string> {
-  const words = ['gen', 'config', '--with-secrets', secrets, '--output-types', 'talosconfig'];
-  const args = [...words, '--output', '-', '--', clusterName, endpoint];
+  const baseArgs = ['gen', 'config', '--with-secrets', secrets, '--output-types', 'talosconfig'];
+  const args = [...baseArgs, '--output', '-', '--', clusterName, endpoint];
   return runTalosctl(args, 'the talosconfig cannot be generated', tools);
 }
 

@@ -16,7 +16,7 @@ import { userKey } from '../domain/own-keys.ts';
 import type { Program } from '../talosctl/commands.ts';
 import { documentsText, readDocuments } from '../talosctl/parse/configuration-documents.ts';
 import { type Subject, subjectOf, wantedWith, withV } from './forms/layer.ts';
-import { contractNotes, contractOf, givenBy, givenWords, withWritten } from './given.ts';
+import { contractNotes, contractOf, describeInferredInputs, givenBy, withWritten } from './given.ts';
 import { acceptedBundle, bundleIn, withBundleSecrets } from './joining-secrets.ts';
 import { findRefused, forNobody, type PatchFile, patchesFor, refusedPatch } from './patches.ts';
 import { generateCommand, missingPatch, openPatches, openSecrets, type Secrets, type SecretTools } from './plain.ts';
@@ -153,12 +153,12 @@ function createRender(
   const bundle = bundleIn(secrets.documents);
   const accepted = acceptedBundle(bundle);
   return async (own: readonly PatchFile[], role: 'controlplane' | 'worker'): Promise<Rendered> => {
-    const words = generateCommand(folder, own, role, given, Boolean(bundle.cluster?.id));
+    const args = generateCommand(folder, own, role, given, Boolean(bundle.cluster?.id));
     const made = await renderer.render(
       {
         program: {
           file: talosctl.file,
-          arguments: [...talosctl.leadingArguments, ...words],
+          arguments: [...talosctl.leadingArguments, ...args],
           environment: talosctl.environment,
           folder: folder.path,
           timeoutMs,
@@ -286,7 +286,7 @@ export async function renderPlain(
   const left = made.flatMap(({ entry }) => entry.leftToNode ?? []);
   const patched = patches.map(({ documents }) => documents);
   const { ofCluster, ofNodes } =
-    'missing' in given ? { ofCluster: [], ofNodes: [] } : givenWords(given, folder.written, patched, left);
+    'missing' in given ? { ofCluster: [], ofNodes: [] } : describeInferredInputs(given, folder.written, patched, left);
   return {
     entries: [...made.map(({ entry }) => entry), ...strange],
     mistakes: [...folder.mistakes, ...refused.values()],

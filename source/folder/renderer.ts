@@ -151,7 +151,7 @@ export function createRenderer(run: RunProgram): Renderer {
 const maxErrorLength = 300;
 
 /** Matches keys, hashes, Talos and Kubernetes tokens, and the value that Go quotes when it cannot parse one. */
-const secretWords = /[A-Za-z0-9+/_-]{32,}={0,2}|\b[a-z0-9]{6}\.[a-z0-9]{16}\b|(?<=!!\w{1,20} )`[^`]*`/g;
+const secretTokenPattern = /[A-Za-z0-9+/_-]{32,}={0,2}|\b[a-z0-9]{6}\.[a-z0-9]{16}\b|(?<=!!\w{1,20} )`[^`]*`/g;
 
 /** talosctl prints this even when it uses the given secrets. */
 const noFault = /^generating PKI and tokens$/;
@@ -174,7 +174,7 @@ function unknownField(stderr: string): string | null {
  * Returns the first line of the program's error, since the others follow from it, with secrets removed.
  * @param secrets - strings to remove even if they do not look like secrets
  */
-function firstWords(stderr: string, secrets: readonly string[] = []): string | null {
+function extractSafeErrorLine(stderr: string, secrets: readonly string[] = []): string | null {
   const text = sanitizeText(stderr);
   const [line, next] = text
     .split('\n')
@@ -184,7 +184,7 @@ function firstWords(stderr: string, secrets: readonly string[] = []): string | n
   const said = /errors? occurred:$/.test(line) && next !== undefined ? next.replace(/^\* /, '') : line;
   const hidden = secrets
     .reduce((words, secret) => words.replaceAll(secret, '…'), said)
-    .replace(secretWords, '…')
+    .replace(secretTokenPattern, '…')
     .replace(/unknown keys? found during decoding:$/, (words) => {
       const field = unknownField(text);
       return field === null ? words : `unknown field ${field}`;
@@ -210,9 +210,9 @@ export function whyRendererFailed(answer: Answer, secrets?: readonly string[]): 
   if (failure) return failure.message;
   if (exitCode === 0) return null;
   if (wantsPassphrase(answer)) return passphraseNeeded;
-  return firstWords(stderr, secrets) ?? `it exited with code ${exitCode}`;
+  return extractSafeErrorLine(stderr, secrets) ?? `it exited with code ${exitCode}`;
 }
 
 /** Also checks stderr, because part of a pipeline may have failed even though its last program succeeded. */
 export const whyAnswerIncomplete = (answer: Answer): string | null =>
-  whyRendererFailed(answer) ?? (/^error:/im.test(answer.stderr) ? firstWords(answer.stderr) : null);
+  whyRendererFailed(answer) ?? (/^error:/im.test(answer.stderr) ? extractSafeErrorLine(answer.stderr) : null);

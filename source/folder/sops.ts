@@ -62,7 +62,7 @@ export async function decrypted(file: string, tools: SopsTools): Promise<string>
   const found = await decrypt(file, tools);
   if ('text' in found) return found.text;
   const name = path.basename(file);
-  const words = found === keyMissing ? `is ${found.reason}` : found.reason;
+  const message = found === keyMissing ? `is ${found.reason}` : found.reason;
   const next = found.next ?? `Check that \`sops --decrypt ${name}\` works in this folder.`;
-  throw new AppError('configuration', `${name} ${words}`, next);
+  throw new AppError('configuration', `${name} ${message}`, next);
 }

@@ -21,9 +21,9 @@ export async function uncommitted(
   const found: string[] = [];
   for (const { path: file, before } of changes) {
     // `git status` would miss links to elsewhere, other repositories, and whatever its settings hide.
-    const words = ['cat-file', '--filters', `HEAD:./${path.basename(file)}`];
+    const args = ['cat-file', '--filters', `HEAD:./${path.basename(file)}`];
     const folder = path.dirname(file);
-    const { exitCode, stdout } = await run({ file: 'git', arguments: words, folder, timeoutMs, signal });
+    const { exitCode, stdout } = await run({ file: 'git', arguments: args, folder, timeoutMs, signal });
     if (exitCode !== 0 || stdout !== before) found.push(file);
   }
   return found;

@@ -57,9 +57,9 @@ export function createRunnerThere(
   async function own(
     call: Pick<Call, 'command' | 'endpoint' | 'nodes' | 'signal'>,
     timeoutMs: number,
-    start: (worker: Worker, words: readonly string[], end: (why: Ending) => void) => Promise<number | null>,
+    start: (worker: Worker, args: readonly string[], end: (why: Ending) => void) => Promise<number | null>,
   ): Promise<StreamEnd> {
-    const words = argumentsOf(call);
+    const args = argumentsOf(call);
     const wanted = AbortSignal.any([stopping.signal, ...(call.signal ? [call.signal] : [])]);
     const worker = await take(wanted);
     if (worker === null) return never;
@@ -76,7 +76,7 @@ export function createRunnerThere(
     const cancel = (): void => end('cancelled');
     wanted.addEventListener('abort', cancel);
     if (timeoutMs !== Number.POSITIVE_INFINITY) timers.push(setTimeout(() => end('timeout'), timeoutMs));
-    const exitCode = await start(worker, words, end);
+    const exitCode = await start(worker, args, end);
     wanted.removeEventListener('abort', cancel);
     for (const timer of timers) clearTimeout(timer);
     workers.giveBack(worker);
@@ -94,9 +94,9 @@ export function createRunnerThere(
     const stdout = collector(onOutput ? 0 : outputLimit.stdout);
     const stderr = collector(outputLimit.stderr);
     let length = 0;
-    const end = await own(call, call.timeoutMs, (worker, words, endEarly) =>
+    const end = await own(call, call.timeoutMs, (worker, args, endEarly) =>
       worker.run(
-        words,
+        args,
         (piece) => {
           if (onOutput) return onOutput(stdout.add(piece));
           length += piece.length;
@@ -111,9 +111,9 @@ export function createRunnerThere(
 
   async function follow(call: StreamCall): Promise<StreamEnd> {
     const stderr = collector(streamErrorLimit);
-    const end = await own(call, Number.POSITIVE_INFINITY, (worker, words) =>
+    const end = await own(call, Number.POSITIVE_INFINITY, (worker, args) =>
       worker.run(
-        words,
+        args,
         (piece) => {
           if (!call.signal.aborted) call.onBytes(piece);
         },

@@ -37,9 +37,9 @@ const inOneLine = (script: string): string => script.replaceAll('\\', '\\\\').re
  * Builds a command that replaces any login shell with `sh -c` running the script. The script is passed as `$1`, because
  * as `$0` it would prefix every error message from sh.
  */
-export function scriptLine(script: string, words: readonly string[]): string {
+export function scriptLine(script: string, args: readonly string[]): string {
   const whole = inOneLine(`shift\necho ${mark}\necho ${mark} >&2\n${script}`);
-  return `exec ${quoteLine(['sh', '-c', 'eval "$(printf %b "$1")"', 'sh', whole, ...words])}`;
+  return `exec ${quoteLine(['sh', '-c', 'eval "$(printf %b "$1")"', 'sh', whole, ...args])}`;
 }
 
 /** These lines set the same environment variables that a local talosctl gets. */
@@ -133,8 +133,7 @@ done`;
 export const workerLine = scriptLine(worker, []);
 
 /** Returns a request line for the worker script. `args` holds the program and its arguments. */
-export const requestLine = (mark: string, words: readonly string[]): string =>
-  `${mark} ${inOneLine(quoteLine(words))}\n`;
+export const requestLine = (mark: string, args: readonly string[]): string => `${mark} ${inOneLine(quoteLine(args))}\n`;
 
 /** The command writes a private remote file from input in the format of `encodeFileLines`. */
 export const storeLine = (file: string): string =>

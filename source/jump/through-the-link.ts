@@ -62,8 +62,8 @@ const writingTo = (call: Call, file: string, there: string): Call => ({
 });
 
 /** Returns true for a stream that ends quickly, e.g. the tail of a log. */
-const isShort = ([name, ...words]: readonly string[]): boolean =>
-  name === 'version' || (name === 'logs' && !words.includes('-f'));
+const isShort = ([name, ...args]: readonly string[]): boolean =>
+  name === 'version' || (name === 'logs' && !args.includes('-f'));
 
 /**
  * Streams use the shared connection up to its limit, and then their own. A login that is refused because it needs a

@@ -54,7 +54,7 @@ export function readMarked(name: string, { onBytes, onEnd }: MarkedListener): (p
 /** A worker is a remote session that runs programs one after another, so the login shell starts only once. */
 export interface Worker {
   /** Call this only while the worker is idle. It resolves to the exit code, or null if the session has ended. */
-  run(words: readonly string[], onStdout: Hear, onStderr: Hear): Promise<number | null>;
+  run(args: readonly string[], onStdout: Hear, onStderr: Hear): Promise<number | null>;
   /** Stops the running program, with TERM and a second later with KILL. */
   interrupt(): void;
   /** Ends the session and the program that is running in it. */
@@ -110,7 +110,7 @@ function openWorker(session: ChildProcessWithoutNullStreams, { onReady, onEnd }:
   session.on('close', () => end(behindMark(said)));
 
   return {
-    run(words, onStdout, onStderr) {
+    run(args, onStdout, onStderr) {
       return new Promise((resolve) => {
         if (isOver) return resolve(null);
         const mark = randomBytes(16).toString('hex');
@@ -127,7 +127,7 @@ function openWorker(session: ChildProcessWithoutNullStreams, { onReady, onEnd }:
         };
         hearStdout = readMarked(mark, { onBytes: onStdout, onEnd });
         hearStderr = readMarked(mark, { onBytes: onStderr, onEnd });
-        stdin.write(requestLine(mark, words));
+        stdin.write(requestLine(mark, args));
       });
     },
     interrupt: () => void stdin.write('end\n'),

@@ -118,14 +118,19 @@ const broken = {
 } as const;
 
 /** Returns a colon followed by the server's message, or "" if there is no message. */
-function saidBy(connection: ApiConnection, words: string): string {
-  const theirs = [...clean(connection, words)].slice(0, maxServerMessageLength).join('');
+function saidBy(connection: ApiConnection, serverMessage: string): string {
+  const theirs = [...clean(connection, serverMessage)].slice(0, maxServerMessageLength).join('');
   return theirs === '' ? '' : `: ${theirs}`;
 }
 
 /** Explains a status other than 200 for a request that changes `resource`, e.g. "the node intel". */
-export function changeFailure(connection: ApiConnection, resource: string, status: number, words: string): AppError {
-  const said = saidBy(connection, words);
+export function changeFailure(
+  connection: ApiConnection,
+  resource: string,
+  status: number,
+  serverMessage: string,
+): AppError {
+  const said = saidBy(connection, serverMessage);
   if (status === 403) {
     const hint =
       'the kubeconfig needs a Kubernetes role that may change nodes; the one that Talos gives os:admin has it';
@@ -135,12 +140,17 @@ export function changeFailure(connection: ApiConnection, resource: string, statu
     const hint = `check the name with \`${kubectlLine('get', 'nodes')}\``;
     return apiFailure(connection, 'unimplemented', `does not know ${resource}${said}`, hint);
   }
-  return answerFailure(connection, resource, status, words);
+  return answerFailure(connection, resource, status, serverMessage);
 }
 
 /** Explains a status other than 200 for `resource`, e.g. "pods". `serverMessage` may be empty. */
-export function answerFailure(connection: ApiConnection, resource: string, status: number, words: string): AppError {
-  const said = saidBy(connection, words);
+export function answerFailure(
+  connection: ApiConnection,
+  resource: string,
+  status: number,
+  serverMessage: string,
+): AppError {
+  const said = saidBy(connection, serverMessage);
   const failure = (kind: FailureKind, what: string, hint: string) => apiFailure(connection, kind, what, hint);
   if (status === 401) {
     if (hasExpired(connection)) return failure(expired.kind, expired.what, expired.hint);

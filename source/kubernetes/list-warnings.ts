@@ -7,7 +7,7 @@ import { type Limits, withApi } from './api.ts';
 import { readList } from './read-kubernetes.ts';
 import { conditions, list, owners, readyChangedAt } from './schemas.ts';
 
-const word = z
+const lineSchema = z
   .string()
   .nullish()
   .transform((text) => sanitizeLine(text ?? ''));
@@ -22,9 +22,9 @@ const moment = z.string().nullish().transform(momentOf);
 /** Parses one item of `GET /api/v1/events`. Newer clients set only `eventTime` and `series`. */
 const eventSchema = z
   .object({
-    involvedObject: z.object({ kind: word, namespace: word, name: word }),
-    type: word,
-    reason: word,
+    involvedObject: z.object({ kind: lineSchema, namespace: lineSchema, name: lineSchema }),
+    type: lineSchema,
+    reason: lineSchema,
     message: messageText,
     firstTimestamp: moment,
     lastTimestamp: moment,
@@ -41,16 +41,16 @@ const eventSchema = z
 
 const containerState = z
   .object({
-    waiting: z.object({ reason: word, message: messageText }).nullish(),
-    running: z.object({ startedAt: word }).nullish(),
+    waiting: z.object({ reason: lineSchema, message: messageText }).nullish(),
+    running: z.object({ startedAt: lineSchema }).nullish(),
     terminated: z
       .object({
-        containerID: word,
+        containerID: lineSchema,
         exitCode: z.number(),
-        reason: word,
+        reason: lineSchema,
         message: messageText,
-        startedAt: word,
-        finishedAt: word,
+        startedAt: lineSchema,
+        finishedAt: lineSchema,
       })
       .nullish(),
   })
@@ -58,7 +58,7 @@ const containerState = z
 
 const containers = list(
   z.object({
-    name: word,
+    name: lineSchema,
     ready: z.boolean().default(false),
     restartCount: z.number().default(0),
     state: containerState,
@@ -69,8 +69,8 @@ const containers = list(
 /** Reports containers that are waiting, not ready or restarted. Events only explain a waiting pod for the first hour. */
 export const podWarningsSchema = z
   .object({
-    metadata: z.object({ namespace: word, name: word, deletionTimestamp: moment, ownerReferences: owners }),
-    spec: z.object({ nodeName: word, runtimeClassName: word }).nullish(),
+    metadata: z.object({ namespace: lineSchema, name: lineSchema, deletionTimestamp: moment, ownerReferences: owners }),
+    spec: z.object({ nodeName: lineSchema, runtimeClassName: lineSchema }).nullish(),
     status: z.object({ conditions, initContainerStatuses: containers, containerStatuses: containers }).nullish(),
   })
   .transform(({ metadata, spec, status }): readonly PodWarning[] => {

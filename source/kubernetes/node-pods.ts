@@ -5,7 +5,7 @@ import { type Limits, withApi } from './api.ts';
 import { podsList, readList } from './read-kubernetes.ts';
 import { list } from './schemas.ts';
 
-const word = z.string().transform(sanitizeLine);
+const lineSchema = z.string().transform(sanitizeLine);
 
 const units: Readonly<Record<string, number>> = {
   m: 1e-3,
@@ -28,20 +28,22 @@ const quantity = z
     return number === undefined ? null : Number(number) * (units[unit ?? ''] ?? 1);
   });
 
-const why = z.object({ reason: word.nullish(), message: z.string().transform(sanitizeMessage).nullish() }).nullish();
+const why = z
+  .object({ reason: lineSchema.nullish(), message: z.string().transform(sanitizeMessage).nullish() })
+  .nullish();
 const state = z.object({ waiting: why, terminated: why }).nullish();
-const statuses = list(z.object({ name: word, restartCount: z.number().default(0), state, lastState: state }));
+const statuses = list(z.object({ name: lineSchema, restartCount: z.number().default(0), state, lastState: state }));
 const limits = z.object({ cpu: quantity, memory: quantity }).nullish();
 
 /** Parses one item of `GET /api/v1/pods`. */
 export const podReportSchema = z
   .object({
-    metadata: z.object({ namespace: word, name: word }),
+    metadata: z.object({ namespace: lineSchema, name: lineSchema }),
     spec: z.object({
-      nodeName: word.default(''),
-      containers: list(z.object({ name: word, resources: z.object({ limits }).nullish() })),
+      nodeName: lineSchema.default(''),
+      containers: list(z.object({ name: lineSchema, resources: z.object({ limits }).nullish() })),
     }),
-    status: z.object({ phase: word, initContainerStatuses: statuses, containerStatuses: statuses }),
+    status: z.object({ phase: lineSchema, initContainerStatuses: statuses, containerStatuses: statuses }),
   })
   .transform(({ metadata, spec, status }): PodReport => {
     // While an init container is failing, the other containers only report that the pod is initialising.

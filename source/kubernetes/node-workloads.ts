@@ -5,17 +5,21 @@ import { type Limits, withApi } from './api.ts';
 import { podsList, readList } from './read-kubernetes.ts';
 import { conditions, list } from './schemas.ts';
 
-const word = z.string().transform(sanitizeLine);
-const named = z.object({ namespace: word, name: word });
+const lineSchema = z.string().transform(sanitizeLine);
+const named = z.object({ namespace: lineSchema, name: lineSchema });
 
-const detail = z.object({ reason: word.nullish(), message: word.nullish(), exitCode: z.number().nullish() });
+const detail = z.object({
+  reason: lineSchema.nullish(),
+  message: lineSchema.nullish(),
+  exitCode: z.number().nullish(),
+});
 const state = z.object({ waiting: detail.nullish(), terminated: detail.nullish() }).nullish();
 const statuses = list(z.object({ restartCount: z.number().default(0), state, lastState: state }));
 
 const podSchema = z.object({
   metadata: named.extend({
     deletionTimestamp: z.string().nullish(),
-    ownerReferences: list(z.object({ kind: word, name: word, controller: z.boolean().nullish() })),
+    ownerReferences: list(z.object({ kind: lineSchema, name: lineSchema, controller: z.boolean().nullish() })),
   }),
   status: z.object({ conditions, initContainerStatuses: statuses, containerStatuses: statuses }).nullish(),
 });

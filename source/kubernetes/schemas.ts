@@ -7,7 +7,7 @@ import type { DisruptionBudget, LabelledNode, NodeTerm, Pod, Toleration } from '
 import { sanitizeLine, sanitizeMessage } from '../text/sanitize.ts';
 
 /** Names and other short strings are sanitised because they are displayed. */
-const word = z.string().transform(sanitizeLine);
+const lineSchema = z.string().transform(sanitizeLine);
 
 /** Go omits an empty list or writes it as null. */
 export const list = <T extends z.ZodType>(item: T) =>
@@ -56,14 +56,14 @@ const tolerations = list(
   ),
 );
 
-const internalAddresses = list(z.object({ type: text, address: word })).transform((addresses) =>
+const internalAddresses = list(z.object({ type: text, address: lineSchema })).transform((addresses) =>
   addresses.flatMap(({ type, address }) => (type === 'InternalIP' && isAddress(address) ? [address] : [])),
 );
 
 /** Parses one item of `GET /api/v1/nodes`. */
 export const nodeSchema = z
   .object({
-    metadata: z.object({ name: word, labels: record }),
+    metadata: z.object({ name: lineSchema, labels: record }),
     spec: z.object({ unschedulable: z.boolean().nullish(), taints }).nullish(),
     status: z.object({ conditions, addresses: internalAddresses, volumesAttached: list(z.unknown()) }).nullish(),
   })
@@ -87,7 +87,7 @@ const controlPlaneLabel = 'node-role.kubernetes.io/control-plane';
 /** Parses the same item as `nodeSchema`, but extracts the facts about the machine. */
 export const machineSchema = z
   .object({
-    metadata: z.object({ name: word, labels: record }),
+    metadata: z.object({ name: lineSchema, labels: record }),
     status: z.object({ conditions, addresses: internalAddresses }).nullish(),
   })
   .transform(({ metadata: { name, labels }, status }): KubernetesMachine => {
@@ -109,7 +109,7 @@ export const machineSchema = z
     };
   });
 
-export const owners = list(z.object({ kind: word, controller: z.boolean().nullish() }));
+export const owners = list(z.object({ kind: lineSchema, controller: z.boolean().nullish() }));
 
 /** The kubelet marks the mirror pod of a static pod with this (`kubetypes.ConfigMirrorAnnotationKey`). */
 const mirror = 'kubernetes.io/config.mirror';
@@ -149,17 +149,17 @@ function nodeTermsOf({ nodeSelector, affinity }: z.output<typeof placement>): re
 export const podSchema = z
   .object({
     metadata: z.object({
-      namespace: word,
-      name: word,
+      namespace: lineSchema,
+      name: lineSchema,
       labels: record,
       annotations: record,
       ownerReferences: owners,
       deletionTimestamp: z.string().nullish(),
     }),
     spec: placement
-      .extend({ nodeName: word.nullish(), terminationGracePeriodSeconds: z.number().nullish(), tolerations })
+      .extend({ nodeName: lineSchema.nullish(), terminationGracePeriodSeconds: z.number().nullish(), tolerations })
       .nullish(),
-    status: z.object({ phase: word.nullish(), conditions }).nullish(),
+    status: z.object({ phase: lineSchema.nullish(), conditions }).nullish(),
   })
   .transform(({ metadata, spec, status }): Pod => {
     const controller = metadata.ownerReferences.find((owner) => owner.controller)?.kind ?? null;
@@ -196,7 +196,7 @@ const count = z
 /** Parses one item of `GET /apis/policy/v1/poddisruptionbudgets`. */
 export const budgetSchema = z
   .object({
-    metadata: z.object({ namespace: word, name: word }),
+    metadata: z.object({ namespace: lineSchema, name: lineSchema }),
     spec: z.object({ selector: selectorSchema.nullish(), unhealthyPodEvictionPolicy: z.string().nullish() }).nullish(),
     status: z.object({ disruptionsAllowed: count, currentHealthy: count, desiredHealthy: count }).nullish(),
   })

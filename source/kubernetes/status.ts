@@ -8,12 +8,14 @@ export function jsonOrNothing(text: string): unknown {
   }
 }
 
-const words = z.string().nullish();
+const optionalStringSchema = z.string().nullish();
 
 /** The API server explains a failure with this object (`metav1.Status`). */
 const statusSchema = z.object({
-  message: words,
-  details: z.object({ causes: z.array(z.object({ reason: words, message: words })).nullish() }).nullish(),
+  message: optionalStringSchema,
+  details: z
+    .object({ causes: z.array(z.object({ reason: optionalStringSchema, message: optionalStringSchema })).nullish() })
+    .nullish(),
 });
 
 const statusIn = (text: string) => statusSchema.safeParse(jsonOrNothing(text)).data;

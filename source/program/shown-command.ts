@@ -8,11 +8,11 @@ import { ownProgram } from '../domain/preflight/planned-commands.ts';
 import { quoteForShell } from '../domain/shell-quote.ts';
 import { buildArguments, type Identity } from '../talosctl/commands.ts';
 
-type Words = readonly string[];
+type ShellWords = readonly string[];
 type Flag = readonly [name: string, value: string | null | undefined];
 
 /** Appends the flags that have a value and are not already present. */
-const withFlags = (words: Words, flags: readonly Flag[]): Words => [
+const withFlags = (words: ShellWords, flags: readonly Flag[]): ShellWords => [
   ...words,
   ...flags.flatMap(([name, value]) => (value && !words.includes(name) ? [name, value] : [])),
 ];
@@ -21,13 +21,13 @@ const withFlags = (words: Words, flags: readonly Flag[]): Words => [
 let ownFlags: readonly Flag[] = [];
 
 /** `trust --folder` may have no value, so that flag stays last. */
-function talosTui(words: Words): string {
+function talosTui(words: ShellWords): string {
   const isBare = words.at(-1) === '--folder';
   const named = withFlags(isBare ? words.slice(0, -1) : words, ownFlags);
   return quoteForShell([ownProgram, ...named, ...(isBare && !named.includes('--folder') ? ['--folder'] : [])]);
 }
 
-const kubectlIn = (context: string, words: Words): string =>
+const kubectlIn = (context: string, words: ShellWords): string =>
   quoteForShell(['kubectl', ...withFlags(words, [['--context', context]])]);
 
 /** Prefers the original file, because the copy on a jump host is deleted when the program exits. */
@@ -40,7 +40,7 @@ const talosconfigHere = (identity: Identity): string | null =>
 const socksPort = 1080;
 
 /** Returns a line that runs talosctl from this machine, even if the cluster is behind a jump host. */
-function talosctlFromHere([program = '', ...words]: Words, { jump }: Identity): string {
+function talosctlFromHere([program = '', ...words]: ShellWords, { jump }: Identity): string {
   const here = quoteForShell([program, ...words]);
   if (!jump) return here;
   // These subcommands read or edit the talosconfig itself.
@@ -52,7 +52,7 @@ function talosctlFromHere([program = '', ...words]: Words, { jump }: Identity): 
   }
   const { ssh, sentFrom } = jump;
   // The remote shell expands "~/" only outside quotes.
-  const there = (args: Words): string =>
+  const there = (args: ShellWords): string =>
     program.startsWith('~/') ? `~/${quoteForShell([program.slice(2), ...args])}` : quoteForShell([program, ...args]);
   if (sentFrom === undefined) return quoteForShell(['ssh', ...ssh, there(words)]);
   if (isOfFile) return quoteForShell(['talosctl', ...words]);
@@ -63,7 +63,7 @@ function talosctlFromHere([program = '', ...words]: Words, { jump }: Identity): 
 }
 
 /** The first word is the program. */
-export function shownWords(
+export function getPlannedCommandWords(
   { program, command, endpoint, node }: PlannedCommand,
   identity: Identity,
 ): readonly string[] {
@@ -81,7 +81,7 @@ export function shownWords(
 
 /** Returns a shell command line that still works after this program has exited. */
 export function shownCommand(command: PlannedCommand, identity: Identity): string {
-  const words = shownWords(command, identity);
+  const words = getPlannedCommandWords(command, identity);
   return command.program === ownProgram ? quoteForShell(words) : talosctlFromHere(words, identity);
 }
 

@@ -219,7 +219,7 @@ export async function askAll<T>(
   const problem = clientProblem(call);
   if (problem) return failed(call, problem);
   const unreachable = await dialEndpoint(call);
-  const named = (words: string) => (prefix === '' ? words : `${prefix}: ${words}`);
+  const named = (message: string) => (prefix === '' ? message : `${prefix}: ${message}`);
   if (unreachable) return failed(call, named(unreachable));
   const answers: Answer<T>[] = [];
   const errors: string[] = [];

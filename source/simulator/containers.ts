@@ -81,7 +81,7 @@ const workload: Entry = {
 };
 
 /** kube-apiserver 1.34.3 logs this last if it cannot reach etcd. */
-const lastWords: LogVoice = {
+const apiServerCrashLog: LogVoice = {
   ...speaks(''),
   text: (_, at) => klog('E', at, 1, 'run.go:72', '"command failed" err="context deadline exceeded"'),
 };
@@ -115,6 +115,6 @@ export function containersOf(world: World, state: NodeState): readonly Simulated
   const exits = apiServerExits(state, world);
   const server = all.find(({ pod }) => pod.startsWith('kube-system/kube-apiserver-'));
   const exited = exits && server && { ...server, id: `${server.id.slice(0, -12)}${String(exits).padStart(12, 'c')}` };
-  const dead = exited ? [{ ...exited, voice: lastWords, hasExited: true }] : [];
+  const dead = exited ? [{ ...exited, voice: apiServerCrashLog, hasExited: true }] : [];
   return [...all, ...dead].toSorted((a, b) => Number(a.pod > b.pod) - Number(a.pod < b.pod));
 }

@@ -103,8 +103,8 @@ export function failureLines(
   reason: string,
 ): readonly string[] {
   const phase = tasks.findIndex(([, task]) => task === failing) + 1;
-  const words = `error running phase ${phase} in ${sequence} sequence: task 1/1: failed, ${reason}`;
-  const failure = `sequence failed: ${words}`;
+  const message = `error running phase ${phase} in ${sequence} sequence: task 1/1: failed, ${reason}`;
+  const failure = `sequence failed: ${message}`;
   return [
     `sequence: ${sequence} action: NOOP error: [code: ${failure} message: FATAL]`,
     `error: sequence error: ${failure}`,

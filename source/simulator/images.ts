@@ -154,6 +154,6 @@ function whyNot({ world }: Call, state: NodeState, reference: string, isNewCall:
   if (roleOf(world) !== 'os:admin') return notAuthorized.error;
   const problem = pullProblem(world, state, reference);
   if (problem === null) return null;
-  const words = isNewCall ? problem : `1 error(s) occurred:\n\t${problem}`;
-  return `rpc error: code = Unknown desc = failed to pull image "${reference}": ${words}`;
+  const message = isNewCall ? problem : `1 error(s) occurred:\n\t${problem}`;
+  return `rpc error: code = Unknown desc = failed to pull image "${reference}": ${message}`;
 }

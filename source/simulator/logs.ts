@@ -28,18 +28,18 @@ function toldLines(world: World, state: NodeState, service: string): readonly Lo
   );
   if (service === 'machined') {
     return events.map(({ at, subject, message }) => {
-      const [, name = '', words = ''] = /^([A-Z]+): (.*)$/.exec(message) ?? [];
+      const [, name = '', detail = ''] = /^([A-Z]+): (.*)$/.exec(message) ?? [];
       const spoken = name.charAt(0) + name.slice(1).toLowerCase();
-      return { at, text: `${goTime(at)} [talos] service[${subject}](${spoken}): ${words}` };
+      return { at, text: `${goTime(at)} [talos] service[${subject}](${spoken}): ${detail}` };
     });
   }
   return events
     .filter(({ subject }) => subject === service)
-    .flatMap(({ at, message }) => ownWords(state, service, at, message));
+    .flatMap(({ at, message }) => startOrExitLogLines(state, service, at, message));
 }
 
 /** Returns the line that a service itself logs when it exits or starts. */
-function ownWords({ node }: NodeState, service: string, at: number, message: string): readonly LogLine[] {
+function startOrExitLogLines({ node }: NodeState, service: string, at: number, message: string): readonly LogLine[] {
   const ends = /^(WAITING: Error|FAILED:)/.test(message);
   const starts = message.startsWith('RUNNING: Started task');
   if (!ends && !starts) return [];

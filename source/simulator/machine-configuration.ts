@@ -76,12 +76,12 @@ export function configurationText(
     ...fieldLines('nodeLabels', nodeLabels),
     '# Provides cluster specific configuration options.',
     'cluster:',
-    `    id: ${word(scenario.clusterId)} # Globally unique identifier for this cluster (base64 encoded random 32 bytes).`,
+    `    id: ${toYamlString(scenario.clusterId)} # Globally unique identifier for this cluster (base64 encoded random 32 bytes).`,
     `    secret: ${text('cluster-secret')} # Shared secret of cluster (base64 encoded random 32 bytes).`,
     '    # Provides control plane specific configuration options.',
     '    controlPlane:',
     `        endpoint: ${scenario.clusterEndpoint} # Endpoint is the canonical controlplane endpoint, which can be an IP address or a DNS hostname.`,
-    `    clusterName: ${word(scenario.clusterName)} # Configures the cluster's name.`,
+    `    clusterName: ${toYamlString(scenario.clusterName)} # Configures the cluster's name.`,
     `    token: ${text('bootstrap-token')} # The bootstrap token used to join the cluster.`,
     '    ca:',
     ...keyPair('kubernetes-ca', '        '),
@@ -119,7 +119,7 @@ function secretsOf({ clusterName }: Scenario) {
 export const talosAuthority = (scenario: Scenario): string => secretsOf(scenario).encoded('machine-ca-crt');
 
 /** Quotes the text unless YAML would read it as a plain string. */
-const word = (text: string): string =>
+const toYamlString = (text: string): string =>
   /^(?!(?:true|false|null)$)[a-z][\w.-]*$/i.test(text) ? text : JSON.stringify(text);
 
 function fieldLines(name: string, fields: Readonly<Record<string, string | boolean>>): readonly string[] {
@@ -135,7 +135,7 @@ function networkLines({ hostname, installation: { virtualAddress } }: Machine): 
     '    network:',
     ...(hostname === null
       ? []
-      : [`        hostname: ${word(hostname)} # Used to statically set the hostname for the machine.`]),
+      : [`        hostname: ${toYamlString(hostname)} # Used to statically set the hostname for the machine.`]),
     ...(virtualAddress === null
       ? []
       : [

@@ -28,9 +28,9 @@ async function main(argv: readonly string[]): Promise<number> {
 /** Formats a file system error, such as a full disk, as Go does. Any other error is a bug and is rethrown. */
 function diskTrouble(error: unknown): string {
   const { syscall, path, message } = error as NodeJS.ErrnoException;
-  const words = /^E[A-Z]+: ([^,]+),/.exec(message)?.[1];
-  if (syscall === undefined || words === undefined) throw error;
-  return `${path === undefined ? syscall : `${syscall} ${path}`}: ${words}`;
+  const reason = /^E[A-Z]+: ([^,]+),/.exec(message)?.[1];
+  if (syscall === undefined || reason === undefined) throw error;
+  return `${path === undefined ? syscall : `${syscall} ${path}`}: ${reason}`;
 }
 
 function openFolder(directory: string): Scenario | null {

@@ -54,8 +54,8 @@ export function openAudit(stateFolder: string, now: () => number = Date.now): Au
       try {
         append(stateFolder, file, line);
       } catch (error) {
-        const words = `the audit log ${file} cannot be written: ${whyFailed(error)}`;
-        throw new AppError('other', words, 'Nothing is changed without it. Free some space, then try again.', error);
+        const text = `the audit log ${file} cannot be written: ${whyFailed(error)}`;
+        throw new AppError('other', text, 'Nothing is changed without it. Free some space, then try again.', error);
       }
     },
   };
@@ -70,7 +70,7 @@ const lineSchema = z.object({
   what: z.array(z.string().transform((word) => sanitizeLine(word))),
   summary: z
     .string()
-    .transform((words) => sanitizeLine(words))
+    .transform((text) => sanitizeLine(text))
     .optional(),
   member: z
     .string()

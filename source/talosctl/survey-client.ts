@@ -84,7 +84,7 @@ const absentValues: Partial<SurveyValues> = { bootVolumes: [], factory: null, de
 const kernelFileReader: Reader<readonly string[]> = {
   command: ['read', '/proc/cmdline'],
   fan: 'proxied',
-  parse: wholeText(resources.kernelWords),
+  parse: wholeText(resources.splitKernelArguments),
 };
 
 const clusterIdReader = resource('info', readClusterId);

@@ -39,7 +39,7 @@ function unknownFields(listed: string, kind: string): readonly (readonly string[
   return paths;
 }
 
-const plainWords: readonly (readonly [RegExp, string])[] = [
+const goErrorRewrites: readonly (readonly [RegExp, string])[] = [
   [/^cannot \w+ .* into \*?bool$/, 'needs true or false'],
   [/^cannot \w+ .* into \*?u?int\d*$/, 'needs a number'],
   [/^cannot \w+ .* into \*?string$/, 'needs a string'],
@@ -48,8 +48,8 @@ const plainWords: readonly (readonly [RegExp, string])[] = [
   [/^strconv\.\w+: .*$/, 'not a valid number or size'],
 ];
 
-const inPlainWords = (words: string): string =>
-  plainWords.reduce((said, [pattern, plain]) => said.replace(pattern, plain), words);
+const simplifyGoError = (words: string): string =>
+  goErrorRewrites.reduce((said, [pattern, plain]) => said.replace(pattern, plain), words);
 
 /** Some messages refer to a field without giving its path. */
 const meant: readonly (readonly [RegExp, readonly string[]])[] = [
@@ -108,7 +108,7 @@ export function readValidation(stderr: string, text: string, secrets: readonly s
   const errors = [...said.matchAll(/\bline (\d+): (.+)/g)];
   if (errors.length > 0) {
     return errors.map(([, line, words = '']) => ({
-      reason: inPlainWords(hidden(words)),
+      reason: simplifyGoError(hidden(words)),
       line: Number(line),
     }));
   }

@@ -1,13 +1,13 @@
 import { sanitizeLine } from './sanitize.ts';
 
-interface Words {
+interface FileErrorText {
   /** This is shown after a colon. */
   readonly why: string;
   /** A sentence that tells the user what to do. */
   readonly next: string;
 }
 
-const words: Readonly<Record<string, Words>> = {
+const errorTextByCode: Readonly<Record<string, FileErrorText>> = {
   ENOENT: { why: 'its directory does not exist', next: 'Create it first, or choose another.' },
   ENOTDIR: { why: 'part of the path is a file, not a directory', next: 'Choose another path.' },
   EISDIR: { why: 'it is a directory', next: 'Choose a file in it.' },
@@ -37,10 +37,10 @@ const codeOf = ({ code, syscall }: NodeJS.ErrnoException): unknown =>
  * Explains why a file could not be written and what to do about it.
  * @throws the error itself if it is not from the file system, because it is then a bug
  */
-export function fileWords(error: unknown): Words {
+export function describeFileError(error: unknown): FileErrorText {
   const code = codeOf(error as NodeJS.ErrnoException);
   if (typeof code !== 'string') throw error;
-  return words[code] ?? { why: whyFailed(error), next: 'Choose another path.' };
+  return errorTextByCode[code] ?? { why: whyFailed(error), next: 'Choose another path.' };
 }
 
 /** Returns a short reason for any thrown value, without the system error code or the path. */
@@ -48,7 +48,7 @@ export function whyFailed(error: unknown): string {
   if (!(error instanceof Error)) return 'unknown reason';
   const code = codeOf(error);
   if (code === 'ENOENT') return 'no such file or directory';
-  const known = words[String(code)];
+  const known = errorTextByCode[String(code)];
   // This extracts "no such device" from "ENODEV: no such device, open '/dev/…'".
   return known?.why ?? (sanitizeLine(error.message.replace(/^E[A-Z\d]+: ([^,]+).*$/s, '$1')) || 'unknown reason');
 }

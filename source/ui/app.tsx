@@ -15,7 +15,7 @@ import { Overview } from './overview/overview.tsx';
 import { ErrorBoundary } from './overview/panes.tsx';
 import { Page } from './router/page-view.tsx';
 import { Quit } from './run/run-page.tsx';
-import { useRunWords } from './run/use-run.ts';
+import { useRunText } from './run/use-run.ts';
 import { Footer } from './screens/footer.tsx';
 import { Header } from './screens/header.tsx';
 import { Help } from './screens/help.tsx';
@@ -68,7 +68,7 @@ export function App({ screen, colours, onSuspender }: AppProps): ReactElement {
   const { columns, rows } = useWindowSize();
   const { suspendTerminal } = useApp();
   // This re-renders when the run changes, so that an unfinished run is announced until the user has seen it.
-  useRunWords(screen.upgrade.run, ({ kind }) => kind);
+  useRunText(screen.upgrade.run, ({ kind }) => kind);
   // This re-renders on focus changes, because the notice names a key only where that key works and is useful.
   useView(focusOf);
   const notice = useCluster((state) => screen.notice(state));

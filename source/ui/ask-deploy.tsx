@@ -17,7 +17,7 @@ export interface AskDeployOptions extends Pick<StartOptions, 'terminal' | 'outpu
  * This is printed after the screen has closed. It is null if nothing is left to do, which includes practice machines
  * because they end with the program.
  */
-export function lastDeployWords({ store, isPractice }: DeploySource): string | null {
+export function deployExitMessage({ store, isPractice }: DeploySource): string | null {
   const { record } = store.getState();
   if (record === null || record.isFinished || isPractice) return null;
   return `The deployment is not finished. \`${talosTuiLine('deploy')}\` continues it.`;

@@ -37,12 +37,12 @@ import { openPage } from './pages/commands.ts';
 import { nodeAtTurn } from './pages/run-view.ts';
 import { createSilence } from './pages/silence.ts';
 import { createPlanReader, goToPage } from './pages/upgrade-view.ts';
-import { followRecovery, restoringWords } from './recovery/commands.ts';
+import { followRecovery, getRestoreNotice } from './recovery/commands.ts';
 import { openRehearsal } from './rehearsal/bindings.ts';
 import { pages } from './router/registry.ts';
 import { openAskedConfirm as openRunConfirm } from './run/commands.ts';
 import { createGuard, type Guard } from './run/guard.ts';
-import { createUnfinished, onlyNodeAwayWords } from './run/notices.ts';
+import { createUnfinished, getSoleControlPlaneNotice } from './run/notices.ts';
 import { quitLines } from './run/quit.ts';
 import { helpLines } from './screens/help.tsx';
 import { wantedTab } from './tabs/tab-state.ts';
@@ -235,7 +235,8 @@ function createNoticeReader(
     const expiring = expiryNotice(state, focus);
     const all = expiring === null ? warnings : [expiring, ...warnings];
     const away =
-      onlyNodeAwayWords(upgrade.run.getState(), state) ?? restoringWords(everyday.recovery.getState().session);
+      getSoleControlPlaneNotice(upgrade.run.getState(), state) ??
+      getRestoreNotice(everyday.recovery.getState().session);
     const { sort, filter } = view.getState();
     const byOrder = sort.column === 'health' && !sort.reversed ? null : 'order';
     const hiddenBy = focus !== 'table' ? null : filter === '' ? byOrder : 'filter';

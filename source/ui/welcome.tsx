@@ -79,7 +79,7 @@ export function ShortTable(props: ShortTableProps): ReactElement {
 export type WelcomeChoice = 'practice' | 'deploy' | 'quit';
 
 /** Describes what is missing and where the program searched for it. */
-export interface MissingWords {
+export interface MissingSetupInfo {
   readonly message: string;
   readonly lookedFor: readonly { readonly place: string; readonly found: string }[];
   /** This says how to fix the problem, or is null if the list of locations is enough. */
@@ -89,7 +89,7 @@ export interface MissingWords {
 }
 
 export interface WelcomeProps {
-  readonly missing: MissingWords;
+  readonly missing: MissingSetupInfo;
   readonly onChoice: (choice: WelcomeChoice) => void;
 }
 
@@ -118,7 +118,7 @@ function LookedFor({ missing, columns }: Pick<WelcomeProps, 'missing'> & { reado
 }
 
 /** The keys appear right below the text. If the terminal is too short, the text is cut and the keys stay. */
-function choiceLines({ isWithoutCluster }: MissingWords): readonly Line[] {
+function choiceLines({ isWithoutCluster }: MissingSetupInfo): readonly Line[] {
   const choice = (key: string, text: string, note = ''): Line => [
     piece(` ${key}`, 'accent'),
     piece(` ${text}`),
@@ -169,7 +169,7 @@ export function Welcome({ missing, onChoice }: WelcomeProps): ReactElement {
 
 export interface AskWelcomeOptions {
   readonly terminal: InkTerminal;
-  readonly missing: MissingWords;
+  readonly missing: MissingSetupInfo;
   readonly shutdown: Shutdown;
 }
 

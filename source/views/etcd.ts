@@ -7,7 +7,7 @@ import {
   alarmAdvice,
   alarmPlace,
   corruptEverywhere,
-  etcdWords,
+  describeEtcd,
   statusNotAllowed,
 } from '../domain/etcd-words.ts';
 import { lastValue } from '../domain/loaded.ts';
@@ -191,7 +191,7 @@ function remark(cluster: ClusterState): Detail {
   const alarms = (etcd.alarms ?? []).map(
     (one) => `${one.alarm} ${alarmPlace(one, members.find(({ id }) => id === one.memberId)?.name)}`,
   );
-  const words = [
+  const phrases = [
     leader
       ? `${leader.name} ${leader.silentSince === null ? 'is leader' : 'was leader when last seen'}`
       : 'leader unknown',
@@ -203,7 +203,7 @@ function remark(cluster: ClusterState): Detail {
     alarms.length === 0 &&
     !members.some(({ alarms }) => alarms.length > 0) &&
     etcd.list !== 'failed';
-  return { label: null, text: words.join(' · '), tone: isGood ? 'plain' : 'warning' };
+  return { label: null, text: phrases.join(' · '), tone: isGood ? 'plain' : 'warning' };
 }
 
 function memberJson(view: MemberView, now: number): object {
@@ -291,7 +291,7 @@ export const etcdView: View<MemberView> & Report = {
   titleOf: ({ name, address, role }) => [...new Set([name, address, role])].filter(Boolean).join(' · '),
   none: 'no etcd members found yet',
   waiting: () => [{ label: null, text: 'Waiting for etcd status from a control plane.', tone: 'dim' }],
-  verdict: ({ cluster }) => etcdWords(selectEtcd(cluster)),
+  verdict: ({ cluster }) => describeEtcd(selectEtcd(cluster)),
   remarks: ({ cluster }) => [remark(cluster)],
   table: ({ cluster, now }) => statusSection(selectMembers(cluster), now),
   head({ cluster }) {
@@ -299,7 +299,7 @@ export const etcdView: View<MemberView> & Report = {
     const { notAllowed, list } = etcd;
     const leader = selectMembers(cluster).find(({ role }) => role === 'leader');
     return [
-      `etcd of ${lastValue(cluster.clusterName) ?? cluster.context}: ${etcdWords(etcd).text}`,
+      `etcd of ${lastValue(cluster.clusterName) ?? cluster.context}: ${describeEtcd(etcd).text}`,
       `leader: ${leader?.name ?? 'unknown'}`,
       ...(notAllowed ? [statusNotAllowed] : []),
       ...(list === 'failed' ? [unreadList] : []),
@@ -313,7 +313,7 @@ export const etcdView: View<MemberView> & Report = {
   exitCode({ cluster }) {
     const isTold = selectMembers(cluster).some(({ status }) => status !== null);
     if (lastValue(cluster.etcdMembers) === null && !isTold) return exitCodes.nothingRead;
-    return etcdWords(selectEtcd(cluster)).gravity === 'fine' ? exitCodes.healthy : exitCodes.notHealthy;
+    return describeEtcd(selectEtcd(cluster)).gravity === 'fine' ? exitCodes.healthy : exitCodes.notHealthy;
   },
   actions: [
     {
@@ -378,7 +378,7 @@ export const etcdTab: TabDefinition = {
     const members = selectMembers(cluster).toSorted(
       (a, b) => Number(b.address === node.address) - Number(a.address === node.address),
     );
-    const { text } = etcdWords(selectEtcd(cluster));
+    const { text } = describeEtcd(selectEtcd(cluster));
     const section = statusSection(members, cluster.clock, node.address);
     return {
       summary: roleOfNode(node) === 'worker' ? `workers do not run etcd; ${text}` : text,

@@ -163,9 +163,13 @@ export function whyNot(loaded: Loaded<unknown>, { contact }: NodeRecord): TonedT
 }
 
 /** Describes the last value that was read, or explains why there is none. */
-export function toldOf<T>(loaded: Loaded<T>, node: NodeRecord, words: (value: NonNullable<T>) => TonedText): TonedText {
+export function toldOf<T>(
+  loaded: Loaded<T>,
+  node: NodeRecord,
+  describe: (value: NonNullable<T>) => TonedText,
+): TonedText {
   const value = lastValue(loaded);
-  return value === null || value === undefined ? whyNot(loaded, node) : words(value);
+  return value === null || value === undefined ? whyNot(loaded, node) : describe(value);
 }
 
 /** Removes the layers that gRPC wraps around an error message. */

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { type EtcdMember, summarizeEtcd } from '../../source/domain/etcd.ts';
 import { fragmentationOf, memberToAsk, memberViews } from '../../source/domain/etcd-members.ts';
-import { alarmAdvice, etcdWords } from '../../source/domain/etcd-words.ts';
+import { alarmAdvice, describeEtcd } from '../../source/domain/etcd-words.ts';
 import { type Loaded, loading } from '../../source/domain/loaded.ts';
 import { type NodeRecord, newNode } from '../../source/domain/node.ts';
 import { homelabNodes } from '../helpers/cluster.ts';
@@ -25,7 +25,7 @@ const silentNode = (name: Name): NodeRecord => silentMember(name, 60_000);
 const views = (nodes: readonly NodeRecord[], listed: Loaded<readonly EtcdMember[]> = ok(homelabMembers)) =>
   memberViews(nodes, listed, summarizeEtcd(nodes, listed));
 const words = (nodes: readonly NodeRecord[], listed: Loaded<readonly EtcdMember[]> = ok(homelabMembers)) =>
-  etcdWords(summarizeEtcd(nodes, listed));
+  describeEtcd(summarizeEtcd(nodes, listed));
 
 describe('the members of etcd', () => {
   it('stand in the order of the nodes, with their roles and hosts', () => {

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import type { PowerTask } from '../../source/domain/power/types.ts';
 import type { KubernetesReport } from '../../source/domain/preflight/survey.ts';
-import { choicesOf, wordOf } from '../../source/domain/run/choices.ts';
+import { choicesOf, getConfirmationWord } from '../../source/domain/run/choices.ts';
 import { hasSucceeded, turnOf } from '../../source/domain/run/turn.ts';
 import type { Workload } from '../../source/domain/run/workloads.ts';
 import { homelab } from '../../source/simulator/scenario.ts';
@@ -143,7 +143,7 @@ function attend(program: Program, askedAt: Map<number, number>, now: number): 'g
   if (!askedAt.has(state.ticket)) askedAt.set(state.ticket, now);
   const waited = now - (askedAt.get(state.ticket) ?? now);
   if (state.phase === 'confirming' && turn && waited >= waitSeconds) {
-    program.runner.confirm(state.ticket, wordOf(turn.node, state.plan));
+    program.runner.confirm(state.ticket, getConfirmationWord(turn.node, state.plan));
   }
   const isIdle = ['failed', 'paused'].includes(state.phase) || choicesOf(state).includes('override');
   return state.phase === 'ended' || isIdle ? 'stopped' : 'going on';

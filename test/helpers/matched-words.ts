@@ -92,7 +92,7 @@ function searchedFor(node: Syntax): string | null {
 /** What stands before the name of a constant outside of functions. */
 const isAtTop = /(^|\n)(export )?const $/;
 
-export interface MatchedWords {
+export interface MatchedText {
   readonly file: string;
   readonly line: number;
   readonly words: string;
@@ -103,7 +103,7 @@ export interface MatchedWords {
  *
  * @param sources - the code, by file
  */
-export function findMatchedWords(sources: ReadonlyMap<string, string>): readonly MatchedWords[] {
+export function findMatchedText(sources: ReadonlyMap<string, string>): readonly MatchedText[] {
   const parsed = [...sources].map(([file, code]) => {
     const nodes = nodesOf(parseAst(code, { lang: file.endsWith('x') ? 'tsx' : 'ts' }));
     const constants = nodes.flatMap(({ id, init }) =>

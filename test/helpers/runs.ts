@@ -1,5 +1,5 @@
 import { createStore, type StoreApi } from 'zustand/vanilla';
-import { wordOf } from '../../source/domain/run/choices.ts';
+import { getConfirmationWord } from '../../source/domain/run/choices.ts';
 import { leftRunningOf } from '../../source/domain/run/left-running.ts';
 import { advance, begin } from '../../source/domain/run/machine.ts';
 import type { Asked, RunEvent, RunState } from '../../source/domain/run/types.ts';
@@ -103,7 +103,7 @@ export function fakeRun(initial: RunView = { kind: 'none' }, unfinished: string 
       asked.push(`confirm ${ticket} ${typed}`);
       const now = state();
       const node = now?.plan.nodes[now.at];
-      if (!node || typed !== wordOf(node, now.plan)) return false;
+      if (!node || typed !== getConfirmationWord(node, now.plan)) return false;
       return send({ type: 'confirmed', typed, ticket, address: node.address });
     },
     choose: (choice) => {

@@ -8,7 +8,7 @@ import type { PowerRequest, PowerTask } from '../../source/domain/power/types.ts
 import { noChoices } from '../../source/domain/preflight/plan.ts';
 import type { KubernetesReport } from '../../source/domain/preflight/survey.ts';
 import { releases } from '../../source/domain/releases.ts';
-import { wordOf } from '../../source/domain/run/choices.ts';
+import { getConfirmationWord } from '../../source/domain/run/choices.ts';
 import { powerRunPlan, runPlanOf } from '../../source/domain/run/plan-run.ts';
 import { turnOf } from '../../source/domain/run/turn.ts';
 import type { RunPlan, RunState } from '../../source/domain/run/types.ts';
@@ -243,7 +243,7 @@ export async function runToEnd(lab: WholeLab, program: Program): Promise<RunStat
     const state = stateIn(program);
     const turn = turnOf(state);
     if (state.phase === 'confirming' && turn) {
-      program.runner.confirm(state.ticket, wordOf(turn.node, state.plan));
+      program.runner.confirm(state.ticket, getConfirmationWord(turn.node, state.plan));
     }
     return ['ended', 'failed', 'paused'].includes(state.phase);
   };

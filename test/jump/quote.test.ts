@@ -1,7 +1,7 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { quoteLine, quoteWord } from '../../source/domain/shell-quote.ts';
+import { quoteLine, quoteRemoteWord } from '../../source/domain/shell-quote.ts';
 
 const shells = ['sh', 'bash', 'zsh', 'fish', 'csh'];
 const isThere = (shell: string): boolean => spawnSync(shell, ['-c', 'exit 0']).status === 0;
@@ -45,5 +45,5 @@ it('leaves alone what needs nothing, and refuses what no argument can have', () 
   expect(quoteLine(['talosctl', '-n', '192.168.1.101,fd00::1', 'get', 'members'])).toBe(
     'talosctl -n 192.168.1.101,fd00::1 get members',
   );
-  expect(() => quoteWord('a\0b')).toThrow('NUL');
+  expect(() => quoteRemoteWord('a\0b')).toThrow('NUL');
 });

@@ -27,7 +27,7 @@ function requestFor(change: ShortChange, address: string): ActionRequest {
 }
 
 /** Explains why there is nothing to do, or returns null. As with kubectl, this is not an error. */
-function alreadyWords({ kind }: ShortChange, { target, engine }: ActionJob): string | null {
+function describeAlreadyDone({ kind }: ShortChange, { target, engine }: ActionJob): string | null {
   const record = engine.store.getState().nodes.byId[target.address];
   const isCordoned = record && lastValue(record.facts.kubernetes)?.cordoned;
   if (kind === 'cordon' && isCordoned === true) return `${target.name} is already cordoned`;
@@ -35,7 +35,7 @@ function alreadyWords({ kind }: ShortChange, { target, engine }: ActionJob): str
 }
 
 /** Describes what is still in progress if the program exits now, and how to check on it. */
-function leftWords(change: ShortChange, name: string, phase: string | null): readonly string[] {
+function exitNoticeLines(change: ShortChange, name: string, phase: string | null): readonly string[] {
   if (phase !== 'working' && phase !== 'watching') return ['left: nothing was changed'];
   switch (change.kind) {
     case 'restart':
@@ -64,10 +64,10 @@ function forgetOwnCordon({ found, target }: ActionJob, clusterId: string | null)
 }
 
 /** Warns of an unfinished run, which may have left the node in this state or be active in another talos-tui. */
-function unfinishedWords({ engine, found }: ActionJob, clusterId: string | null): readonly string[] {
+function unfinishedRunWarnings({ engine, found }: ActionJob, clusterId: string | null): readonly string[] {
   const { clusterName, context } = engine.store.getState();
-  const words = unfinishedRun(found.stateFolder, lastValue(clusterName) ?? context, clusterId);
-  return words === null ? [] : [words];
+  const text = unfinishedRun(found.stateFolder, lastValue(clusterName) ?? context, clusterId);
+  return text === null ? [] : [text];
 }
 
 /** The last progress line is repeated if nothing has been printed for this long. */
@@ -76,8 +76,8 @@ const silenceMs = 60_000;
 /** Prints the step's progress and its result. Returns a function that stops the reporting. */
 function tellProgress(actions: ActionsSource, { target: { name }, voice }: ActionJob): () => void {
   const linesNow = (): readonly string[] => {
-    const words = actions.getState()?.progress[0]?.words ?? null;
-    return words === null ? [] : [`${name}: ${words}`];
+    const text = actions.getState()?.progress[0]?.words ?? null;
+    return text === null ? [] : [`${name}: ${text}`];
   };
   let said = '';
   const tell = (): void => {
@@ -120,7 +120,7 @@ async function whenConfirmed(
 /** Restarts a service, or cordons, drains or uncordons a node. Returns the exit code. */
 export async function changeByAction(job: ActionJob, change: ShortChange): Promise<number> {
   const { target, engine, found, onLeave, agree } = job;
-  const already = alreadyWords(change, job);
+  const already = describeAlreadyDone(change, job);
   if (already !== null) return (await agree(nothingToDo(already))) ?? exitCodes.healthy;
   const actions = openActions(
     engine,
@@ -130,9 +130,9 @@ export async function changeByAction(job: ActionJob, change: ShortChange): Promi
   );
   const refusal = actions.begin(requestFor(change, target.address));
   if (refusal !== null) return (await agree(blockedPreview(refusal))) ?? exitCodes.notHealthy;
-  onLeave(() => leftWords(change, target.name, phaseOf(actions.getState())));
+  onLeave(() => exitNoticeLines(change, target.name, phaseOf(actions.getState())));
   const clusterId = await findClusterId(engine);
-  const exitCode = await whenConfirmed(job, actions, unfinishedWords(job, clusterId));
+  const exitCode = await whenConfirmed(job, actions, unfinishedRunWarnings(job, clusterId));
   if (exitCode !== null) return exitCode;
   const stopTelling = tellProgress(actions, job);
   const ended = await whenIn(actions, 'done', 'failed');

@@ -42,15 +42,15 @@ async function whenIdentified({ surveyStore }: Engine): Promise<string | null> {
 /** Returns 'same' if an earlier talos-tui left this reboot unfinished, or a blocked preview for another run. */
 async function earlierRun({ engine, found, target }: ActionJob, run: RunSource): Promise<'same' | Preview | null> {
   const { clusterName, context } = engine.store.getState();
-  const words = run.unfinished(lastValue(clusterName) ?? context);
-  if (words === null) return null;
+  const unfinishedText = run.unfinished(lastValue(clusterName) ?? context);
+  if (unfinishedText === null) return null;
   const clusterId = await whenIdentified(engine);
   const earlier = clusterId === null ? null : findRun(found.stateFolder, clusterId);
   if (earlier?.kind === 'run' && isRebootOf(earlier.state, target.address)) return 'same';
   // The run belonged to another cluster with the same name, or it ended without a report.
   if (earlier?.kind === 'none' || (earlier?.kind === 'run' && earlier.state.phase === 'ended')) return null;
   // The description is read again, because it is now known whether the run belongs to this cluster.
-  const whole = run.unfinished(lastValue(clusterName) ?? context) ?? words;
+  const whole = run.unfinished(lastValue(clusterName) ?? context) ?? unfinishedText;
   return blockedPreview(whole, `finish or watch it first: ${talosTuiLine('upgrade', '--plain')}`);
 }
 

@@ -86,7 +86,7 @@ const guarded: Readonly<Record<RequestedChange['kind'], GuardedCommand>> = {
 };
 
 /** Returns the name that confirms a change, or the address if another node has the same name. */
-function wordFor(node: NodeRecord, { nodes }: ClusterState): string {
+function getConfirmationName(node: NodeRecord, { nodes }: ClusterState): string {
   const name = nodeName(node);
   const isOnly = selectNodes(nodes).filter((one) => nodeName(one) === name).length === 1;
   return isOnly ? name : node.address;
@@ -96,7 +96,7 @@ function wordFor(node: NodeRecord, { nodes }: ClusterState): string {
 function targetOf({ node, yes }: ChangeRequest, state: ClusterState): ActionTarget {
   const [record] = whileAnswered(state, () => namedNodes([node], state));
   if (!record) throw usage(`no node ${JSON.stringify(sanitizeLine(node))}`);
-  const name = wordFor(record, state);
+  const name = getConfirmationName(record, state);
   if (yes !== null && yes !== name) {
     const typed = JSON.stringify(sanitizeLine(yes));
     throw usage(`--yes ${typed} does not confirm ${name}`, `to confirm it: --yes ${name}`);
@@ -138,15 +138,15 @@ async function changeFound(
   }
 
   let isOver = false;
-  let leftWords = (): readonly string[] => ['left: nothing was changed'];
+  let exitNoticeLines = (): readonly string[] => ['left: nothing was changed'];
   shutdown.onCleanUp('screen', async () => {
     if (isOver) return;
-    const words = leftWords();
+    const words = exitNoticeLines();
     // The empty line is needed because Ctrl+C leaves "^C" on the current line.
     await voice.say(['', ...(found.faults === null ? words : ['the practice cluster is discarded on exit'])]);
   });
   const onLeave = (words: () => readonly string[]): void => {
-    leftWords = words;
+    exitNoticeLines = words;
   };
   const job: ActionJob = { target, engine, found, voice, onLeave, agree };
   const exitCode = await (change.kind === 'reboot' ? changeByRun(job, change) : changeByAction(job, change));

@@ -82,14 +82,14 @@ export async function readPlan(
   };
 }
 
-const needsWords = ({ status }: PowerCheck): boolean => status !== 'passed';
+const shouldPrintCheck = ({ status }: PowerCheck): boolean => status !== 'passed';
 
 function checkLines({ title, status, findings, summary }: PowerCheck): readonly string[] {
   if (findings.length === 0) return [`${title}: ${summary}`];
   return findings.map(({ reason, remedy, status: own, isOverridden, key }) => {
     if (isOverridden) return `${title}, overridden: ${reason}`;
-    const word = own === 'blocked' ? 'blocked' : status === 'reading' ? 'reading' : 'warning';
-    return `${title}, ${word}: ${reason}${remedy === null ? '' : `; ${remedy}`}${overrideOffer(key)}`;
+    const label = own === 'blocked' ? 'blocked' : status === 'reading' ? 'reading' : 'warning';
+    return `${title}, ${label}: ${reason}${remedy === null ? '' : `; ${remedy}`}${overrideOffer(key)}`;
   });
 }
 
@@ -132,7 +132,7 @@ export function planLines(plan: PowerPlan, shown: (command: PlannedCommand) => s
       ...does.slice(1).map((line) => `  ${line}`),
       ...(command === null ? [] : [`  ${shown(command)}`]),
     ]),
-    ...checks.filter(needsWords).flatMap(checkLines),
+    ...checks.filter(shouldPrintCheck).flatMap(checkLines),
     ...(verdict === 'ready'
       ? [...afterwards.map(({ words }) => `Afterwards: ${words}`), `${counted(nodes.length, 'node')} to change`]
       : []),

@@ -1,5 +1,5 @@
 import { type AnyCommand, defineCommand } from '../command.ts';
-import { refuseWords, usage } from '../usage.ts';
+import { rejectExtraArguments, usage } from '../usage.ts';
 
 const shells = ['bash', 'zsh', 'fish'] as const;
 
@@ -15,7 +15,7 @@ export const completion: AnyCommand = defineCommand({
   options: {},
   read(_values, [name, ...words]): CompletionRequest {
     if (name === 'line') return { line: words };
-    refuseWords('completion', words, ': it takes one shell');
+    rejectExtraArguments('completion', words, ': it takes one shell');
     const shell = shells.find((one) => one === name);
     if (shell === undefined) throw usage(`completion takes ${shells.join(', ')}`);
     return { shell };

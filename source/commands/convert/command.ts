@@ -1,7 +1,7 @@
 import { didYouMean } from '../../config/names.ts';
 import { defineCommand, type SharedValues, type Values } from '../command.ts';
 
-import { hasTerminal, listOf, refuseWords, usage } from '../usage.ts';
+import { hasTerminal, listOf, rejectExtraArguments, usage } from '../usage.ts';
 
 /** These names are copied from source/domain/convert/rules.ts, which start-up must not load. A test compares them. */
 export const subsystemNames = [
@@ -80,7 +80,7 @@ function read(values: Values<typeof options> & SharedValues, words: readonly str
     if (dryRun || values.only || talos !== undefined || values.json) throw usage('--verify takes only names of nodes');
     return { only: null, talosVersion: null, dryRun, verify: words };
   }
-  refuseWords('convert', words, ': it converts the whole folder');
+  rejectExtraArguments('convert', words, ': it converts the whole folder');
   if (values.json && !dryRun) throw usage('--json works only with --dry-run');
   const only = listOf(values.only) ?? null;
   const unknown = only?.find((name) => !subsystemNames.some((one) => one === name));

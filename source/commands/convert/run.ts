@@ -12,7 +12,7 @@ import { type ClusterSetup, find } from '../../program/find.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { AppError, exitCodes } from '../../text/errors.ts';
-import { fileWords } from '../../text/file-words.ts';
+import { describeFileError } from '../../text/file-words.ts';
 import { sanitizeText } from '../../text/sanitize.ts';
 import { askAboutPatches } from '../shared/assign-patches.ts';
 import { openDialogue } from '../shared/open-dialogue.ts';
@@ -21,7 +21,7 @@ import { namedNodes, readCluster } from '../shared/read-cluster.ts';
 import type { ConvertRequest } from './command.ts';
 import { conversionJson } from './text.ts';
 
-const word = 'convert';
+const confirmationWord = 'convert';
 
 /** Reads one line from standard input. Returns an empty string if the input ends first. */
 function ask(question: string): Promise<string> {
@@ -60,13 +60,13 @@ async function write(
 ): Promise<number> {
   const copied = await conversion.uncommitted();
   await print([...warningLines(shown), ...keptLine(shown, copied)]);
-  if ((await ask(`Type ${word} to write the files: `)) !== word) {
+  if ((await ask(`Type ${confirmationWord} to write the files: `)) !== confirmationWord) {
     await print(['Nothing was written.']);
     return exitCodes.notHealthy;
   }
   const writing = conversion.write(copied).catch((error: unknown) => {
     if (error instanceof AppError) throw error;
-    throw new AppError('other', `The files could not be written: ${fileWords(error).why}.`);
+    throw new AppError('other', `The files could not be written: ${describeFileError(error).why}.`);
   });
   // On Ctrl+C the program finishes writing all files before it exits.
   shutdown.onCleanUp('files', () => writing);

@@ -1,6 +1,6 @@
 import { didYouMean } from '../../config/names.ts';
 import { defineCommand } from '../command.ts';
-import { refuseWords, usage } from '../usage.ts';
+import { rejectExtraArguments, usage } from '../usage.ts';
 import { type ManualPage, manualPages, pageNamed } from './pages.ts';
 
 export const docs = defineCommand({
@@ -13,7 +13,7 @@ export const docs = defineCommand({
   options: {},
   refusesOnce: null,
   read(_values, [name, ...words]): ManualPage | null {
-    refuseWords('docs', words, ': it takes one page');
+    rejectExtraArguments('docs', words, ': it takes one page');
     if (name === undefined) return null;
     const page = pageNamed(name);
     if (page) return page;

@@ -42,7 +42,8 @@ const replacing = (text: string, pattern: RegExp, by: (groups: Groups, whole: st
   text.replace(pattern, (whole, ...rest) => by(rest.at(-1) as Groups, whole));
 
 /** Each word is styled separately, so that a line can break at any space. */
-export const eachWord = (text: string, style: (text: string) => string): string => text.split(' ').map(style).join(' ');
+export const styleEachWord = (text: string, style: (text: string) => string): string =>
+  text.split(' ').map(style).join(' ');
 
 /** Renders one paragraph or table cell of Markdown, dropping its markup and images. */
 export function inlineText(markdown: string, pen: Pen): string {
@@ -51,8 +52,8 @@ export function inlineText(markdown: string, pen: Pen): string {
     return image ? '' : linkText(text, target);
   });
   return replacing(unlinked, emphasis, ({ code, bold, escaped }, whole) => {
-    if (code !== undefined) return pen.code ? eachWord(code.trim(), pen.code) : whole;
-    return bold === undefined ? (escaped ?? whole) : eachWord(inlineText(bold, pen), pen.bold);
+    if (code !== undefined) return pen.code ? styleEachWord(code.trim(), pen.code) : whole;
+    return bold === undefined ? (escaped ?? whole) : styleEachWord(inlineText(bold, pen), pen.bold);
   }).trim();
 }
 

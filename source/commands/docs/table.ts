@@ -1,4 +1,4 @@
-import { eachWord, inlineText, type Pen, styledWidth, wrapAfter, wrapStyled } from './inline.ts';
+import { inlineText, type Pen, styledWidth, styleEachWord, wrapAfter, wrapStyled } from './inline.ts';
 
 type Row = readonly string[];
 
@@ -46,10 +46,10 @@ function rowLines(row: Row, widths: readonly number[]): readonly string[] {
 /** Renders a row as its first cell, followed by a labelled line for each other cell. */
 function recordLines([first = '', ...others]: Row, header: Row, columns: number, pen: Pen): readonly string[] {
   const labelled = others.flatMap((cell, at) => {
-    const label = others.length > 1 && header[at + 1] ? `${eachWord(`${header[at + 1]}:`, pen.dim)} ` : '';
+    const label = others.length > 1 && header[at + 1] ? `${styleEachWord(`${header[at + 1]}:`, pen.dim)} ` : '';
     return cell === '' ? [] : wrapAfter('  ', label + cell, columns);
   });
-  return [...wrapStyled(eachWord(first, pen.bold), columns), ...labelled];
+  return [...wrapStyled(styleEachWord(first, pen.bold), columns), ...labelled];
 }
 
 const spaced = (groups: readonly (readonly string[])[]): readonly string[] =>
@@ -65,7 +65,7 @@ export function markdownTableLines(lines: readonly string[], columns: number, pe
   const isCrowded = body.filter(({ length }) => length > 1).length > body.length / 3;
   return [
     ...rowLines(
-      header.map((cell) => eachWord(cell, pen.bold)),
+      header.map((cell) => styleEachWord(cell, pen.bold)),
       widths,
     ),
     pen.dim(widths.map((width) => '─'.repeat(width)).join(gap)),

@@ -1,4 +1,4 @@
-import { eachWord, inlineText, type Pen, styledWidth, wrapAfter, wrapStyled } from './inline.ts';
+import { inlineText, type Pen, styledWidth, styleEachWord, wrapAfter, wrapStyled } from './inline.ts';
 import { markdownTableLines } from './table.ts';
 
 /** Longer lines of prose are hard to read. Tables and code still use the terminal's full width. */
@@ -60,7 +60,10 @@ function codeLines([opening = '', ...lines]: readonly string[], columns: number,
 
 function headingLines(line: string, columns: number, pen: Pen): readonly string[] {
   const [, marks = '', title = ''] = heading.exec(line) ?? [];
-  const lines = wrapStyled(eachWord(title.replaceAll('`', ''), marks.length > 2 ? pen.bold : pen.heading), columns);
+  const lines = wrapStyled(
+    styleEachWord(title.replaceAll('`', ''), marks.length > 2 ? pen.bold : pen.heading),
+    columns,
+  );
   const rule = ['═', '─'][marks.length - 1];
   return rule ? [...lines, pen.dim(rule.repeat(Math.max(...lines.map(styledWidth))))] : lines;
 }

@@ -1,5 +1,5 @@
 import { defineCommand } from '../command.ts';
-import { refuseWords } from '../usage.ts';
+import { rejectExtraArguments } from '../usage.ts';
 
 export const health = defineCommand({
   name: 'health',
@@ -10,7 +10,7 @@ export const health = defineCommand({
     talos: { type: 'boolean', help: 'skip talosctl health, which waits for Kubernetes' },
   },
   read({ talos = false }, words) {
-    refuseWords('health', words, ', because it checks the whole cluster');
+    rejectExtraArguments('health', words, ', because it checks the whole cluster');
     return { talosOnly: talos };
   },
   run: async (program, { talosOnly }, shutdown) =>

@@ -65,9 +65,9 @@ export function healthExitCode(outcome: HealthOutcome): number {
 /** Returns a summary such as "1 failed, 2 to check, 22 passed". */
 export function healthSummary({ talos, talosctl }: HealthOutcome): string {
   const checks = [...talos, ...(talosctl?.steps ?? [])];
-  const count = (state: HealthState, word: string): string[] => {
+  const count = (state: HealthState, label: string): string[] => {
     const number = checks.filter((check) => check.state === state).length;
-    return number === 0 ? [] : [`${number} ${word}`];
+    return number === 0 ? [] : [`${number} ${label}`];
   };
   return [
     ...count('failed', 'failed'),

@@ -1,6 +1,6 @@
 import { nameProblem } from '../../domain/kubeconfig/plan-kubeconfig.ts';
 import { defineCommand, type Values } from '../command.ts';
-import { refuseWords, usage } from '../usage.ts';
+import { rejectExtraArguments, usage } from '../usage.ts';
 
 const options = {
   merge: { type: 'boolean', help: 'merge into PATH and keep its other entries' },
@@ -12,7 +12,7 @@ const options = {
 function read(values: Values<typeof options>, words: readonly string[]) {
   const { merge = false, print = false, force = false, 'context-name': contextName = null } = values;
   const [path = null, ...more] = words;
-  refuseWords('kubeconfig', more, ': it takes one path');
+  rejectExtraArguments('kubeconfig', more, ': it takes one path');
   if (print && (merge || force || path !== null)) {
     throw usage('--print writes no file, so it does not work with a path, --merge or --force');
   }

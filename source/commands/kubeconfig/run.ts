@@ -3,11 +3,11 @@ import { talosTuiLine } from '../../domain/command-line.ts';
 import { isAllThere } from '../../domain/kubeconfig/plan-kubeconfig.ts';
 import type { KubeconfigPlan, Offered } from '../../domain/kubeconfig/types.ts';
 import {
-  certificateWords,
-  changeWords,
+  describeCertExpiry,
+  describeKubeconfigPlan,
+  describeWrittenFile,
   serverWarning,
   sideEffects,
-  writtenWords,
 } from '../../domain/kubeconfig/words.ts';
 import { whyNotAllowed } from '../../domain/roles.ts';
 import { type Engine, startEngine } from '../../program/engine.ts';
@@ -68,10 +68,10 @@ function outputOf(
     const kubeconfig = { path, backup, entries, currentContext: currentAfter, server, certificateNotAfter };
     return jsonText({ kubeconfig });
   }
-  const certificate = `certificate: ${certificateWords(offered, Date.now())}`;
+  const certificate = `certificate: ${describeCertExpiry(offered, Date.now())}`;
   const effects = sideEffects({ ...plan, replaces: false }).map(({ text }) => text);
-  const lines = [...changeWords(plan), ...effects, certificate];
-  return [...writtenWords(result, offered), ...lines].map((line) => `${sanitizeLine(line)}\n`).join('');
+  const lines = [...describeKubeconfigPlan(plan), ...effects, certificate];
+  return [...describeWrittenFile(result, offered), ...lines].map((line) => `${sanitizeLine(line)}\n`).join('');
 }
 
 async function write(

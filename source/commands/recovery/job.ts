@@ -34,8 +34,8 @@ function wrapping(voice: Prompter): RecoveryVoice {
   return { ...voice, say: (lines) => voice.say(lines.flatMap(wrapped)) };
 }
 
-const leftWords = 'Completed steps are not undone. To continue, run the same command again.';
-const practiceWords = 'The practice cluster is discarded on exit.';
+const interruptedMessage = 'Completed steps are not undone. To continue, run the same command again.';
+const practiceExitMessage = 'The practice cluster is discarded on exit.';
 
 /**
  * Reads the whole cluster and starts a dialogue.
@@ -64,7 +64,7 @@ export async function withJob(
     const conclude = (): void => {
       isOver = true;
     };
-    const left = found.faults === null ? leftWords : practiceWords;
+    const left = found.faults === null ? interruptedMessage : practiceExitMessage;
     shutdown.onCleanUp('screen', async () => {
       // The empty line is needed because Ctrl+C leaves "^C" on the current line.
       if (!isOver) await voice.say(['', left]);

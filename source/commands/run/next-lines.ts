@@ -6,13 +6,13 @@ import { nextOf, wayBackOf } from '../../domain/run/report.ts';
 import { awaitedNow, remediesOf } from '../../domain/run/storage-wait.ts';
 import { isComplete, isInFinalCheck, turnOf } from '../../domain/run/turn.ts';
 import type { NodeState, RunNode, RunState, StepEnd } from '../../domain/run/types.ts';
-import { conditionOf, nodeWords, phaseWords } from '../../domain/run/words.ts';
+import { conditionOf, describeRunNode, describeRunPhase } from '../../domain/run/words.ts';
 import { counted, someOf } from '../../domain/words.ts';
 import type { RunProgress, RunView } from '../../state/run/run-view.ts';
 import { runOf } from '../../ui/pages/run-view.ts';
 
 /** Returns text such as "drain: done after 14 s", or null if the step's state is not worth printing. */
-function stateWords({ name, state, startedAt, endedAt, words }: StepRow): string | null {
+function describeStepRow({ name, state, startedAt, endedAt, words }: StepRow): string | null {
   const took = startedAt === null || endedAt === null ? '' : ` after ${durationText(endedAt - startedAt)}`;
   const said = words === null || words === '' ? '' : `: ${words}`;
   switch (state) {
@@ -53,7 +53,7 @@ function stepLines(before: RunProgress | null, now: RunProgress): readonly strin
   const unseen = news.filter(({ state }) => state === 'not seen').map(({ name }) => name);
   return [
     ...news.flatMap((row) => {
-      const words = stateWords(row);
+      const words = describeStepRow(row);
       return words === null ? [] : [`${turn.node.name}: ${words}`];
     }),
     ...(unseen.length === 0 ? [] : [`${turn.node.name}: not seen: ${unseen.join(', ')}`]),
@@ -103,7 +103,7 @@ function headLines({ state, journal, meanwhile }: RunProgress): readonly string[
   ];
 }
 
-function endWords(end: StepEnd): string {
+function describeProcessEnd(end: StepEnd): string {
   return end.kind === 'code' ? `exited with code ${end.code}` : 'is gone; result unknown';
 }
 
@@ -111,7 +111,7 @@ function endWords(end: StepEnd): string {
 function stepEndLines(before: RunState | null, { step, plan, at }: RunState): readonly string[] {
   const old = before?.step;
   if (!step?.end || (old?.ticket === step.ticket && old.end !== null)) return [];
-  return [`${plan.nodes[at]?.name ?? 'the node'}: talosctl ${endWords(step.end)}`];
+  return [`${plan.nodes[at]?.name ?? 'the node'}: talosctl ${describeProcessEnd(step.end)}`];
 }
 
 /** The versions are shown only if they differ, which happens only in a Talos upgrade. */
@@ -119,7 +119,7 @@ function doneLines({ state, turns }: RunProgress, index: number, node: RunNode, 
   const { startedAt = null, endedAt = null } = turns[index] ?? {};
   const took = startedAt === null || endedAt === null ? null : durationText(endedAt - startedAt);
   const from = own.before?.version ?? node.fromVersion;
-  const words = `${node.name}: ${nodeWords(state, index)}`;
+  const words = `${node.name}: ${describeRunNode(state, index)}`;
   if (from === node.toVersion) return [took === null ? words : `${words}; took ${took}`];
   return [`${node.name}: from ${from} to ${node.toVersion}${took === null ? '' : ` after ${took}`}`, words];
 }
@@ -127,7 +127,7 @@ function doneLines({ state, turns }: RunProgress, index: number, node: RunNode, 
 /** Describes the result of a node whose turn is over. */
 function verdictLines(run: RunProgress, index: number, node: RunNode, own: NodeState): readonly string[] {
   if (own.state === 'done') return doneLines(run, index, node, own);
-  if (own.state === 'skipped') return [`${node.name}: ${nodeWords(run.state, index)}`];
+  if (own.state === 'skipped') return [`${node.name}: ${describeRunNode(run.state, index)}`];
   if (own.state !== 'failed') return [];
   const isToldDone = run.step?.ticket === run.state.step?.ticket && run.step?.told.isPostCheckPassed === true;
   const { heading, explanation } = conditionOf(run.state, index, isToldDone);
@@ -165,7 +165,7 @@ function phaseLines(before: RunState | null, run: RunProgress, isUnattended: boo
   const turn = turnOf(state);
   if (state.phase === 'ended' || !turn) return endedLines(run);
   if (isUnattended && state.phase === 'confirming') return [];
-  const words = phaseWords(state);
+  const words = describeRunPhase(state);
   if (isInFinalCheck(state)) return [words];
   const { length } = state.plan.nodes;
   const place = length === 1 ? '' : `${unitOf(state.plan.nodes)} ${state.at + 1} of ${length}: `;
@@ -195,7 +195,7 @@ function endedLines(run: RunProgress): readonly string[] {
   const { state, report } = run;
   const left = leftRunningOf(state);
   return [
-    `the run is ${phaseWords({ ...state, reasons: state.reasons.filter((reason) => !left.includes(reason)) })}`,
+    `the run is ${describeRunPhase({ ...state, reasons: state.reasons.filter((reason) => !left.includes(reason)) })}`,
     ...(state.finalProblems ?? []).map((problem) => `problem: ${problem}`),
     ...left.map((sentence) => `left: ${sentence}`),
     ...(report === null ? [] : reported(run)),

@@ -41,7 +41,7 @@ const lookMs = 5000;
 /** The wait for the report is limited, because the file is never written if the disk is full. */
 const reportMs = 10_000;
 
-const lateWords = 'Nothing was started, because something has changed in the meantime.';
+const staleConfirmationMessage = 'Nothing was started, because something has changed in the meantime.';
 
 /** Returns how the run ended, or null while it continues or its report is still expected. */
 function endOf(view: RunView, isReportAwaited: boolean): RunEnd | null {
@@ -87,7 +87,7 @@ export function followRun({ dialogue, run, shown, blockedEvictions, now }: RunFl
       const view = run.getState();
       switch (intent.kind) {
         case 'confirm':
-          if (!run.confirm(intent.ticket, intent.word)) void dialogue.say([lateWords]);
+          if (!run.confirm(intent.ticket, intent.word)) void dialogue.say([staleConfirmationMessage]);
           break;
         case 'want':
           if (view.kind === 'ours') want({ choice: intent.choice, stand: standOf(view.run.state) });

@@ -5,7 +5,7 @@ import type { RunCheck } from '../../domain/run/recheck-power.ts';
 import { awaitedNow } from '../../domain/run/storage-wait.ts';
 import { isInFinalCheck, turnOf } from '../../domain/run/turn.ts';
 import type { Choice, RunState } from '../../domain/run/types.ts';
-import { choiceWords, confirmWords } from '../../domain/run/words.ts';
+import { describeRunChoice, getRunConfirmationText } from '../../domain/run/words.ts';
 import type { RunProgress, RunView } from '../../state/run/run-view.ts';
 import { choiceQuestion, isTyped } from '../../ui/pages/run-view.ts';
 import { option, type Question, type QuestionOption } from '../shared/question.ts';
@@ -65,9 +65,9 @@ const statuses: readonly (readonly [CheckStatus, string])[] = [
 
 /** Returns text such as "checks: 17 passed, 2 with a warning". */
 function countsOf(checks: readonly RunCheck[]): string {
-  const parts = statuses.flatMap(([status, words]) => {
+  const parts = statuses.flatMap(([status, label]) => {
     const count = checks.filter((check) => check.status === status).length;
-    return count === 0 ? [] : [`${count} ${words}`];
+    return count === 0 ? [] : [`${count} ${label}`];
   });
   return `checks: ${parts.join(', ')}`;
 }
@@ -75,7 +75,7 @@ function countsOf(checks: readonly RunCheck[]): string {
 type Shown = (command: PlannedCommand) => string;
 
 function confirming({ state, checks }: RunProgress, shown: Shown): RunQuestion | null {
-  const [turn, confirm] = [turnOf(state), confirmWords(state)];
+  const [turn, confirm] = [turnOf(state), getRunConfirmationText(state)];
   const { asked } = state;
   if (!turn || !confirm || !asked) return null;
   const { name } = turn.node;
@@ -107,7 +107,7 @@ function confirming({ state, checks }: RunProgress, shown: Shown): RunQuestion |
 function failed({ state, step }: RunProgress): RunQuestion {
   const choices = choicesOf(state);
   const offers = choices.map((choice): Offer => {
-    const { does } = choiceWords(choice, state, step?.told ?? null);
+    const { does } = describeRunChoice(choice, state, step?.told ?? null);
     return [option(choice, does), intentOf(choice)];
   });
   const support: Offer = [option('support bundle', 'Collects one from this node, for support.'), { kind: 'support' }];
@@ -129,12 +129,12 @@ function busy({ state }: RunProgress): RunQuestion {
 }
 
 /** Asks the user to confirm a choice that ends, skips or changes something. */
-function wordQuestion({ state, step }: RunProgress, choice: Choice): RunQuestion {
+function confirmChoiceQuestion({ state, step }: RunProgress, choice: Choice): RunQuestion {
   const name = turnOf(state)?.node.name ?? 'it';
   const { word, purpose } = isTyped(choice)
     ? choiceQuestion(choice, state)
     : { word: choice, purpose: `${choice} ${name}` };
-  const { does } = choiceWords(choice, state, step?.told ?? null);
+  const { does } = describeRunChoice(choice, state, step?.told ?? null);
   const { question, options } = from(`${word} ${standOf(state)}`, [does], [[option('back'), { kind: 'back' }]]);
   return {
     question: { ...question, typed: { word, prompt: `Type ${word} to ${purpose}` } },
@@ -147,7 +147,7 @@ function ofRun(run: RunProgress, wanted: RunChoiceWanted | null, shown: Shown): 
   const { state, trouble } = run;
   if (trouble !== null) return from('trouble', [], [[option('quit'), { kind: 'quit' }]]);
   const isWanted = wanted !== null && wanted.stand === standOf(state) && choicesOf(state).includes(wanted.choice);
-  if (isWanted) return wordQuestion(run, wanted.choice);
+  if (isWanted) return confirmChoiceQuestion(run, wanted.choice);
   switch (state.phase) {
     case 'ended':
       return null;

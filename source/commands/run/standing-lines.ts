@@ -1,11 +1,11 @@
-import { durationText, lastSeenWords, usualTime } from '../../domain/duration.ts';
+import { describeLastSeen, durationText, usualTime } from '../../domain/duration.ts';
 import type { BlockedEviction } from '../../domain/preflight/survey.ts';
-import { drainWords, lateEvictions } from '../../domain/run/choice-words.ts';
+import { describeDrainDelay, lateEvictions } from '../../domain/run/choice-words.ts';
 import { staysAway } from '../../domain/run/kinds.ts';
 import { nodeSteps, workOf } from '../../domain/run/node-steps.ts';
-import { trialWords } from '../../domain/run/trial.ts';
+import { describeTrialCountdown } from '../../domain/run/trial.ts';
 import { taskAt, turnOf } from '../../domain/run/turn.ts';
-import { nodeWords, phaseWords } from '../../domain/run/words.ts';
+import { describeRunNode, describeRunPhase } from '../../domain/run/words.ts';
 import type { RunProgress, RunView } from '../../state/run/run-view.ts';
 import { runOf } from '../../ui/pages/run-view.ts';
 import { aboutNode } from './next-lines.ts';
@@ -16,7 +16,7 @@ const stepMs = 30_000;
 function trialLine(view: RunView, now: number): string | null {
   const run = runOf(view);
   if (run?.trialEndsAt == null) return null;
-  return trialWords(run.state, run.trialEndsAt - now);
+  return describeTrialCountdown(run.state, run.trialEndsAt - now);
 }
 
 /** Prints the remaining trial time periodically, because a trial reverts by itself. Call the result often. */
@@ -41,7 +41,7 @@ interface Moment {
 
 function drainLines({ step }: RunProgress, { at, blocked }: Moment, isWhole: boolean): readonly string[] {
   if (!step || step.endedAt !== null) return [];
-  const { pods, options } = drainWords(lateEvictions(step.told.evictions, at), blocked, at);
+  const { pods, options } = describeDrainDelay(lateEvictions(step.told.evictions, at), blocked, at);
   return [...pods.map((pod) => `drain: ${pod}`), ...(isWhole ? options : [])];
 }
 
@@ -57,7 +57,7 @@ function rowLines(run: RunProgress, at: number): readonly string[] {
     `${name}: ${row.name}${since}${said}`,
     ...(isAway
       ? [
-          `${name}: ${lastSeenWords(run.sightings?.answeredAt ?? null, at, !staysAway(taskAt(run.state.plan, run.state.at)))}`,
+          `${name}: ${describeLastSeen(run.sightings?.answeredAt ?? null, at, !staysAway(taskAt(run.state.plan, run.state.at)))}`,
         ]
       : []),
   ];
@@ -73,7 +73,7 @@ export function signOfLife(view: RunView, moment: Moment): readonly string[] {
   if (view.kind === 'looking') return ['still looking for an unfinished upgrade'];
   if (!run || ['paused', 'failed', 'confirming', 'ended'].includes(run.state.phase)) return [];
   const lines = [...rowLines(run, moment.at), ...activityLines(run, moment.at), ...drainLines(run, moment, false)];
-  return lines.length > 0 ? lines : [phaseWords(run.state)];
+  return lines.length > 0 ? lines : [describeRunPhase(run.state)];
 }
 
 const durationsOf = ({ state, turns }: RunProgress): readonly number[] =>
@@ -93,7 +93,7 @@ export function standingLines(view: RunView, moment: Moment): readonly string[] 
   return [
     ...(view.kind === 'theirs' ? [view.words] : []),
     ...(trial === null ? [] : [trial]),
-    ...state.plan.nodes.map(({ name }, index) => aboutNode(name, nodeWords(state, index))),
+    ...state.plan.nodes.map(({ name }, index) => aboutNode(name, describeRunNode(state, index))),
     ...(isWorking ? [`per node: ${usualTime(durationsOf(run), workOf(state))}`] : []),
     ...rowLines(run, moment.at),
     ...activityLines(run, moment.at),

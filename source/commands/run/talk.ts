@@ -53,7 +53,7 @@ async function notify(
       actions: null,
       typedAt: () => typedAt,
       write: (sequence) => process.stdout.write(sequence),
-      onFailure: (words) => void dialogue.say([words]),
+      onFailure: (text) => void dialogue.say([text]),
     },
     shutdown,
   );

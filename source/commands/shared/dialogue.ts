@@ -97,7 +97,7 @@ const spelled: readonly (readonly [RegExp, string])[] = [
 /** Sanitises a line and replaces or removes its graphical symbols. */
 export function plainLine(text: string): string {
   const harmless = sanitizeLine(text);
-  return spelled.reduce((line, [sign, words]) => line.replace(sign, words), harmless).trim();
+  return spelled.reduce((line, [sign, replacement]) => line.replace(sign, replacement), harmless).trim();
 }
 
 export const plainText = (lines: readonly string[]): string => lines.map((line) => `${plainLine(line)}\n`).join('');

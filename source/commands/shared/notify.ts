@@ -1,5 +1,5 @@
 import type { NotifySettings } from '../../config/settings.ts';
-import { healthWords, isOfHealth } from '../../domain/changes/looks.ts';
+import { describeHealthChanges, isOfHealth } from '../../domain/changes/looks.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import { followOwnWork, type OwnWorkOptions } from '../../state/changes/own-work.ts';
 import { tellChanges } from '../../state/changes/tell-changes.ts';
@@ -104,7 +104,7 @@ export function startNotifying(options: NotifyOptions, shutdown: Shutdown): void
         // A user who is typing already sees the change on the screen.
         return own.whatToDo(key) ?? (awayMs() < presentMs ? 'drop' : 'tell');
       },
-      tell: (changes) => tell(healthWords(changes)),
+      tell: (changes) => tell(describeHealthChanges(changes)),
     });
     stops.push(own.stop, stopChanges);
   }

@@ -4,7 +4,7 @@ import { expandPath, userPlaces } from '../../config/paths.ts';
 import { whyNotAllowed } from '../../domain/roles.ts';
 import { beforeItIsGivenAway, onlyForSideroLabs } from '../../domain/support/about.ts';
 import { distinctNames } from '../../domain/support/distinct-names.ts';
-import { bundleWords } from '../../domain/support/words.ts';
+import { describeBundle } from '../../domain/support/words.ts';
 import { startEngine } from '../../program/engine.ts';
 import type { ClusterSetup } from '../../program/find.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
@@ -69,7 +69,7 @@ function problemsOf({ collected }: SupportPart): readonly string[] {
 function linesOf(parts: readonly SupportPart[]): string {
   const lines = parts.flatMap((part) => {
     const bundle = bundleOf(part);
-    return bundle ? [`${part.name}: ${bundle.file} (${bundleWords(bundle)[0]})`] : [];
+    return bundle ? [`${part.name}: ${bundle.file} (${describeBundle(bundle)[0]})`] : [];
   });
   return lines.map((line) => `${sanitizeLine(line)}\n`).join('');
 }

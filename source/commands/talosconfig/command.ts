@@ -1,6 +1,6 @@
 import { talosRoles } from '../../domain/roles.ts';
 import { defineCommand } from '../command.ts';
-import { oneOf, refuseWords, usage } from '../usage.ts';
+import { oneOf, rejectExtraArguments, usage } from '../usage.ts';
 
 export const talosconfig = defineCommand({
   name: 'talosconfig',
@@ -21,7 +21,7 @@ export const talosconfig = defineCommand({
     },
   },
   read({ from, roles }, words) {
-    refuseWords('talosconfig', words, '; set the secrets file with --from FILE');
+    rejectExtraArguments('talosconfig', words, '; set the secrets file with --from FILE');
     if (from === '') throw usage('--from needs a non-empty path');
     const named = roles?.split(',').flatMap((role) => oneOf('roles', role.trim(), talosRoles) ?? []);
     return { from: from ?? null, roles: named ? [...new Set(named)] : null };

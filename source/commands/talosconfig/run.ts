@@ -4,7 +4,7 @@ import { regainTalosconfig, type TalosconfigRequest } from '../../program/recove
 import { selectNodes } from '../../state/selectors.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { AppError, exitCodes } from '../../text/errors.ts';
-import { fileWords } from '../../text/file-words.ts';
+import { describeFileError } from '../../text/file-words.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { jsonText, warn, withCluster } from '../shared/print.ts';
 import { readCluster } from '../shared/read-cluster.ts';
@@ -22,7 +22,7 @@ export async function runTalosconfig(
   if (program.demo !== null) throw usage('talosconfig does not work with --demo');
   const made = await regainTalosconfig(program.flags, request).catch((error: unknown) => {
     if (error instanceof AppError) throw error;
-    const { why, next } = fileWords(error);
+    const { why, next } = describeFileError(error);
     throw new AppError('configuration', `the talosconfig could not be written: ${why}`, next);
   });
   const flags = { ...program.flags, talosconfig: made.path, context: made.context };

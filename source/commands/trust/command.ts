@@ -1,5 +1,5 @@
 import { defineCommand } from '../command.ts';
-import { hasTerminal, refuseWords } from '../usage.ts';
+import { hasTerminal, rejectExtraArguments } from '../usage.ts';
 
 export const trust = defineCommand({
   name: 'trust',
@@ -9,7 +9,7 @@ export const trust = defineCommand({
   details:
     'With --folder, it allows configCommand from config.json to run in the directory with your configuration files instead.',
   refusesOnce: null,
-  read: (_values, words) => refuseWords('trust', words, ': it reads ./config.json'),
+  read: (_values, words) => rejectExtraArguments('trust', words, ': it reads ./config.json'),
   run: async ({ flags }, _request, shutdown) => {
     let exitCode = 0;
     if (flags.folder === undefined) await (await import('./run.ts')).runTrust();

@@ -35,9 +35,9 @@ export function consequences(command: readonly string[]): { readonly when: strin
  */
 export async function trustFolder(flags: Flags, isTerminal: boolean): Promise<number> {
   const { folder, command, isTrusted, trust } = await findFolderCommand(flags);
-  const words = quoteForShell(command);
+  const commandText = quoteForShell(command);
   const { when, does } = consequences(command);
-  process.stdout.write(`In ${sanitizeLine(folder)}, ${when}:\n  ${sanitizeLine(words)}\n${does}\n`);
+  process.stdout.write(`In ${sanitizeLine(folder)}, ${when}:\n  ${sanitizeLine(commandText)}\n${does}\n`);
   if (isTrusted) {
     process.stdout.write('It is already allowed.\n');
     return exitCodes.healthy;

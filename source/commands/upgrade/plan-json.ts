@@ -1,7 +1,7 @@
 import type { ImageChoice, NodePlan, Plan, PlannedCommand } from '../../domain/preflight/plan.ts';
 import type { Finding } from '../../domain/preflight/survey.ts';
 import type { ReleaseTable } from '../../domain/releases.ts';
-import { shownCommand, shownWords } from '../../program/shown-command.ts';
+import { getPlannedCommandWords, shownCommand } from '../../program/shown-command.ts';
 import type { Identity } from '../../talosctl/commands.ts';
 import { exitCodeOf, type Heading, type PlanOutcome } from './plan-text.ts';
 
@@ -14,7 +14,7 @@ function commandObject(command: PlannedCommand, identity: Identity) {
   return {
     node: command.node,
     endpoint: command.endpoint,
-    argv: shownWords(command, identity),
+    argv: getPlannedCommandWords(command, identity),
     shell: shownCommand(command, identity),
   };
 }

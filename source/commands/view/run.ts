@@ -46,11 +46,11 @@ async function deploy(
   screen: ViewTerminal & { readonly shutdown: Shutdown },
 ): Promise<ClusterSetup | null> {
   const { openDeployment } = await import('../../program/deploy/deploy.ts');
-  const { askDeploy, lastDeployWords } = await import('../../ui/ask-deploy.tsx');
+  const { askDeploy, deployExitMessage } = await import('../../ui/ask-deploy.tsx');
   const source = await openDeployment(found, wanted);
   const { keys, mouse } = found.settings;
   if ((await askDeploy({ ...screen, source, keys, mouse })) === 'quit') {
-    const message = lastDeployWords(source);
+    const message = deployExitMessage(source);
     screen.shutdown.begin({ kind: 'quit', exitCode: exitCodes.healthy, message });
     return null;
   }

@@ -1,3 +1,3 @@
 /** This module re-exports the drawing code, so that it is loaded with a single import. */
-export { wordsAfterQuit } from '../../ui/run/quit.ts';
+export { formatExitMessage } from '../../ui/run/quit.ts';
 export { startScreen } from '../../ui/start.tsx';

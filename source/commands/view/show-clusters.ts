@@ -160,7 +160,7 @@ async function showCluster(showing: Showing, surface: Surface, onContext: (conte
     './sources.ts'
   );
   await setImmediate();
-  const { startScreen, wordsAfterQuit } = await import('./screen.ts');
+  const { startScreen, formatExitMessage } = await import('./screen.ts');
   const opened = openUpgrade(engine, found, first !== null && 'upgrade' in first ? first.upgrade : null);
   const { upgrade, warnings } = opened;
   for (const stop of [showReleases(engine.store, found), keepUpReleases(found)]) engine.beforeStop(async () => stop());
@@ -199,7 +199,7 @@ async function showCluster(showing: Showing, surface: Surface, onContext: (conte
     },
     onQuit() {
       // A practice cluster and its run end with the program, so there is nothing to report.
-      const message = found.faults === null ? wordsAfterQuit(upgrade.run, everyday.recovery) : null;
+      const message = found.faults === null ? formatExitMessage(upgrade.run, everyday.recovery) : null;
       shutdown.begin({ kind: 'quit', exitCode: exitCodes.healthy, message });
     },
     onCrash: (error) => shutdown.begin({ kind: 'bug', error }),

@@ -99,7 +99,7 @@ function stopped(service: Service): Judgement {
 }
 
 /** Returns text such as "kubelet is running and healthy". */
-function wellWords(service: Service, verb: ServiceVerb, looked: Looked): string {
+function describeServiceSuccess(service: Service, verb: ServiceVerb, looked: Looked): string {
   const { id, health, changedAt } = service;
   const how = health === 'OK' ? 'is running and healthy' : 'is running (no health check)';
   if (!looked.isLost) return `${id} ${how}`;
@@ -122,9 +122,9 @@ function running(service: Service, verb: ServiceVerb, looked: Looked): Judgement
   if (looked.isLost && verb === 'restart' && service.changedAt === null) {
     return notYet(`${id} is running; unknown whether it was restarted`);
   }
-  if (health === 'OK') return so(wellWords(service, verb, looked));
+  if (health === 'OK') return so(describeServiceSuccess(service, verb, looked));
   if (health === '?' && !alwaysChecked.includes(id) && looked.heldMs >= quietMs)
-    return so(wellWords(service, verb, looked));
+    return so(describeServiceSuccess(service, verb, looked));
   return notYet(health === '?' ? `${eventText(service)}; its health is still unknown` : eventText(service));
 }
 
@@ -235,7 +235,12 @@ export function judge(request: ActionRequest, step: ActionStep, looked: Looked):
 }
 
 /** `forLog` tells the user how to open the service's log. */
-export function lateWords(request: ActionRequest, last: Judgement, limitMs: number, forLog = logHint()): string {
+export function describeStepTimeout(
+  request: ActionRequest,
+  last: Judgement,
+  limitMs: number,
+  forLog = logHint(),
+): string {
   const words = `not done after ${durationText(limitMs)}: ${last.words}`;
   return request.kind === 'service' ? `${words}; ${forLog}` : words;
 }

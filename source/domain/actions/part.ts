@@ -63,7 +63,7 @@ export function notReachable(input: PlanInput, node: NodeRecord): readonly strin
 }
 
 /** The word is "y" for a known worker outside production, and the node's name otherwise. */
-export function wordFor({ production }: PlanInput, node: NodeRecord): string {
+export function getStepConfirmationWord({ production }: PlanInput, node: NodeRecord): string {
   return roleOfNode(node) === 'worker' && !production ? 'y' : nodeName(node);
 }
 

@@ -12,13 +12,13 @@ import {
   commandFor,
   conditionsText,
   forbidden,
+  getStepConfirmationWord,
   type KnownEtcd,
   knownEtcd,
   nodeAt,
   ownMember,
   quorumText,
   unknownNode,
-  wordFor,
 } from './part.ts';
 import type { ActionStep } from './types.ts';
 
@@ -78,7 +78,7 @@ export function planLeadership(input: PlanInput, address: string): ActionStep {
       ...(own && standing ? against(standing, own.member.id, name) : []),
     ],
     warnings: standing ? warningsOfLeader(standing) : [],
-    word: wordFor(input, node),
+    word: getStepConfirmationWord(input, node),
   });
 }
 
@@ -140,10 +140,10 @@ function shortSilence(node: NodeRecord | null, now: number): readonly string[] {
   if (!node || since === null || now - since >= bootMs) return [];
   // If the node has never responded in this session, `since` is only the time of the first attempt.
   const hasResponded = Object.values(node.facts).some(({ status }) => status === 'ok' || status === 'stale');
-  const words = hasResponded
+  const text = hasResponded
     ? `${nodeName(node)} stopped responding ${timeSince(since, now)} ago`
     : `it is unknown how long ${nodeName(node)} has been down`;
-  return [`${words}; it may be rebooting, and could not rejoin etcd afterwards`];
+  return [`${text}; it may be rebooting, and could not rejoin etcd afterwards`];
 }
 
 function warnings(member: MemberCondition, node: NodeRecord | null, rest: KnownEtcd): readonly string[] {
@@ -160,7 +160,7 @@ function warnings(member: MemberCondition, node: NodeRecord | null, rest: KnownE
   ];
 }
 
-function doesWords(member: MemberCondition, { voters }: KnownEtcd): readonly string[] {
+function describeRemovalEffects(member: MemberCondition, { voters }: KnownEtcd): readonly string[] {
   const rest = voters.filter(({ id }) => id !== member.id);
   const healthy = rest.filter((one) => one.healthy).length;
   const count = member.learner
@@ -194,7 +194,7 @@ export function planRemoveMember(input: PlanInput, memberId: string): ActionStep
     about: member.address,
     name: `etcd member ${member.name}`,
     command: asked && commandFor(input, asked, ['etcd', 'remove-member', memberId]),
-    does: doesWords(member, known),
+    does: describeRemovalEffects(member, known),
     blocked: [...denied, ...againstLife(member, node), ...againstQuorum(known, member), ...nobody],
     warnings: [
       ...shortSilence(node, input.now),

@@ -11,11 +11,11 @@ import {
   commandFor,
   conditionsText,
   forbidden,
+  getStepConfirmationWord,
   knownEtcd,
   nodeAt,
   ownMember,
   unknownNode,
-  wordFor,
 } from './part.ts';
 import type { ActionStep } from './types.ts';
 
@@ -34,7 +34,7 @@ function isWellUsed({ db, inUse }: { readonly db: number; readonly inUse: number
   return inUse >= wellUsed * db;
 }
 
-function gainWords(status: EtcdStatus | null): string {
+function describeSpaceToFree(status: EtcdStatus | null): string {
   const use = roomOf(status);
   if (use === null) return 'The size of its database is unknown, and so is the space this would free.';
   const { db, inUse } = use;
@@ -87,12 +87,12 @@ function planOne(input: PlanInput, address: string): ActionStep {
     command: commandFor(input, node, ['etcd', 'defrag']),
     does: [
       `etcd on ${name} rewrites its database without unused space.`,
-      gainWords(status),
+      describeSpaceToFree(status),
       'The member is unavailable for seconds, or for minutes if its database is large.',
     ],
     blocked: [...forbidden(input, 'etcd defragment'), ...blocked, ...againstIt(input, own?.member.id ?? null, name)],
     warnings: warningsFor(input, node, status),
-    word: wordFor(input, node),
+    word: getStepConfirmationWord(input, node),
   });
 }
 
@@ -145,14 +145,14 @@ export function planDisarm(input: PlanInput, address: string): ActionStep {
   if (node === null) return unknownNode(key, 'etcd alarms, through', address);
   const { etcd } = input;
   const alarms = etcd.alarms ?? [];
-  const words = alarms.map((one) => `${one.alarm} ${alarmPlace(one, nameOfMember(etcd, one.memberId))}`);
+  const alarmTexts = alarms.map((one) => `${one.alarm} ${alarmPlace(one, nameOfMember(etcd, one.memberId))}`);
   return actionStep({
     key,
     address,
     name: `etcd alarms, through ${nodeName(node)}`,
     command: commandFor(input, node, ['etcd', 'alarm', 'disarm']),
     does: [
-      `Clears all etcd alarms${words.length === 0 ? '' : `: ${words.join(', ')}`}.`,
+      `Clears all etcd alarms${alarmTexts.length === 0 ? '' : `: ${alarmTexts.join(', ')}`}.`,
       'After that, etcd accepts writes again. This does not fix what caused the alarm.',
     ],
     blocked: [...forbidden(input, 'etcd disarm'), ...ownMember(input, node).blocked, ...againstAlarms(etcd)],
@@ -161,6 +161,6 @@ export function planDisarm(input: PlanInput, address: string): ActionStep {
       // This alarm remains after the damaged member has been replaced, so it only warns.
       return one.alarm === 'CORRUPT' && isOfNoMember(one) ? [unnamedCorruption] : [];
     }),
-    word: wordFor(input, node),
+    word: getStepConfirmationWord(input, node),
   });
 }

@@ -86,7 +86,7 @@ export function planUncordon(input: PlanInput, address: string, isAnyones: boole
 const unmanagedOn = ({ unmanaged = [] }: KubernetesReport, name: string): readonly string[] =>
   unmanaged.flatMap(({ node, pod }) => (node === name ? [pod] : []));
 
-function doesWords(name: string, report: KubernetesReport | null): readonly string[] {
+function describeDrainEffects(name: string, report: KubernetesReport | null): readonly string[] {
   const pods = report?.evictable[name] ?? 0;
   const evicted =
     report === null
@@ -142,7 +142,7 @@ export function planDrain(input: PlanInput, address: string): ActionStep {
     about: address,
     name,
     instead: kubectlLine('drain', name, '--ignore-daemonsets', '--delete-emptydir-data', ...force),
-    does: doesWords(name, report),
+    does: describeDrainEffects(name, report),
     blocked: forbidden(input, 'drain'),
     warnings: report ? warningsOf(report, name, address, input.choices.drainTimeout) : [],
     word: name,

@@ -4,7 +4,15 @@ import { type NodeRecord, nodeName, roleOfNode, type Service } from '../node.ts'
 import type { PlanInput } from '../preflight/plan.ts';
 import type { ServiceVerb } from '../service-verbs.ts';
 import { whyTalosDoesNot } from '../service-verbs.ts';
-import { actionStep, commandFor, forbidden, nodeAt, notReachable, unknownNode, wordFor } from './part.ts';
+import {
+  actionStep,
+  commandFor,
+  forbidden,
+  getStepConfirmationWord,
+  nodeAt,
+  notReachable,
+  unknownNode,
+} from './part.ts';
 import type { ActionStep, ServiceTarget } from './types.ts';
 
 /** Both start and restart bring up a service that is in one of these states. */
@@ -30,7 +38,7 @@ function againstService(
   return [];
 }
 
-function doesWords(name: string, service: string, verb: ServiceVerb, node: NodeRecord): readonly string[] {
+function describeServiceEffects(name: string, service: string, verb: ServiceVerb, node: NodeRecord): readonly string[] {
   if (service !== 'kubelet') {
     if (verb === 'stop') {
       return [
@@ -79,13 +87,13 @@ export function planService(input: PlanInput, target: ServiceTarget, verb: Servi
     address,
     name: `${service} on ${name}`,
     command: commandFor(input, node, ['service', service, verb]),
-    does: doesWords(name, service, verb, node),
+    does: describeServiceEffects(name, service, verb, node),
     blocked: [
       ...forbidden(input, 'service'),
       ...notReachable(input, node),
       ...againstService(name, target, verb, node),
     ],
     warnings: warningsAbout(name, service, node),
-    word: wordFor(input, node),
+    word: getStepConfirmationWord(input, node),
   });
 }

@@ -58,6 +58,6 @@ export interface Looked {
   readonly forLog?: string | undefined;
 }
 
-export const so = (words: string): Judgement => ({ is: 'so', words });
-export const notYet = (words: string): Judgement => ({ is: 'not yet', words });
-export const never = (words: string): Judgement => ({ is: 'never', words });
+export const so = (text: string): Judgement => ({ is: 'so', words: text });
+export const notYet = (text: string): Judgement => ({ is: 'not yet', words: text });
+export const never = (text: string): Judgement => ({ is: 'never', words: text });

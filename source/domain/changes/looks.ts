@@ -76,22 +76,22 @@ export const isOfHealth = ({ before, now }: NoticedChange): boolean =>
 
 const worstFirst: readonly Health[] = ['unhealthy', 'degraded', 'unknown', 'healthy'];
 
-function groupWords(health: Health, looks: readonly HealthLook[]): string {
-  const words = health === 'healthy' ? 'healthy again' : health;
+function describeHealthGroup(health: Health, looks: readonly HealthLook[]): string {
+  const label = health === 'healthy' ? 'healthy again' : health;
   const shorts = new Set(looks.map(({ short }) => short));
   const [short = null] = shorts.size === 1 ? shorts : [];
   const names = listed(looks.map(({ name }) => name));
   const count = looks.length > 4 ? `${looks.length} ` : '';
-  return `${count}${words}: ${names}${short === null ? '' : ` (${short})`}`;
+  return `${count}${label}: ${names}${short === null ? '' : ` (${short})`}`;
 }
 
 /** Returns one line, e.g. "unhealthy: intel (not responding); healthy again: ryzen, m1mac". */
-export function healthWords(changes: readonly NoticedChange[]): string {
+export function describeHealthChanges(changes: readonly NoticedChange[]): string {
   const looks = changes.flatMap(({ now }) => now ?? []);
   return worstFirst
     .flatMap((health) => {
       const own = looks.filter((look) => look.health === health);
-      return own.length === 0 ? [] : [groupWords(health, own)];
+      return own.length === 0 ? [] : [describeHealthGroup(health, own)];
     })
     .join('; ');
 }

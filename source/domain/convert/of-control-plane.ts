@@ -1,6 +1,6 @@
 import { isFields } from '../fields.ts';
 import { ofManifests } from './of-manifests.ts';
-import { fieldPathWords, type OldForm, type OldSection } from './old-form.ts';
+import { formatFieldPath, type OldForm, type OldSection } from './old-form.ts';
 import {
   type Context,
   contentText,
@@ -27,7 +27,7 @@ const elsewhere: readonly (readonly [argument: RegExp, kind: string])[] = [
 function refuseArguments(old: OldForm, server: OldSection): void {
   for (const { path } of server.in('extraArgs').entries()) {
     const kind = elsewhere.find(([argument]) => argument.test(String(path.at(-1))))?.[1];
-    if (kind) old.refuse(`${fieldPathWords(path)} must be written as ${kind}`);
+    if (kind) old.refuse(`${formatFieldPath(path)} must be written as ${kind}`);
   }
 }
 
@@ -59,7 +59,7 @@ function authorizersFor(old: OldForm, { isFirst, earlier }: Context): readonly N
     .flatMap((one) => {
       const fields = same(one, 'type', 'webhook');
       if (contentText(fields.type) === 'Webhook' && !fields.webhook)
-        old.refuse(`${fieldPathWords(one.path)} has no webhook settings`);
+        old.refuse(`${formatFieldPath(one.path)} has no webhook settings`);
       return document('KubeAuthorizerConfig', fields, contentText(one.take('name')) ?? '');
     });
   if (isFirst) return withUsual(listed);

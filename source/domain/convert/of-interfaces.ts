@@ -1,5 +1,5 @@
 import { isFields } from '../fields.ts';
-import { fieldPathWords, type OldForm, type OldSection } from './old-form.ts';
+import { formatFieldPath, type OldForm, type OldSection } from './old-form.ts';
 import {
   document,
   given,
@@ -20,7 +20,7 @@ function routeFor(old: OldForm, route: OldSection) {
   const isDefault = everywhere.has(network);
   if (isDefault ? !route.in('gateway').value : /^(?:0\.0\.0\.0|::)\//.test(String(network))) {
     old.refuse(
-      `${fieldPathWords(route.path)}: the new form only has this destination as a default route with a gateway`,
+      `${formatFieldPath(route.path)}: the new form only has this destination as a default route with a gateway`,
     );
   }
   const destination = isDefault ? void route.read('network') : route.take('network');
@@ -32,7 +32,7 @@ function addressFor(old: OldForm, address: OldSection) {
   const [written, text] = [address.whole(), String(address.value)];
   if (!/^[\da-f.:]+$/i.test(text)) return { address: written };
   if (address.path.includes('vlans'))
-    old.refuse(`${fieldPathWords(address.path)} has no prefix length, so Talos ignores it`);
+    old.refuse(`${formatFieldPath(address.path)} has no prefix length, so Talos ignores it`);
   return { address: `${text}/${text.includes(':') ? 128 : 32}` };
 }
 
@@ -80,7 +80,7 @@ function vipFor(link: OldSection, name: string): readonly NewDocument[] {
 
 function vlanFor(old: OldForm, vlan: OldSection, parent: string): readonly NewDocument[] {
   const id = vlan.take('vlanId');
-  if (!id?.value) old.refuse(`${fieldPathWords(vlan.path)} has no vlanId`);
+  if (!id?.value) old.refuse(`${formatFieldPath(vlan.path)} has no vlanId`);
   // Talos shortens long VLAN link names (nethelpers.VLANLinkName).
   if (parent.length > 10)
     old.refuse(`the VLANs of ${parent} would get different names, because Talos shortens a name of that length`);
@@ -104,7 +104,7 @@ function aliasFor(old: OldForm, selector: OldSection): NewDocument {
   const exact = Object.entries(identifiers).flatMap(([field, compared]) => {
     const value = String(selector.read(field) ?? '');
     if (/[A-F]/.test(value))
-      old.refuse(`${fieldPathWords(selector.path)}.${field} matches nothing: write it in lowercase`);
+      old.refuse(`${formatFieldPath(selector.path)}.${field} matches nothing: write it in lowercase`);
     if (!/^[\da-f:.]*$/.test(value)) old.refuse(mayMatchSeveral(selector));
     return value === '' ? [] : [{ value, condition: `${compared} == ${JSON.stringify(value)}` }];
   });
@@ -120,7 +120,7 @@ function aliasFor(old: OldForm, selector: OldSection): NewDocument {
 }
 
 const mayMatchSeveral = ({ path }: OldSection): string =>
-  `${fieldPathWords(path)} may match several interfaces, and the new form needs exactly one: select it by its full permanentAddr`;
+  `${formatFieldPath(path)} may match several interfaces, and the new form needs exactly one: select it by its full permanentAddr`;
 
 const bondOptions =
   'xmitHashPolicy lacpRate arpValidate arpAllTargets primaryReselect failOverMac adSelect miimon updelay downdelay arpInterval minLinks lpInterval packetsPerSlave numPeerNotif allSlavesActive useCarrier adActorSysPrio adUserPortKey';
@@ -130,11 +130,11 @@ function bondFor(old: OldForm, bond: OldSection) {
   const aliases = selectors.map((selector) => aliasFor(old, selector));
   if (selectors.some((selector) => selector.in('hardwareAddr').value)) {
     old.refuse(
-      `the members of a bond share one hardwareAddr: use permanentAddr in ${fieldPathWords(bond.path)}.deviceSelectors`,
+      `the members of a bond share one hardwareAddr: use permanentAddr in ${formatFieldPath(bond.path)}.deviceSelectors`,
     );
   }
   if (aliases.length === 0 && bond.in('interfaces').entries().length === 0)
-    old.refuse(`${fieldPathWords(bond.path)} has no interfaces`);
+    old.refuse(`${formatFieldPath(bond.path)} has no interfaces`);
   const fields = {
     links: aliases.length > 0 ? aliases.map(({ name }) => name ?? '') : bond.take('interfaces'),
     bondMode: given(bond.take('mode')) ?? 'balance-rr',
@@ -176,11 +176,12 @@ function interfaceFor(old: OldForm, link: OldSection, earlier: OtherFiles): read
   const selector = link.in('deviceSelector');
   const alias = selector.value === null ? null : aliasFor(old, selector);
   const name = String(link.read('interface') || (alias?.name ?? ''));
-  if (link.read('ignore') === true) old.refuse(`${fieldPathWords(link.path)}.ignore has no equivalent in the new form`);
+  if (link.read('ignore') === true)
+    old.refuse(`${formatFieldPath(link.path)}.ignore has no equivalent in the new form`);
   const kind = kindOf(old, link, name, earlier);
   if (alias && (kind !== 'LinkConfig' || link.in('vlans').entries().length > 0)) {
     old.refuse(
-      `${fieldPathWords(link.path)} would get different interface names: use interface instead of deviceSelector`,
+      `${formatFieldPath(link.path)} would get different interface names: use interface instead of deviceSelector`,
     );
   }
   const bond = link.in('bond').value === null ? null : bondFor(old, link.in('bond'));

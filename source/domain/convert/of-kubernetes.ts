@@ -1,6 +1,6 @@
 import { isFields } from '../fields.ts';
 import { cniManifests } from './of-manifests.ts';
-import { fieldPathWords, type OldForm, type OldSection } from './old-form.ts';
+import { formatFieldPath, type OldForm, type OldSection } from './old-form.ts';
 import {
   type Context,
   document,
@@ -181,7 +181,8 @@ export const ofKubernetes: readonly Subsystem[] = [
         .at('machine.pods')
         .entries()
         .flatMap((pod) => {
-          if (!isDocumentName(podName(pod))) old.refuse(`${fieldPathWords(pod.path)} needs a valid name and namespace`);
+          if (!isDocumentName(podName(pod)))
+            old.refuse(`${formatFieldPath(pod.path)} needs a valid name and namespace`);
           return document('KubeStaticPodConfig', { pod: pod.whole() }, podName(pod));
         }),
   },

@@ -1,6 +1,6 @@
 import { isFields } from '../fields.ts';
 import { ofInstall } from './of-install.ts';
-import { type Content, fieldPathWords, type OldForm, type OldSection, valueIn } from './old-form.ts';
+import { type Content, formatFieldPath, type OldForm, type OldSection, valueIn } from './old-form.ts';
 import {
   contentText,
   document,
@@ -43,7 +43,7 @@ function fileFor(old: OldForm, file: OldSection, earlier: OtherFiles): readonly 
     if (!mode) old.refuse(`${path} has no permissions, so everybody could read it in the new form: set them first`);
     return document('EtcFileConfig', { mode, contents }, name);
   }
-  old.refuse(`${fieldPathWords(file.path)} writes ${path}, which has no equivalent in the new form`);
+  old.refuse(`${formatFieldPath(file.path)} writes ${path}, which has no equivalent in the new form`);
   return [];
 }
 
@@ -56,10 +56,10 @@ function mirrorFor(old: OldForm, mirror: OldSection, earlier: OtherFiles): reado
     const other = isFields(mirrors) ? mirrors[name] : undefined;
     return isFields(other) && (other.overridePath === true) !== (overrides === true);
   };
-  if (earlier.values('machine.registries.mirrors').some(differs)) refuseSplit(old, fieldPathWords(mirror.path));
+  if (earlier.values('machine.registries.mirrors').some(differs)) refuseSplit(old, formatFieldPath(mirror.path));
   const endpoints = mirror.in('endpoints').entries();
   if (overridePath && endpoints.length === 0) {
-    old.refuse(`${fieldPathWords(mirror.path)}.overridePath is for endpoints in another file`);
+    old.refuse(`${formatFieldPath(mirror.path)}.overridePath is for endpoints in another file`);
   }
   return document(
     'RegistryMirrorConfig',
@@ -79,13 +79,13 @@ function registryFor(old: OldForm, registry: OldSection, earlier: OtherFiles): r
   const identity = tls.in('clientIdentity');
   const hasTls = (all: unknown): boolean => isFields(all) && valueIn(all, [name, 'tls']) !== undefined;
   if (tls.isThere && earlier.values('machine.registries.config').some(hasTls))
-    refuseSplit(old, fieldPathWords(tls.path));
+    refuseSplit(old, formatFieldPath(tls.path));
   const login = group(same(auth, 'username', 'password', 'auth', 'identityToken'));
   if ([login?.username, login?.auth, login?.identityToken].filter(Boolean).length > 1) {
-    old.refuse(`${fieldPathWords(auth.path)} has more than one of username, auth and identityToken: keep one`);
+    old.refuse(`${formatFieldPath(auth.path)} has more than one of username, auth and identityToken: keep one`);
   }
   const [cert, key] = [pemIn(old, identity, 'crt'), pemIn(old, identity, 'key')];
-  if (!cert !== !key) old.refuse(`${fieldPathWords(identity.path)} needs both crt and key`);
+  if (!cert !== !key) old.refuse(`${formatFieldPath(identity.path)} needs both crt and key`);
   const security = group({
     clientIdentity: group({ cert, key }),
     ca: pemIn(old, tls, 'ca'),
@@ -110,7 +110,7 @@ const ofEncryption: Subsystem = {
     ].flatMap(([field = '', name = '']) => {
       const disk = disks.in(field);
       if (disk.value === null) return [];
-      const place = fieldPathWords(disk.path);
+      const place = formatFieldPath(disk.path);
       if (earlier.values(place).length > 0) refuseSplit(old, place);
       const encryption = disk.in('provider').value ? disk.whole() : { ...fieldsIn(disk), provider: 'luks2' };
       // Any document for EPHEMERAL makes Talos mount /var with nosuid and nodev, unless it says otherwise.

@@ -1,5 +1,5 @@
 import { isFields } from '../fields.ts';
-import { fieldPathWords, type OldForm } from './old-form.ts';
+import { formatFieldPath, type OldForm } from './old-form.ts';
 import {
   type Context,
   contentText,
@@ -82,7 +82,7 @@ export const ofManifests: Subsystem = {
       .flatMap((one) => {
         const name = contentText(one.take('name')) ?? '';
         if (!isDocumentName(name))
-          old.refuse(`${fieldPathWords(one.path)} needs a name of lower-case letters, digits, dots and hyphens`);
+          old.refuse(`${formatFieldPath(one.path)} needs a name of lower-case letters, digits, dots and hyphens`);
         return document('KubeInlineManifestConfig', { manifest: one.take('contents') }, name);
       });
     return [...externalFor(old, context, extra, nameFor), ...inlined];

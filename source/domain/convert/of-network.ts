@@ -1,5 +1,5 @@
 import { ofInterfaces } from './of-interfaces.ts';
-import { fieldPathWords } from './old-form.ts';
+import { formatFieldPath } from './old-form.ts';
 import { document, enabledBy, given, group, refuseSplit, type Subsystem, same } from './subsystem.ts';
 
 const network = 'machine.network';
@@ -55,7 +55,7 @@ export const ofNetwork: readonly Subsystem[] = [
         .at(`${network}.extraHostEntries`)
         .entries()
         .flatMap((host) => {
-          if (host.in('aliases').entries().length === 0) old.refuse(`${fieldPathWords(host.path)} has no aliases`);
+          if (host.in('aliases').entries().length === 0) old.refuse(`${formatFieldPath(host.path)} has no aliases`);
           return document('StaticHostConfig', { hostnames: host.take('aliases') }, String(host.read('ip') ?? ''));
         }),
   },

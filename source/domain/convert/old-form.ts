@@ -62,7 +62,7 @@ export const fieldPath = (place: string): FieldPath => place.split('.');
 export const valueIn = (main: Fields, path: FieldPath): unknown => path.reduce<unknown>(childOf, main);
 
 /** Returns a text such as "machine.files[0].path". */
-export const fieldPathWords = (path: FieldPath): string =>
+export const formatFieldPath = (path: FieldPath): string =>
   path
     .map((step) => (typeof step === 'number' ? `[${step}]` : `.${step}`))
     .join('')
@@ -109,12 +109,12 @@ export function openOldForm(main: Fields): OldForm {
 
   function leftAt(path: FieldPath, others: readonly string[], isTop = false): readonly string[] {
     const value = valueIn(main, path);
-    if (taken.has(keyOf(path)) || others.includes(fieldPathWords(path)) || isEmpty(value)) return [];
-    if (typeof value !== 'object' || value === null) return [fieldPathWords(path)];
+    if (taken.has(keyOf(path)) || others.includes(formatFieldPath(path)) || isEmpty(value)) return [];
+    if (typeof value !== 'object' || value === null) return [formatFieldPath(path)];
     const steps = Array.isArray(value) ? value.map((_, index) => index) : Object.keys(value);
     const below = steps.map((step) => leftAt([...path, step], others));
     // A completely unknown section is reported once instead of field by field.
-    return !isTop && below.every((left) => left.length > 0) ? [fieldPathWords(path)] : below.flat();
+    return !isTop && below.every((left) => left.length > 0) ? [formatFieldPath(path)] : below.flat();
   }
 
   function deletesAt(path: FieldPath): boolean {

@@ -1,5 +1,5 @@
 import { isFields } from '../fields.ts';
-import { type Content, fieldPathWords, Moved, type OldForm, type OldSection } from './old-form.ts';
+import { type Content, formatFieldPath, Moved, type OldForm, type OldSection } from './old-form.ts';
 
 export type ConvertedRole = 'controlplane' | 'worker';
 
@@ -124,7 +124,7 @@ export function pemIn(old: OldForm, section: OldSection, name: string): string |
   if (typeof value !== 'string' || value === '') return undefined;
   const text = value.includes(pemStart) ? value : decoded(value);
   if (text.includes(pemStart)) return text;
-  old.refuse(`${fieldPathWords([...section.path, name])} is not readable here, and the new form needs it as PEM`);
+  old.refuse(`${formatFieldPath([...section.path, name])} is not readable here, and the new form needs it as PEM`);
   return undefined;
 }
 

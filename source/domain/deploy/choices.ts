@@ -204,7 +204,7 @@ export const endpointUrl = (choices: DeployChoices): string => {
   return `https://${host.includes(':') ? `[${host}]` : host}:6443`;
 };
 
-export function toleranceWords(count: number): string {
+export function describeFaultTolerance(count: number): string {
   if (count <= 1) return '1 control plane: if it fails, the cluster stops';
   const failures = Math.floor((count - 1) / 2);
   const tolerated = failures === 1 ? 'one may fail' : `${failures} may fail`;

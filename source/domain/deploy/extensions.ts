@@ -150,4 +150,4 @@ const parts: readonly (readonly [part: RegExp, words: string])[] = [
 
 /** Returns a label for each section of the schematic other than the extensions. */
 export const otherParts = (schematic: string): readonly string[] =>
-  parts.flatMap(([part, words]) => (part.test(schematic) ? words : []));
+  parts.flatMap(([part, label]) => (part.test(schematic) ? label : []));

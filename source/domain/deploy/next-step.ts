@@ -52,14 +52,14 @@ export const situationAfter = (
   without: WithoutCredentials,
 ): Situation => (before === 'member' && now === 'installing' && without !== 'answers' ? 'member' : now);
 
-interface SituationWords {
+interface DeployStateText {
   /** This text fits a table column. */
   readonly short: string;
   /** This text explains the state and what to do next. */
   readonly long: string;
 }
 
-export const situationWords: Readonly<Record<Situation, SituationWords>> = {
+export const deployStateTexts: Readonly<Record<Situation, DeployStateText>> = {
   waiting: {
     short: 'ready for a configuration',
     long: 'It runs Talos from the image it was booted from (maintenance mode), and has no configuration yet.',

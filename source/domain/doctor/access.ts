@@ -28,14 +28,14 @@ export function examineCertificate(
   { certificateNotAfter: notAfter, now }: Pick<Access, 'certificateNotAfter' | 'now'>,
   controlPlane?: string,
 ): DoctorCheck {
-  const words = certificateText(notAfter, now);
+  const expiryText = certificateText(notAfter, now);
   const isOver = notAfter !== null && notAfter <= now;
   const finding: DoctorFinding = {
     ...common,
     name: 'talosconfig',
     key: 'talosconfig',
     gravity: isOver ? 'bad' : (notAfter ?? 0) - now < urgentMs ? 'warning' : 'notice',
-    text: `the talosconfig’s ${words}`,
+    text: `the talosconfig’s ${expiryText}`,
     ...(isOver
       ? {
           next: 'Nothing can be read with it. Create a new one from the cluster’s secrets.',
@@ -54,7 +54,7 @@ export function examineCertificate(
     state: notAfter === null ? 'not read' : 'read',
     fine: notAfter === null ? null : `valid until ${new Date(notAfter).toISOString().slice(0, 10)}`,
     error: null,
-    findings: words === null ? [] : [finding],
+    findings: expiryText === null ? [] : [finding],
   };
 }
 

@@ -1,4 +1,4 @@
-import { apiServerProblemOf, apiServerWords } from '../api-server.ts';
+import { apiServerProblemOf, describeApiServerProblem } from '../api-server.ts';
 import type { DoctorCheck } from './finding.ts';
 import type { Patient } from './patient.ts';
 
@@ -19,7 +19,7 @@ export function apiServerCheck({ node }: Pick<Patient, 'node'>): readonly Doctor
     key: apiServerKey,
     node: node.address,
     gravity: 'bad',
-    text: apiServerWords(problem).filter(Boolean).join(': '),
+    text: describeApiServerProblem(problem).filter(Boolean).join(': '),
     next: 'Check the kube-apiserver log, and undo the last change to its configuration.',
     opens: { tab: 'containers' },
   } as const;

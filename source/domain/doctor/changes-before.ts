@@ -68,7 +68,7 @@ const keeps = (change: PastChange | undefined, trial: PastChange | undefined): b
   (change.summary === undefined || (trial?.kind === 'configure' && change.summary === trial.summary)) &&
   change.at - (trial?.at ?? 0) < maxStepDurationMs;
 
-function wordsOf(change: PastChange): string {
+function describeChange(change: PastChange): string {
   switch (change.kind) {
     case 'configure':
       return `${change.summary ?? 'machine config changed'}${change.mode === 'staged' ? ' (staged)' : ''}`;
@@ -96,8 +96,8 @@ function wordsOf(change: PastChange): string {
 }
 
 /** @param next - the next change of the same machine */
-function inWords(change: PastChange, next: PastChange | undefined): Happening {
-  const what = `${wordsOf(change)}${isTrial(change) && !keeps(next, change) ? ' (a trial, not kept)' : ''}`;
+function toRecentChange(change: PastChange, next: PastChange | undefined): Happening {
+  const what = `${describeChange(change)}${isTrial(change) && !keeps(next, change) ? ' (a trial, not kept)' : ''}`;
   const { kind, end, node } = change;
   if (kind !== 'upgrade' || end !== 'succeeded' || node === null || next) return { ...change, what };
   const undo = `If the new Talos version is the cause: ${talosctlLine('-n', node, 'rollback')}`;
@@ -113,7 +113,7 @@ const ownChanges = (changes: readonly PastChange[]): readonly Happening[] =>
       changes.filter(({ kind }) => !ofDrain.includes(kind)),
       ({ node }) => node,
     ).values(),
-  ].flatMap((own) => own.flatMap((one, at) => (keeps(one, own[at - 1]) ? [] : inWords(one, own[at + 1]))));
+  ].flatMap((own) => own.flatMap((one, at) => (keeps(one, own[at - 1]) ? [] : toRecentChange(one, own[at + 1]))));
 
 /** The same change on several nodes becomes one entry, with the time of the latest. */
 function merged(newestFirst: readonly Happening[]): readonly Happening[] {

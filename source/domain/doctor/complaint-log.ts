@@ -27,11 +27,11 @@ const ofRuntime = /^\d{4}-\S+\s+(DEBUG|INFO|WARN|ERROR)\s+(.*)/;
 const untagged = /^(?:user: +\w+: \[\S+\]:|\s)(.*)/;
 
 /** The fields are not parsed as JSON, because the kernel truncates long lines. */
-function fieldsOf(words: string): Pick<TalosMessage, 'controller' | 'text' | 'error'> {
-  const controller = /"controller": ?"([\w.]+)/.exec(words)?.[1] ?? null;
-  if (controller === null && !words.includes('{"component":')) return { controller, text: words, error: '' };
-  const error = /"error": ?"((?:[^"\\]|\\.)*)/.exec(words)?.[1] ?? '';
-  return { controller, text: words.split(/\s\{"/, 1)[0] ?? '', error: unescaped(error) };
+function fieldsOf(body: string): Pick<TalosMessage, 'controller' | 'text' | 'error'> {
+  const controller = /"controller": ?"([\w.]+)/.exec(body)?.[1] ?? null;
+  if (controller === null && !body.includes('{"component":')) return { controller, text: body, error: '' };
+  const error = /"error": ?"((?:[^"\\]|\\.)*)/.exec(body)?.[1] ?? '';
+  return { controller, text: body.split(/\s\{"/, 1)[0] ?? '', error: unescaped(error) };
 }
 
 /** In the machined log, a task's error is on its own line without a prefix. */
@@ -49,14 +49,14 @@ const messagesIn = oncePerLog((lines: readonly string[]): readonly TalosMessage[
   const messages: TalosMessage[] = [];
   for (const line of lines) {
     const [, level, ofController] = ofRuntime.exec(line) ?? [];
-    const words = ofController ?? ofTalos.exec(line)?.[1];
+    const body = ofController ?? ofTalos.exec(line)?.[1];
     const last = messages.at(-1);
     const more = furtherLine(line, last);
-    const at = (words ?? more) === undefined ? null : readHead(line, 0).time;
-    if (words === undefined && more !== undefined && last && goesOn(last, at)) {
+    const at = (body ?? more) === undefined ? null : readHead(line, 0).time;
+    if (body === undefined && more !== undefined && last && goesOn(last, at)) {
       messages[messages.length - 1] = { ...last, text: `${last.text} ${more.trim()}` };
     } else if (at !== null) {
-      messages.push({ at, level: level ? levelOf(level) : null, ...fieldsOf(words ?? more?.trim() ?? '') });
+      messages.push({ at, level: level ? levelOf(level) : null, ...fieldsOf(body ?? more?.trim() ?? '') });
     }
   }
   return messages;

@@ -45,14 +45,14 @@ export function foreignData(patient: Patient): DoctorFinding | null {
 }
 
 /** Returns the matching log entry with which etcd stopped, unless etcd has served clients since. */
-function endedWith(patient: Patient, words: RegExp): EtcdEntry | undefined {
+function endedWith(patient: Patient, pattern: RegExp): EtcdEntry | undefined {
   const { node } = patient;
   const stage = lastValue(node.facts.machineStatus)?.stage;
   const isMeantToRun = !isSilent(node) && (stage === 'running' || stage === 'booting') && !awaitsData(node);
   if (!isMeantToRun || etcdServiceOf(node)?.health === 'OK') return undefined;
   const entries = etcdEntries(patient);
   const servedAt = entries.findLastIndex(({ message }) => message.includes('ready to serve client requests'));
-  return entries.slice(servedAt + 1).findLast(({ message, error }) => words.test(`${message} ${error}`));
+  return entries.slice(servedAt + 1).findLast(({ message, error }) => pattern.test(`${message} ${error}`));
 }
 
 const isSpared = ({ etcd }: Patient): boolean => etcd.list === 'read' && etcd.quorum?.held === true;

@@ -79,7 +79,7 @@ const maxQuotedMembers = 3;
 function findingOf(
   key: string,
   disputes: readonly Dispute[],
-  words: (names: string) => Pick<DoctorFinding, 'text' | 'next'>,
+  describe: (names: string) => Pick<DoctorFinding, 'text' | 'next'>,
 ): readonly DoctorFinding[] {
   if (disputes.length === 0) return [];
   const involved = [...new Set(disputes.flatMap(({ from, to }) => (to ? [from, to] : [from])))];
@@ -94,7 +94,7 @@ function findingOf(
       concerns: involved.map(({ node }) => node.address),
       gravity: ill.length === 0 ? 'warning' : 'bad',
       ...(ill.length === 0 && { isAlone: true }),
-      ...words(new Intl.ListFormat('en-GB').format(involved.map(nameOf).toSorted())),
+      ...describe(new Intl.ListFormat('en-GB').format(involved.map(nameOf).toSorted())),
       opens: { tab: 'etcd' },
 
       evidence: quoted.map(({ from, last }) => ({

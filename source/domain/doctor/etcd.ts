@@ -5,7 +5,7 @@ import {
   alarmAdvice,
   alarmPlace,
   corruptEverywhere,
-  etcdWords,
+  describeEtcd,
   isCorruptEverywhere,
   unknownEtcd,
   unlisted,
@@ -85,13 +85,13 @@ function troubleOf(
   member: TroubleOfMember['member'],
   trouble: MemberTrouble,
   kind: string,
-  words = `member ${member.name} ${trouble.says}`,
+  text = `member ${member.name} ${trouble.says}`,
 ): TroubleOfMember {
   return {
     ...trouble,
     member,
-    sentence: `etcd ${words}`,
-    reason: healthReason(`${member.id} ${kind}`, words),
+    sentence: `etcd ${text}`,
+    reason: healthReason(`${member.id} ${kind}`, text),
   };
 }
 
@@ -140,7 +140,7 @@ export function clusterEtcdCheck(etcd: EtcdSummary): DoctorCheck {
     key: 'etcd:quorum',
     node: null,
     gravity: 'bad',
-    text: `etcd has ${etcdWords(etcd).text}`,
+    text: `etcd has ${describeEtcd(etcd).text}`,
     next: quorumAdvice(away, away.length === 0 && (etcd.list === 'read' || ill.length > 2)),
     opens,
     concerns: ill.flatMap(({ address }) => address ?? []),
@@ -149,7 +149,7 @@ export function clusterEtcdCheck(etcd: EtcdSummary): DoctorCheck {
     name: 'etcd quorum',
     command: 'etcd status',
     state: isReading ? 'reading' : error ? 'not read' : 'read',
-    fine: members === null ? null : etcdWords(etcd).text,
+    fine: members === null ? null : describeEtcd(etcd).text,
     error,
     findings: quorum?.held === false ? [finding] : [],
   };

@@ -51,4 +51,4 @@ const harmless: readonly (readonly [place: Place, source: string, words: RegExp]
 ];
 
 export const isHarmlessIn = (place: Place, text: string): boolean =>
-  harmless.some(([own, , words]) => own === place && words.test(text));
+  harmless.some(([own, , pattern]) => own === place && pattern.test(text));

@@ -286,9 +286,9 @@ export function podsCheck(warnings: Loaded<readonly PodWarning[]>, now: number):
   const isCurrent = ({ lastAt, object }: PodWarning): boolean =>
     lastAt == null || (now - lastAt < triesAgainMs && !object.startsWith('Pod/'));
   const list = lastValue(warnings)?.filter(isCurrent) ?? null;
-  const findings = podTroubles.flatMap(([words, common, text, command]) => {
+  const findings = podTroubles.flatMap(([pattern, common, text, command]) => {
     const byNamespace = Map.groupBy(
-      (list ?? []).filter(({ message }) => words.test(message)),
+      (list ?? []).filter(({ message }) => pattern.test(message)),
       ({ namespace }) => namespace,
     );
     return [...byNamespace].map(

@@ -14,7 +14,7 @@ import { componentOf } from './static-pods.ts';
 import { isNetworkWorkload, isSystemPod, workloadOf } from './system-pods.ts';
 import type { LogToRead } from './witness.ts';
 import { readWitnessLine } from './witness-line.ts';
-import { joinValues, lastWords } from './witness-words.ts';
+import { findKeyErrorLines, joinValues } from './witness-words.ts';
 
 /** These errors concern a single application or request. A missing CNI config is already reported as NotReady. */
 const ordinary =
@@ -116,7 +116,7 @@ function stormIn(
     if (series.times.filter((at) => at - node.clockDifferenceMs > from).length < 3) return [];
     const said = errors.map(({ line }) => line);
     if (!isStorm(said, series, lines.length, part === 'containerLog')) return [];
-    return lastWords(said, { now: itsNow })
+    return findKeyErrorLines(said, { now: itsNow })
       .slice(0, 1)
       .map((quote) => ({
         // Other pods fail when the network pods do, so their findings are listed under this one.

@@ -111,7 +111,7 @@ export interface Patient {
   /** The current time in ms since the epoch. */
   readonly now: number;
   /** Returns `loading` for a detail that has not been requested. */
-  readonly exam: <K extends ExamPart>(part: K, word?: string) => Loaded<Exam[K]>;
+  readonly exam: <K extends ExamPart>(part: K, argument?: string) => Loaded<Exam[K]>;
   /** The node's etcd member, or undefined for a worker. */
   readonly member: MemberView | undefined;
   readonly etcd: EtcdSummary;

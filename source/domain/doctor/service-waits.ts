@@ -54,7 +54,7 @@ export function adviceForWait({ id, message }: Service, services: readonly Servi
   }
   const [, path] = /\bfile "([^"]+)"/.exec(message) ?? [];
   const [, other] = /\bservice "([^"]+)"/.exec(message) ?? [];
-  const [, next] = conditions.find(([words]) => words.test(message.replace(/"[^"]*"/g, ''))) ?? [];
+  const [, next] = conditions.find(([pattern]) => pattern.test(message.replace(/"[^"]*"/g, ''))) ?? [];
   if (next !== undefined) return { next };
   if (other !== undefined) return ofService(other, services);
   if (path !== undefined) return ofFile(path);

@@ -8,7 +8,7 @@ import type { Patient } from './patient.ts';
 import type { Recurrence } from './recurring.ts';
 import { flappingOf, isExit, orderlyLoopOf, type RestartLoop, restartLoopOf } from './service-loop.ts';
 import { adviceForWait } from './service-waits.ts';
-import { lastWords } from './witness-words.ts';
+import { findKeyErrorLines } from './witness-words.ts';
 
 type Machine = Pick<Patient, 'node' | 'now' | 'exam' | 'changes'>;
 
@@ -62,7 +62,7 @@ function lastLogOf(message: string, wasKilled: boolean): string | null {
     .replace(/\\(["\\n])/g, (_, sign: string) => (sign === 'n' ? '\n' : sign))
     .split('\n')
     .filter(Boolean);
-  return lastWords(lines, { now: 0, hasExited: true, wasKilled })[0] ?? null;
+  return findKeyErrorLines(lines, { now: 0, hasExited: true, wasKilled })[0] ?? null;
 }
 
 /** Returns e.g. "exit code 1", or the reason why the process could not be started. */

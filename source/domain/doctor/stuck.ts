@@ -16,7 +16,7 @@ interface OpenTask {
   readonly name: string;
   /** The time is by the machine's clock. It is null if the log no longer contains the task's start. */
   readonly startedAt: number | null;
-  readonly lastWords: string;
+  readonly lastMessage: string;
 }
 
 /** Returns the unfinished task that logged last. The tasks of one phase run concurrently. */
@@ -24,11 +24,11 @@ const openTaskIn = oncePerLog((lines: readonly string[]): { readonly task: OpenT
   const open = new Map<string, OpenTask>();
   for (const line of lines) {
     if (/\[talos\] phase /.test(line)) open.clear();
-    const [, name, words] = /\[talos\] task (\w+) \(\d+\/\d+\): (.*)/.exec(line) ?? [];
-    if (name === undefined || words === undefined) continue;
-    const startedAt = words === 'starting' ? readLine(line, 0).time : (open.get(name)?.startedAt ?? null);
+    const [, name, message] = /\[talos\] task (\w+) \(\d+\/\d+\): (.*)/.exec(line) ?? [];
+    if (name === undefined || message === undefined) continue;
+    const startedAt = message === 'starting' ? readLine(line, 0).time : (open.get(name)?.startedAt ?? null);
     open.delete(name);
-    if (!/^(?:done,|failed:)/.test(words)) open.set(name, { name, startedAt, lastWords: words });
+    if (!/^(?:done,|failed:)/.test(message)) open.set(name, { name, startedAt, lastMessage: message });
   }
   return { task: [...open.values()].at(-1) ?? null };
 });
@@ -50,7 +50,7 @@ function evidenceOf(task: OpenTask | null, { node, exam }: Machine): NonNullable
   const blocked = log.findLast((line) => line.includes('blocked for more than'));
   return [
     ...(failure ? [{ label: 'Talos log', text: cleanError(failure.error) }] : []),
-    ...(task && task.lastWords !== 'starting' ? [{ label: task.name, text: cleanLine(task.lastWords) }] : []),
+    ...(task && task.lastMessage !== 'starting' ? [{ label: task.name, text: cleanLine(task.lastMessage) }] : []),
     ...(blocked === undefined ? [] : [{ label: 'kernel', text: cleanLine(blocked) }]),
   ];
 }

@@ -50,13 +50,13 @@ export function quoteOf({ message, rest }: Pick<LogLine, 'message' | 'rest'>): s
     value: fieldValue(value),
   }));
   const errors = fields.filter(({ key }) => errorKeys.includes(key)).map(({ value }) => value);
-  const words = [message.slice(0, maxLengths.input).trim(), ...errors].filter(Boolean).join(': ');
+  const summary = [message.slice(0, maxLengths.input).trim(), ...errors].filter(Boolean).join(': ');
   const others = fields
     .filter(({ key }) => !errorKeys.includes(key) && !aboutTheProgram.test(key))
-    .filter(({ value }) => value.length <= maxLengths.field && /^[^{[]/.test(value) && !words.includes(value))
+    .filter(({ value }) => value.length <= maxLengths.field && /^[^{[]/.test(value) && !summary.includes(value))
     .slice(0, maxQuotedFields)
     .map(({ key, value }) => (value.includes(' ') ? `${key}="${value}"` : `${key}=${value}`));
-  const whole = others.length === 0 ? words : `${words} (${others.join(', ')})`;
+  const whole = others.length === 0 ? summary : `${summary} (${others.join(', ')})`;
   return shortened(cleanMessage(whole));
 }
 

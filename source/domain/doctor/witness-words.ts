@@ -129,7 +129,7 @@ function exitLine(statements: readonly Statement[]): Statement | undefined {
 }
 
 /** Returns up to two cleaned lines that best explain what is wrong, or none if the log has no error. */
-export function lastWords(lines: readonly string[], hearing: Hearing): readonly string[] {
+export function findKeyErrorLines(lines: readonly string[], hearing: Hearing): readonly string[] {
   const { now, hasExited = false, wasKilled = false, since = null, about } = hearing;
   const from = hasExited ? 0 : Math.min(now - recentMs, (since ?? now) - togetherMs);
   const wanted = about === undefined ? lines : lines.filter((line) => line.includes(about));

@@ -1,7 +1,7 @@
 import { lastValue } from '../loaded.ts';
 import type { DoctorCheck, DoctorFinding, Witness } from './finding.ts';
 import type { Patient } from './patient.ts';
-import { lastWords } from './witness-words.ts';
+import { findKeyErrorLines } from './witness-words.ts';
 
 type Asked = Pick<Patient, 'node' | 'now' | 'exam'>;
 
@@ -20,10 +20,10 @@ function witnessesOf({ witness, opens, key }: DoctorFinding, { node }: Asked): r
   return [{ kind: 'service', name: opens.log, hasExited }];
 }
 
-function wordsOf(witness: Witness, { since }: DoctorFinding, { node, now, exam }: Asked): readonly string[] {
+function readErrorLines(witness: Witness, { since }: DoctorFinding, { node, now, exam }: Asked): readonly string[] {
   const lines = lastValue(exam(parts[witness.kind], witness.name));
   const ahead = node.clockDifferenceMs;
-  return lines ? lastWords(lines, { ...witness, now: now + ahead, since: since && since + ahead }) : [];
+  return lines ? findKeyErrorLines(lines, { ...witness, now: now + ahead, since: since && since + ahead }) : [];
 }
 
 const labelOf = ({ kind, name }: Witness): string => (kind === 'service' ? `${name} log` : 'log');
@@ -32,9 +32,9 @@ function quoted(finding: DoctorFinding, patient: Asked): DoctorFinding {
   const { evidence = [] } = finding;
   const witnesses = witnessesOf(finding, patient);
   for (const witness of witnesses) {
-    const words = wordsOf(witness, finding, patient);
-    if (words.length === 0) continue;
-    const quotes = words
+    const errorLines = readErrorLines(witness, finding, patient);
+    if (errorLines.length === 0) continue;
+    const quotes = errorLines
       .filter((text) => !evidence.some((one) => one.text.includes(text)))
       .map((text) => ({ label: labelOf(witness), text }));
     return { ...finding, evidence: [...quotes, ...evidence] };
@@ -87,7 +87,7 @@ export function logsToRead(
       if (patient?.node.contact.state !== 'answering') return [];
       const witnesses = witnessesOf(finding, patient);
       const next = witnesses[round];
-      const isExplained = witnesses.slice(0, round).some((one) => wordsOf(one, finding, patient).length > 0);
+      const isExplained = witnesses.slice(0, round).some((one) => readErrorLines(one, finding, patient).length > 0);
       return next && !isExplained ? [{ ...next, address: patient.node.address }] : [];
     });
   return [...Map.groupBy(asked, ({ kind, name }) => `${kind} ${name}`).values()]

@@ -176,7 +176,7 @@ export interface ConversionProof {
 }
 
 /** These values appear in the JSON output, so they must not change. */
-export type DriftWord =
+export type DriftStatus =
   | 'in step'
   | 'in part'
   | 'differs'
@@ -188,7 +188,7 @@ export type DriftWord =
   | 'not read';
 
 /** A node that has not been compared yet counts as "not read". */
-export function driftWord(comparison: NodeComparison | undefined): DriftWord {
+export function getDriftStatus(comparison: NodeComparison | undefined): DriftStatus {
   if (comparison?.kind === 'no file') return 'no file';
   if (comparison?.kind === 'ambiguous') return 'several files';
   if (comparison?.kind !== 'compared') return 'not read';
@@ -211,10 +211,10 @@ export function placeIn(comparison: NodeComparison | undefined, difference: Diff
 export function comparisonText(comparison: NodeComparison | undefined): string | null {
   if (comparison === undefined || comparison.kind === 'reading') return null;
   if (comparison.kind === 'ambiguous') return `${comparison.files.length} files`;
-  const word = driftWord(comparison);
-  if (word === 'not read') return 'unknown';
-  if (word === 'in step') return 'in sync';
-  if (word !== 'differs' || comparison.kind !== 'compared') return word;
+  const status = getDriftStatus(comparison);
+  if (status === 'not read') return 'unknown';
+  if (status === 'in step') return 'in sync';
+  if (status !== 'differs' || comparison.kind !== 'compared') return status;
   if (comparison.drift.differences.length === 0) return 'old form';
   return counted(comparison.drift.differences.length, 'difference');
 }

@@ -52,7 +52,7 @@ function quorumFindings(etcd: EtcdSummary): readonly HealthFinding[] {
   return [healthFinding('warning', reason, etcdPage, 'add a third control plane')];
 }
 
-function quorumWords({ quorum, healthyVoters }: EtcdSummary): string {
+function describeQuorum({ quorum, healthyVoters }: EtcdSummary): string {
   return quorum ? `${healthyVoters} healthy, ${quorum.needed} needed: can lose ${quorum.tolerates}` : '';
 }
 
@@ -79,7 +79,7 @@ export function etcdChecks(etcd: EtcdSummary, nodes: readonly NodeRecord[]): rea
   const leaderless = leaderId === null ? [healthFinding('failed', 'etcd has no leader', etcdPage)] : [];
   return [
     check('etcd-members', counted(members?.length ?? 0, 'member'), ill),
-    check('etcd-quorum', quorumWords(etcd), quorumFindings(etcd)),
+    check('etcd-quorum', describeQuorum(etcd), quorumFindings(etcd)),
     check('etcd-leader', members?.find(({ id }) => id === leaderId)?.name ?? leaderId ?? '', leaderless),
     check('etcd-alarms', 'none', troublesOf(etcd, nodes, ['etcd-alarm'])),
   ];

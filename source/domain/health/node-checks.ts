@@ -15,7 +15,7 @@ import { concludeCheck, type HealthCheck, type HealthFinding, healthFinding, typ
 type Look = (node: NodeRecord) => readonly DoctorCheck[];
 
 /** Returns e.g. "reading m1mac" or "reading 3 nodes", or null if there are no nodes. */
-function readingWords(nodes: readonly NodeRecord[]): string | null {
+function describePendingReads(nodes: readonly NodeRecord[]): string | null {
   const [first] = nodes;
   if (!first) return null;
   return `reading ${nodes.length === 1 ? nodeName(first) : counted(nodes.length, 'node')}`;
@@ -53,7 +53,7 @@ function checkNodes(
   });
   const open = looked.filter(({ checks }) => checks.some(({ state }) => state === 'reading'));
   const none = nodes.length === 0 ? [healthFinding('warning', 'no node is known')] : [];
-  const reading = readingWords(open.map(({ node }) => node));
+  const reading = describePendingReads(open.map(({ node }) => node));
   return concludeCheck({ ...titles, findings: [...findings, ...none], reading });
 }
 

@@ -38,7 +38,7 @@ function certificateCheck(view: TalosView): HealthCheck {
 const maxNamedNodes = 3;
 
 /** Returns e.g. "v1.12.11 (intel), v1.13.1 (ryzen, m1mac)". Long lists of nodes become a count. */
-function versionWords(byVersion: ReadonlyMap<string, readonly string[]>): string {
+function formatVersionGroups(byVersion: ReadonlyMap<string, readonly string[]>): string {
   return [...byVersion]
     .toSorted(([a], [b]) => compareVersions(a, b))
     .map(([version, names]) => {
@@ -70,7 +70,7 @@ function versionsCheck({ nodes }: TalosView): HealthCheck {
   });
   const nobody =
     answering.length === 0 && !isReading ? [healthFinding('warning', 'unknown, because no node responds')] : [];
-  const mixed = byVersion.size > 1 ? [healthFinding('warning', versionWords(byVersion))] : [];
+  const mixed = byVersion.size > 1 ? [healthFinding('warning', formatVersionGroups(byVersion))] : [];
   return concludeCheck({
     id: 'versions',
     title: 'Talos version',

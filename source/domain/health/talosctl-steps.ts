@@ -2,7 +2,7 @@ import { kubectlLine } from '../command-line.ts';
 import { lastValue } from '../loaded.ts';
 import { type NodeRecord, nodeName } from '../node.ts';
 import { andMore } from '../words.ts';
-import { lookAtWords, sentencesOf, withName } from './look-at.ts';
+import { findInspectTarget, sentencesOf, withName } from './look-at.ts';
 import {
   gravest,
   type HealthCheck,
@@ -30,7 +30,7 @@ function findingsOf(
   const parts = sentencesOf(step);
   const said = parts.length === 0 && state === 'failed' ? ['timed out'] : parts;
   return said.map((part) =>
-    healthFinding(state, withName(part, nodes), lookAtWords(step.name, part, nodes), remedyFor(step.name)),
+    healthFinding(state, withName(part, nodes), findInspectTarget(step.name, part, nodes), remedyFor(step.name)),
   );
 }
 

@@ -14,7 +14,7 @@ const verbs: Readonly<Record<KubeconfigChange, string>> = {
 const kinds: readonly EntryKind[] = ['cluster', 'user', 'context'];
 
 /** Returns one sentence per change, using the names as they are in the files. */
-export function changeWords({ entries, currentBefore, currentAfter }: KubeconfigPlan): readonly string[] {
+export function describeKubeconfigPlan({ entries, currentBefore, currentAfter }: KubeconfigPlan): readonly string[] {
   const changed = kinds.map((kind) => `the ${kind} ${entries[kind].name} ${verbs[entries[kind].change]}`);
   if (currentAfter === null) return [...changed, 'there is no current context'];
   if (currentAfter === currentBefore) return [...changed, `the current context stays ${currentAfter}`];
@@ -44,7 +44,7 @@ export function sideEffects({ kept, affected, sameServer, replaces }: Kubeconfig
 }
 
 /** `now` is in epoch milliseconds. */
-export function certificateWords({ certificateNotAfter }: Offered, now: number): string {
+export function describeCertExpiry({ certificateNotAfter }: Offered, now: number): string {
   if (certificateNotAfter === null) return 'none, because it uses a token';
   const date = new Date(certificateNotAfter).toISOString().slice(0, 10);
   const days = Math.floor((certificateNotAfter - now) / day);
@@ -52,7 +52,7 @@ export function certificateWords({ certificateNotAfter }: Offered, now: number):
   return `client certificate, until ${date} (${days} day${days === 1 ? '' : 's'}); Talos creates a new one each time`;
 }
 
-export function writtenWords(
+export function describeWrittenFile(
   { path, backup, plan }: { readonly path: string; readonly backup: string | null; readonly plan: KubeconfigPlan },
   { server }: Offered,
 ): readonly string[] {

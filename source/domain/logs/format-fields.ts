@@ -1,7 +1,7 @@
 import { epochTime, isoTimeAt } from './format-time.ts';
 import { type Level, levelOf, noLevel } from './level.ts';
 
-export interface Words {
+export interface LogMessageParts {
   readonly message: string;
   /** The fields that follow the message, or '' if there are none. */
   readonly rest: string;
@@ -15,7 +15,7 @@ export interface Head {
   /** The offset at which the message starts, after the format's prefix. */
   readonly from: number;
   /** Parses the message of the whole line. */
-  readonly words: (text: string, head: Head) => Words;
+  readonly words: (text: string, head: Head) => LogMessageParts;
 }
 
 /** JSON, Go (`%q`) and logfmt all write strings between double quotes, with backslash escapes. */
@@ -121,7 +121,7 @@ function fieldLevel(text: string, key: string, from: number, to: number): Level 
 }
 
 /** Returns null if none of the fields is the message. */
-export function fieldWords(text: string, fields: readonly Field[], head: TimeAndLevel): Words | null {
+export function toMessageParts(text: string, fields: readonly Field[], head: TimeAndLevel): LogMessageParts | null {
   const message =
     fields.find(({ key }) => key !== 'content' && isMessageKey(key)) ?? fields.find(({ key }) => isMessageKey(key));
   if (message === undefined) return null;

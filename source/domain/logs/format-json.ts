@@ -2,14 +2,14 @@ import {
   behindSpaces,
   collectFields,
   fieldsText,
-  fieldWords,
   type Head,
   isQuoted,
+  type LogMessageParts,
   quotedEnd,
   type TimeAndLevel,
   timeAndLevel,
+  toMessageParts,
   type VisitField,
-  type Words,
 } from './format-fields.ts';
 import { type Level, noLevel } from './level.ts';
 
@@ -36,11 +36,11 @@ function scanObject(text: string, from: number, visit: VisitField): number {
 
 function valueEnd(text: string, from: number): number {
   if (isQuoted(text, from)) return quotedEnd(text, from);
-  return text[from] === '{' || text[from] === '[' ? nestedEnd(text, from) : wordEnd(text, from);
+  return text[from] === '{' || text[from] === '[' ? nestedEnd(text, from) : findLiteralEnd(text, from);
 }
 
 /** Handles numbers, true, false and null. One that ends the text is rejected, because it may be cut off. */
-function wordEnd(text: string, from: number): number {
+function findLiteralEnd(text: string, from: number): number {
   let at = from;
   while (at < text.length && !', }]"{[:'.includes(text.charAt(at))) at += 1;
   return at === from || at === text.length ? -1 : at;
@@ -68,7 +68,7 @@ function nestedEnd(text: string, from: number): number {
 export function jsonHead(text: string): Head {
   const found = timeAndLevel(text, (visit) => scanObject(text, 0, visit));
   const level = found.level === noLevel ? verbosityLevel(text) : found.level;
-  return { time: found.time, level, from: 0, words: jsonWords };
+  return { time: found.time, level, from: 0, words: parseJsonMessage };
 }
 
 /**
@@ -90,10 +90,10 @@ function verbosityLevel(text: string): Level {
 }
 
 /** A broken line, or one without a message, is shown unchanged. */
-function jsonWords(text: string, head: Head): Words {
+function parseJsonMessage(text: string, head: Head): LogMessageParts {
   const { end, fields } = readObject(text, 0);
   const isWhole = end >= 0 && behindSpaces(text, end) === text.length;
-  return (isWhole ? fieldWords(text, fields, head) : null) ?? { message: text, rest: '' };
+  return (isWhole ? toMessageParts(text, fields, head) : null) ?? { message: text, rest: '' };
 }
 
 function readObject(text: string, from: number) {
@@ -112,7 +112,7 @@ const nothingRead: TimeAndLevel = { time: null, level: noLevel };
  * Splits off the trailing object, where zap's console encoder puts the fields: `controller failed {"component":
  * "controller-runtime", …}` (controller-runtime, dns-resolve-cache; siderolabs/talos issues 6736, 8836).
  */
-export function splitFields(text: string): Words {
+export function splitFields(text: string): LogMessageParts {
   const trimmed = text.trimEnd();
   if (!trimmed.endsWith('}')) return { message: text, rest: '' };
   let at = trimmed.indexOf(' {"');

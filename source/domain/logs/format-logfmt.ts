@@ -2,14 +2,14 @@ import {
   behindSpaces,
   collectFields,
   fieldsText,
-  fieldWords,
   type Head,
   isMessageKey,
   isQuoted,
+  type LogMessageParts,
   quotedEnd,
   timeAndLevel,
+  toMessageParts,
   type VisitField,
-  type Words,
 } from './format-fields.ts';
 import { noLevel } from './level.ts';
 
@@ -63,19 +63,19 @@ export function logfmtHead(text: string): Head | null {
     }),
   );
   const isKnown = time !== null || level !== noLevel || hasMessage;
-  return isKnown ? { time, level, from: 0, words: logfmtWords } : null;
+  return isKnown ? { time, level, from: 0, words: parseLogfmtMessage } : null;
 }
 
 /** If no pair holds the message, the text after the pairs is the message. */
-function logfmtWords(text: string, head: Head): Words {
+function parseLogfmtMessage(text: string, head: Head): LogMessageParts {
   let end = 0;
   const fields = collectFields((visit) => {
     end = scanPairs(text, visit);
   });
   const tail = text.slice(end);
-  const words = fieldWords(text, fields, head);
-  if (words === null) {
+  const parts = toMessageParts(text, fields, head);
+  if (parts === null) {
     return tail === '' ? { message: text, rest: '' } : { message: tail, rest: fieldsText(text, fields, head) };
   }
-  return { message: words.message, rest: [words.rest, tail].filter((part) => part !== '').join(' ') };
+  return { message: parts.message, rest: [parts.rest, tail].filter((part) => part !== '').join(' ') };
 }

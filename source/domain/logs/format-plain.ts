@@ -1,4 +1,4 @@
-import { behindSpaces, type Head, type Words } from './format-fields.ts';
+import { behindSpaces, type Head, type LogMessageParts } from './format-fields.ts';
 import { splitFields } from './format-json.ts';
 import { goTimeAt, isoTimeAt, type TimeAt } from './format-time.ts';
 import { type Level, levelOf, noLevel } from './level.ts';
@@ -16,7 +16,7 @@ export function plainHead(head: string): Head {
     time: time === null ? null : time.time,
     level: word === null ? noLevel : word.level,
     from: word === null ? at : word.end,
-    words: plainWords,
+    words: parsePlainMessage,
   };
 }
 
@@ -48,7 +48,7 @@ const maxLevelNameLength = 12;
 function leadingLevel(text: string, at: number): { readonly level: Level; readonly end: number } | null {
   const isBracketed = text.charCodeAt(at) === 0x5b;
   const from = isBracketed ? at + 1 : at;
-  const to = wordEnd(text, from);
+  const to = findWordEnd(text, from);
   if (to === from) return null;
   const level = levelOf(text.slice(from, to));
   if (level === noLevel) return null;
@@ -61,7 +61,7 @@ function leadingLevel(text: string, at: number): { readonly level: Level; readon
   return isPlain ? null : { level, end: behindSpaces(text, end) };
 }
 
-function wordEnd(text: string, from: number): number {
+function findWordEnd(text: string, from: number): number {
   let at = from;
   while (at - from < maxLevelNameLength && isLetter(text.charCodeAt(at))) at += 1;
   return at;
@@ -71,11 +71,11 @@ function isLetter(code: number): boolean {
   return (code | 0x20) >= 0x61 && (code | 0x20) <= 0x7a;
 }
 
-function plainWords(text: string, { from }: Head): Words {
-  const words = text.slice(from);
-  const at = words.endsWith(')') ? words.lastIndexOf(' (:authority=') : -1;
+function parsePlainMessage(text: string, { from }: Head): LogMessageParts {
+  const body = text.slice(from);
+  const at = body.endsWith(')') ? body.lastIndexOf(' (:authority=') : -1;
   // A request's line ends with its headers: `OK […] 3ms unary Success (:authority=…;runtime=Talos)`.
-  return at < 0 ? splitFields(words) : { message: words.slice(0, at), rest: words.slice(at + 2, -1) };
+  return at < 0 ? splitFields(body) : { message: body.slice(0, at), rest: body.slice(at + 2, -1) };
 }
 
 /** The format is the same in all Talos versions (pkg/grpc/middleware/log/log.go). */

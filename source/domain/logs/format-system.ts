@@ -1,4 +1,4 @@
-import { type Head, isQuoted, quotedEnd, unescaped, type Words } from './format-fields.ts';
+import { type Head, isQuoted, type LogMessageParts, quotedEnd, unescaped } from './format-fields.ts';
 import { splitFields } from './format-json.ts';
 import { epochTime, isoTimeAt, klogTimeAt, type TimeAt } from './format-time.ts';
 import { type Level, levelOf, noLevel } from './level.ts';
@@ -12,10 +12,10 @@ const auditMark = /^(type=[^\s=]{1,60}) msg=audit\((\d{1,12}\.\d{1,9}):\d{1,16}\
 export function auditHead(head: string): Head | null {
   const found = auditMark.exec(head);
   if (found === null) return null;
-  return { time: epochTime(found[2] ?? ''), level: noLevel, from: found[0].length, words: auditWords };
+  return { time: epochTime(found[2] ?? ''), level: noLevel, from: found[0].length, words: parseAuditMessage };
 }
 
-function auditWords(text: string, { from }: Head): Words {
+function parseAuditMessage(text: string, { from }: Head): LogMessageParts {
   return { message: text.slice(from), rest: auditMark.exec(text)?.[1] ?? '' };
 }
 
@@ -44,11 +44,11 @@ export function klogHead(head: string, near: number): Head | null {
   const found = klogHeader.exec(head);
   if (found === null) return null;
   const level = levels[head.charAt(0)] ?? noLevel;
-  return { time: klogTimeAt(head, 1, near), level, from: found[0].length, words: klogWords };
+  return { time: klogTimeAt(head, 1, near), level, from: found[0].length, words: parseKlogMessage };
 }
 
 /** A structured message is `"text" key="value" …`. */
-function klogWords(text: string, { from }: Head): Words {
+function parseKlogMessage(text: string, { from }: Head): LogMessageParts {
   const caller = klogHeader.exec(text)?.[1] ?? '';
   const end = isQuoted(text, from) ? quotedEnd(text, from) : -1;
   if (end < 0 || (end < text.length && text[end] !== ' ')) return { message: text.slice(from), rest: caller };
@@ -78,11 +78,11 @@ export function kernelHead(head: string): Head | null {
   const time = isoTimeAt(head, found[0].length);
   if (level === noLevel || time === null || !head.startsWith(']:', time.end)) return null;
   const from = time.end + (head[time.end + 2] === ' ' ? 3 : 2);
-  return { time: time.time, level, from, words: kernelWords };
+  return { time: time.time, level, from, words: parseKernelMessage };
 }
 
 /** The kernel writes a backslash in a message as `\x5c` (Documentation/ABI/testing/dev-kmsg). */
-function kernelWords(text: string, { from }: Head): Words {
+function parseKernelMessage(text: string, { from }: Head): LogMessageParts {
   const facility = text.slice(0, text.indexOf(':'));
   const { message, rest } = splitFields(text.slice(from).replaceAll('\\x5c', '\\'));
   const parts = [facility === 'kern' ? '' : facility, rest];

@@ -78,7 +78,7 @@ function dayAndTime(text: string, at: number, dash: number): TimeAt | null {
 }
 
 /** This is used to reject a time that ends in the middle of a word. */
-function isInWord(text: string, at: number): boolean {
+function isAlphanumericAt(text: string, at: number): boolean {
   const code = text.charCodeAt(at) | 0x20;
   return digit(text, at) >= 0 || (code >= 0x61 && code <= 0x7a);
 }
@@ -103,7 +103,7 @@ export function isoTimeAt(text: string, at: number): TimeAt | null {
   if (between !== 0x54 && between !== 0x20 && between !== 0x74) return null;
   const found = dayAndTime(text, at, 0x2d);
   const zoned = found === null ? null : withZone(text, found);
-  if (zoned === null || isInWord(text, zoned.end)) return null;
+  if (zoned === null || isAlphanumericAt(text, zoned.end)) return null;
   return zoned.time >= 0 && zoned.time < latest ? zoned : null;
 }
 
@@ -111,7 +111,7 @@ export function isoTimeAt(text: string, at: number): TimeAt | null {
 export function goTimeAt(text: string, at: number): TimeAt | null {
   if (text.charCodeAt(at + 10) !== 0x20) return null;
   const found = dayAndTime(text, at, 0x2f);
-  return found === null || isInWord(text, found.end) ? null : found;
+  return found === null || isAlphanumericAt(text, found.end) ? null : found;
 }
 
 const numberPattern = /^\d{1,16}(?:\.\d{1,12})?(?:e\+?\d{1,2})?$/i;

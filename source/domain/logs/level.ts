@@ -8,7 +8,7 @@ export const levelLetters = [' ', 'D', 'I', 'W', 'E', 'F'] as const;
 
 export const levelNames = ['none', 'debug', 'info', 'warning', 'error', 'fatal'] as const;
 
-const words: Readonly<Record<string, Level>> = {
+const levelByKeyword: Readonly<Record<string, Level>> = {
   trace: 1,
   trce: 1,
   debug: 1,
@@ -34,5 +34,5 @@ const words: Readonly<Record<string, Level>> = {
 /** Accepts the level names of log libraries and the kernel in any case, and returns 0 for other words. */
 export function levelOf(word: string): Level {
   const lower = word.toLowerCase();
-  return Object.hasOwn(words, lower) ? (words[lower] ?? noLevel) : noLevel;
+  return Object.hasOwn(levelByKeyword, lower) ? (levelByKeyword[lower] ?? noLevel) : noLevel;
 }

@@ -6,7 +6,7 @@
 const hidden = '[hidden]';
 
 /** A word also starts after an escaped line break, as in a quoted log. */
-const wordStart = String.raw`(?:(?<![\w\\-])|(?<=\\[nrt]))`;
+const wordStartSource = String.raw`(?:(?<![\w\\-])|(?<=\\[nrt]))`;
 /** Matches one character of an unquoted value, which ends at an escaped quote, line break or ampersand. */
 const bare = String.raw`(?:[^\s"'\\]|\\(?![\\"'nrt]|u0026))`;
 
@@ -26,12 +26,12 @@ const shapes: readonly RegExp[] = [
   /(authorization\\{0,7}["']?[:=] ?\[?\\{0,7}["']?(?:bearer|basic|token|apikey|negotiate) )[\w+/=.~:-]+/gi,
   /(\b(?:[Bb]earer|BEARER|[Bb]asic) )(?![A-Z]?[a-z-]{1,20}(?![\w+/~-])(?!\.\w))[\w+/=.~-]{8,}/g,
   /(\b[Cc]ookie: )[\w-]{1,60}=[^\s"\\]*(?:(?<=;) [^\s"\\]+)*/g,
-  new RegExp(String.raw`()${wordStart}(?:(?:${tokenPrefixes})[\w.=+-]{10,}|A[KS]IA[A-Z\d]{16}\b)`, 'g'),
+  new RegExp(String.raw`()${wordStartSource}(?:(?:${tokenPrefixes})[\w.=+-]{10,}|A[KS]IA[A-Z\d]{16}\b)`, 'g'),
   // Matches a Kubernetes or Talos bootstrap token.
-  new RegExp(String.raw`()${wordStart}(?<!\.)[a-z\d]{6}\.(?=[a-z]{0,15}\d)[a-z\d]{16}(?![\w-]|\.\w)`, 'g'),
+  new RegExp(String.raw`()${wordStartSource}(?<!\.)[a-z\d]{6}\.(?=[a-z]{0,15}\d)[a-z\d]{16}(?![\w-]|\.\w)`, 'g'),
 ];
 
-const base64 = new RegExp(String.raw`${wordStart}(?<![+/])[A-Za-z\d+/]{22,}={0,2}`, 'g');
+const base64 = new RegExp(String.raw`${wordStartSource}(?<![+/])[A-Za-z\d+/]{22,}={0,2}`, 'g');
 
 /** Hashes have no capitals, and paths and names have longer lower-case runs than random text does. */
 function isKeyInBase64(text: string): boolean {
@@ -63,7 +63,7 @@ const bareValue = new RegExp(String.raw`(?:(?![&;,][\w.-]{1,40}[=:]|</)${bare})*
 const noValue = /^(?:$|\[hidden|[{<]|(?:bearer|basic|token) \[hidden|(?:true|false|null|nil|none|bearer|basic|\*+)$)/i;
 const pathOrObject = /^(?:\/[a-z]+\/[a-z\d_./-]+|[a-z-]+\/[a-z][a-z\d]*[.-][a-z\d.-]+)$/;
 /** These words start an error message, as in "invalid token: expired". */
-const errorWord =
+const errorWordPattern =
   /^(?:expired|required|missing|failed|denied|refused|rejected|unauthorized|unexpected|not?|too|an?|the|invalid|incorrect|wrong|bad|empty|unknown|unable|can(?:not|'t)?|could|must|error|timeout|forbidden|context|dial|rpc|open|read|get|post|permission|server|eof|x509|asn1|http2|[45]\d\d|i\/o|input\/output|(?:net|crypto)\/\w+)$/i;
 
 /** Returns true if a word of at least this length mixes letters and digits. */
@@ -118,7 +118,7 @@ function isSecretAfterVagueName({ name, before, separator, value }: NamedValue):
 /** A colon also separates the parts of an error, but rarely after a field name such as `client_secret`. */
 function isSecretAfterColon({ name, isPassword, isQuoted, value, before, after }: NamedValue): boolean {
   if (isQuoted) return true;
-  if (errorWord.test(value)) return false;
+  if (errorWordPattern.test(value)) return false;
   const isField = /[_-]|[a-z][A-Z]/.test(before.slice(-1) + name);
   const isSentence = /^[A-Z]?[a-z'-]{1,20}(?::| (?![\w-]+[:=]))|^[a-z]+(?:ed|ing)\b/.test(after);
   return isPassword || isField || !isSentence;

@@ -47,7 +47,7 @@ const titles: Readonly<Record<PowerCheckId, string>> = {
 };
 
 /** Returns the text that each check shows if it has no findings. */
-function passedWords({ etcd }: PlanInput, going: readonly Going[]): Readonly<Record<PowerCheckId, string>> {
+function getPassedMessages({ etcd }: PlanInput, going: readonly Going[]): Readonly<Record<PowerCheckId, string>> {
   const name = going.length === 1 ? going[0]?.name : undefined;
   const hasMember = going.some(({ loss }) => loss.role !== 'worker');
   const ofMembers = (others: string, all: string): string =>
@@ -189,7 +189,7 @@ export function listPowerChecks(
     .filter((id) => only[id]?.includes(task.kind) ?? true)
     .filter((id) => id !== 'api-servers' || stopping.length > 0)
     .filter((id) => id !== 'storage' || isStorageCheckShown(input, found.storage));
-  const passed = passedWords(input, going);
+  const passed = getPassedMessages(input, going);
   return ids.map((id) =>
     checkFrom(
       {

@@ -79,27 +79,32 @@ export function doesOf(input: PlanInput, task: PowerTask, going: Going): readonl
   switch (task.kind) {
     case 'reboot':
       // The waits are listed here because the `reboot` command is confirmed from this plan, not during its run.
-      return [...drained, ...(isDrained ? waitsOf(input, going) : []), rebootWords[task.mode]];
+      return [...drained, ...(isDrained ? waitsOf(input, going) : []), rebootTextByMode[task.mode]];
     case 'shutdown':
       return [...drained, 'Its services stop and the machine powers off. Someone has to power it on again.'];
     case 'rollback':
       return [...drained, rollbackDoes(input, going.record)];
     case 'reset':
-      return [...drained, ...resetWords(input, task, going)];
+      return [...drained, ...describeReset(input, task, going)];
   }
 }
 
-const rebootWords = {
+const rebootTextByMode = {
   default: 'Its services stop and it reboots, skipping firmware and boot loader (kexec).',
   powercycle: 'Its services stop and the machine does a full power cycle, with firmware and boot loader.',
   force: 'It reboots immediately; nothing is stopped cleanly.',
 } as const;
 
-function resetWords(input: PlanInput, task: Reset, going: Going): readonly string[] {
-  return [...memberWords(input, task, going), ...wipeWords(task), endWords(task, going), 'This cannot be undone.'];
+function describeReset(input: PlanInput, task: Reset, going: Going): readonly string[] {
+  return [
+    ...describeEtcdEffect(input, task, going),
+    ...describeWipe(task),
+    describeStateAfterReset(task, going),
+    'This cannot be undone.',
+  ];
 }
 
-function memberWords({ etcd }: PlanInput, task: Reset, { loss, endsCluster }: Going): readonly string[] {
+function describeEtcdEffect({ etcd }: PlanInput, task: Reset, { loss, endsCluster }: Going): readonly string[] {
   if (loss.role === 'worker') return [];
   if (endsCluster) return ['It is the last control plane, so etcd and the cluster are lost.'];
   if (!task.graceful) {
@@ -114,7 +119,7 @@ function memberWords({ etcd }: PlanInput, task: Reset, { loss, endsCluster }: Go
   return [`Its etcd member leaves the cluster.${left}`];
 }
 
-function wipeWords(task: Reset): readonly string[] {
+function describeWipe(task: Reset): readonly string[] {
   const { wipeMode, userDisks, labels } = task;
   const disks = userDisks.length > 0 ? [`The user disks ${userDisks.join(', ')} are wiped.`] : [];
   if (wipeMode === 'user-disks') return [...disks, 'The system disk is kept.'];
@@ -127,7 +132,7 @@ function wipeWords(task: Reset): readonly string[] {
   ];
 }
 
-function endWords(task: Reset, { endsCluster, loss }: Going): string {
+function describeStateAfterReset(task: Reset, { endsCluster, loss }: Going): string {
   if (!task.reboot) return 'The machine powers off.';
   if (comesBack(task)) {
     if (endsCluster) return 'It reboots with its configuration and waits for an etcd bootstrap.';

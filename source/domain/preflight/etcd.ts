@@ -69,8 +69,8 @@ export function etcdAgainst(etcd: EtcdSummary, loss: Loss): EtcdAgainst {
   return {
     unknown: null,
     ill: ill.map(({ member, sentence }) => ({ id: member.id, sentence })),
-    breaks: rest.held ? null : breakWords(rest, loss.name),
-    warnings: loss.leaves && rest.held && rest.tolerates === 0 ? [tightWords(rest, loss.name)] : [],
+    breaks: rest.held ? null : describeQuorumLoss(rest, loss.name),
+    warnings: loss.leaves && rest.held && rest.tolerates === 0 ? [describeNoFaultTolerance(rest, loss.name)] : [],
     rest,
   };
 }
@@ -86,7 +86,7 @@ function ofWorker(members: readonly MemberCondition[], { name, down }: Loss): Et
   const voters = members.filter(({ learner }) => !learner);
   const healthy = voters.filter((member) => member.healthy && !down.includes(member.id)).length;
   const rest = { voters: voters.length, healthy, ...quorumOf(voters.length, healthy) };
-  return rest.held ? nothing : { ...nothing, breaks: breakWords(rest, name) };
+  return rest.held ? nothing : { ...nothing, breaks: describeQuorumLoss(rest, name) };
 }
 
 function restOf(members: readonly MemberCondition[], { memberId, leaves, down }: Loss): Rest {
@@ -100,14 +100,14 @@ function restOf(members: readonly MemberCondition[], { memberId, leaves, down }:
   return { voters: count, healthy, ...quorumOf(count, healthy) };
 }
 
-const countWords = ({ healthy, voters, needed }: Rest): string =>
+const formatMemberCounts = ({ healthy, voters, needed }: Rest): string =>
   `${healthy} of ${voters} ${voters === 1 ? 'member' : 'members'} healthy, ${needed} needed`;
 
-function breakWords(rest: Rest, name: string): string {
-  return `etcd would have no quorum without ${name}: ${countWords(rest)}`;
+function describeQuorumLoss(rest: Rest, name: string): string {
+  return `etcd would have no quorum without ${name}: ${formatMemberCounts(rest)}`;
 }
 
-function tightWords({ voters }: Rest, name: string): string {
+function describeNoFaultTolerance({ voters }: Rest, name: string): string {
   const left = voters === 1 ? '1 member stays' : `${voters} members stay`;
   return `${name} leaves etcd; ${left}, and etcd cannot lose another`;
 }

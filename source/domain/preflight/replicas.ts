@@ -58,9 +58,9 @@ export function lostReplicas(
     const { title } = reading;
     if (!('state' in reading)) return [`unknown which ${title} data is lost with ${node}: ${reading.problem}`];
     const fates = fatesOf(reading.state, node, earlier);
-    return endings.flatMap(([fate, words]) => {
+    return endings.flatMap(([fate, describe]) => {
       const subjects = fates.get(fate);
-      return subjects ? [`${node} loses ${title} data ${words(subjects)}`] : [];
+      return subjects ? [`${node} loses ${title} data ${describe(subjects)}`] : [];
     });
   });
   return [...known, ...unchecked];

@@ -50,11 +50,11 @@ export interface RecoveryGuide {
   readonly place: RecoveryPlace;
   phase(phase: RecoveryPhase): void;
   /** Sets the status text without announcing it. */
-  doing(words: string): void;
+  doing(text: string): void;
   /** Sets and announces the status text of a slow operation. It is called repeatedly during a wait. */
-  announce(words: string): Promise<void>;
+  announce(text: string): Promise<void>;
   /** Reports what the running change is waiting for. */
-  progress(words: string): void;
+  progress(text: string): void;
   tell(kind: RecoveryNoteKind, ...lines: readonly SaidLine[]): Promise<void>;
   /** Resolves once the user has typed the word. `purpose` starts with a verb. */
   confirm(word: string, purpose: string): Promise<void>;

@@ -17,11 +17,11 @@ import {
 import {
   adviceLines,
   askedLines,
+  describeRestoreWait,
   failedRestores,
   talosctlOn,
   talosTuiCommand,
   unsavedLines,
-  waitWords,
   wipeReasons,
 } from './restore-words.ts';
 import { lossWarnings } from './wipe-loss.ts';
@@ -94,7 +94,7 @@ function stepLines(sight: RestoreSight, preview: RestorePreview, snapshot: Snaps
     case 'wait':
       return [
         ...failedRestores(sight),
-        `Nothing can be done yet: ${waitWords(step)}.`,
+        `Nothing can be done yet: ${describeRestoreWait(step)}.`,
         'Run this again in a moment, or on a terminal without --dry-run.',
       ];
     case 'advise':
@@ -133,7 +133,7 @@ export function restoreWarnings(sight: RestoreSight, { questions, step, memory }
       : step.kind === 'blocked' || step.kind === 'quorum returned'
         ? endLines(sight, step)
         : step.kind === 'wait'
-          ? [waitWords(step)]
+          ? [describeRestoreWait(step)]
           : [];
   return [...risks, ...ofStep].filter((line) => typeof line === 'string');
 }

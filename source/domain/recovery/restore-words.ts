@@ -22,12 +22,12 @@ import { keyOfTask } from './session.ts';
 import { whyForeign } from './snapshots.ts';
 
 /** Without quorum there is no virtual IP, so each machine is its own endpoint. */
-export const talosctlOn = ({ address }: NodeRecord, ...words: readonly string[]): SaidLine => ({
-  command: talosctlLine(...words, '--endpoints', hostOf(address), '-n', hostOf(address)),
+export const talosctlOn = ({ address }: NodeRecord, ...args: readonly string[]): SaidLine => ({
+  command: talosctlLine(...args, '--endpoints', hostOf(address), '-n', hostOf(address)),
 });
 
-export const talosTuiCommand = (...words: readonly string[]): SaidLine => ({
-  command: talosTuiLine(...words),
+export const talosTuiCommand = (...args: readonly string[]): SaidLine => ({
+  command: talosTuiLine(...args),
 });
 
 type Of<Kind extends RestoreStep['kind']> = Extract<RestoreStep, { readonly kind: Kind }>;
@@ -35,7 +35,7 @@ type Of<Kind extends RestoreStep['kind']> = Extract<RestoreStep, { readonly kind
 export const eventsOf = (planes: readonly NodeRecord[]): readonly string[] =>
   planes.map((node) => `${nodeName(node)}: ${etcdServiceOf(node)?.message ?? 'etcd is not listed yet'}`);
 
-export function waitWords({ what, planes }: Of<'wait'>): string {
+export function describeRestoreWait({ what, planes }: Of<'wait'>): string {
   const names = nodeNames(planes);
   switch (what) {
     case 'restart':

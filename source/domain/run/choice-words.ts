@@ -36,7 +36,7 @@ function ofClient(name: string, told: ToldProgress): string {
 }
 
 /** Describes what stopping talosctl now would leave behind. `progress` is null if it is unknown. */
-export function endTalosctlWords(state: RunState, told: ToldProgress | null = null): string {
+export function describeStoppingTalosctl(state: RunState, told: ToldProgress | null = null): string {
   const turn = turnOf(state);
   const { step } = state;
   if (!turn || !step) return 'No talosctl is running.';
@@ -56,7 +56,7 @@ export function endTalosctlWords(state: RunState, told: ToldProgress | null = nu
     : `talosctl only watches: if ${name} has already accepted the upgrade, it continues on its own.`;
 }
 
-interface DrainWords {
+interface DrainDelayText {
   /** There is one line per pod, starting with the one that has waited longest. */
   readonly pods: readonly string[];
   /** Each sentence is one thing that the user can do. The list is empty if no pod delays the drain. */
@@ -77,11 +77,11 @@ const options: readonly string[] = [
 ];
 
 /** `evictions` come from talosctl's output and `blocked` from the Kubernetes API. `now` is in ms since the epoch. */
-export function drainWords(
+export function describeDrainDelay(
   evictions: readonly Eviction[],
   blocked: readonly BlockedEviction[],
   now: number,
-): DrainWords {
+): DrainDelayText {
   const budgets = new Map(blocked.map(({ pod, budget }) => [pod, budget]));
   const pods = evictions
     .toSorted((a, b) => a.since - b.since)
@@ -103,7 +103,7 @@ export function drainWords(
   return { pods, options: pods.length > 0 ? [first, ...others] : [] };
 }
 
-interface ChoiceWords {
+interface ChoiceText {
   /** This is shown in the list of choices, e.g. "retry". */
   readonly label: string;
   /** This explains what the choice does and what it leaves behind. */
@@ -175,7 +175,7 @@ const says: Readonly<Record<Choice, Say>> = {
   uncordon: ({ node }) =>
     `Lets Kubernetes schedule pods on ${node.name} again, then checks it. Nothing else on it changes.`,
   rollback: repair('rollback'),
-  'end talosctl': (_turn, state, told) => `Stops the running talosctl. ${endTalosctlWords(state, told)}`,
+  'end talosctl': (_turn, state, told) => `Stops the running talosctl. ${describeStoppingTalosctl(state, told)}`,
   keep: ({ node }) => `Checks ${node.name} and asks for confirmation; then makes its new configuration permanent.`,
   revert: ({ node }) =>
     `Stops asking, and watches ${node.name} until its previous configuration is back. Nothing is started.`,
@@ -193,7 +193,7 @@ function labelOf(choice: Choice, { plan, phase }: RunState): string {
 }
 
 /** `progress` is that of the running talosctl, if known. It is used to explain what stopping it leaves behind. */
-export function choiceWords(choice: Choice, state: RunState, told: ToldProgress | null = null): ChoiceWords {
+export function describeRunChoice(choice: Choice, state: RunState, told: ToldProgress | null = null): ChoiceText {
   const turn = turnOf(state);
   return { label: labelOf(choice, state), does: turn ? says[choice](turn, state, told) : 'The run is over.' };
 }

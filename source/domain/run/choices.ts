@@ -101,7 +101,10 @@ const isCordonOurs = ({ condition, before, seen }: NodeState): boolean =>
   condition === 'left cordoned' || isLeftCordoned(before, seen);
 
 /** Returns the word that confirms the node. It is "y" only if the node is known to be a worker. */
-export function wordOf({ confirmation, role, name }: RunNode, { clusterName }: Pick<RunPlan, 'clusterName'>): string {
+export function getConfirmationWord(
+  { confirmation, role, name }: RunNode,
+  { clusterName }: Pick<RunPlan, 'clusterName'>,
+): string {
   if (confirmation === 'cluster') return clusterName;
   return confirmation === 'y' && role === 'worker' ? 'y' : name;
 }
@@ -180,13 +183,13 @@ export function coveredAnswer(state: RunState, isPresent: boolean): EventOf<'con
   if (asked.warnings.some((warning) => !state.accepted?.includes(warning))) return null;
   const isNext = isPresent && action === 'apply' && turn.own.starts === 0 && isInRow(state);
   if (action !== 'keep' && !isNext) return null;
-  return { type: 'confirmed', ticket, address: turn.node.address, typed: wordOf(turn.node, plan) };
+  return { type: 'confirmed', ticket, address: turn.node.address, typed: getConfirmationWord(turn.node, plan) };
 }
 
 /** From here on, the step may have been started. A run that finds this in its journal must not start it again. */
 export function confirmed(state: RunState, { typed }: EventOf<'confirmed'>): Advance {
   const turn = turnOf(state);
-  if (!turn || !state.asked || typed === '' || typed !== wordOf(turn.node, state.plan)) return stay(state);
+  if (!turn || !state.asked || typed === '' || typed !== getConfirmationWord(turn.node, state.plan)) return stay(state);
   const { node, own } = turn;
   const ticket = state.ticket + 1;
   const { action } = state;

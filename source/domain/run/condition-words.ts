@@ -4,7 +4,7 @@ import { actions, kinds } from './kinds.ts';
 import { taskAt } from './turn.ts';
 import type { Condition, RunNode, RunState, RunTask } from './types.ts';
 
-export interface ConditionWords {
+export interface ConditionText {
   readonly heading: string;
   /** This explains the condition in a sentence or two. It is empty if the heading says everything. */
   readonly explanation: string;
@@ -98,7 +98,7 @@ const says: Readonly<Record<Condition, Say>> = {
 /** In these conditions, talosctl's "post check passed" is wrong. */
 const talksAgainst: readonly Condition[] = ['rolled back', 'not as planned', 'not well', 'left cordoned'];
 
-export function conditionWords(
+export function describeCondition(
   condition: Condition,
   node: RunNode,
   {
@@ -108,7 +108,7 @@ export function conditionWords(
     installed = 'not known',
     seen = null,
   }: ConditionContext = {},
-): ConditionWords {
+): ConditionText {
   const say: Say = kinds[task].says?.[condition] ?? says[condition];
   const [heading, ...sentences] = say(node, { action, installed, seen }, actions[task].noun);
   const isFalse = isPostCheckPassed && task === 'upgrade' && action === 'upgrade' && talksAgainst.includes(condition);
@@ -117,9 +117,9 @@ export function conditionWords(
 }
 
 /** Describes the condition of the step at index `at`. `isPostCheckPassed` means that talosctl reported success. */
-export function conditionOf({ plan, nodes, step }: RunState, at: number, isPostCheckPassed = false): ConditionWords {
+export function conditionOf({ plan, nodes, step }: RunState, at: number, isPostCheckPassed = false): ConditionText {
   const [node, own, { kind: task }] = [plan.nodes[at], nodes[at], taskAt(plan, at)];
   if (!node || !own) return { heading: '', explanation: '' };
   const { action = task, installed = 'not known' } = step ?? {};
-  return conditionWords(own.condition, node, { action, task, installed, isPostCheckPassed, seen: own.seen });
+  return describeCondition(own.condition, node, { action, task, installed, isPostCheckPassed, seen: own.seen });
 }

@@ -1,8 +1,8 @@
 import { isDowngrade } from '../upgrade/path.ts';
 import { partNames } from '../upgrade-k8s/images.ts';
 import { counted } from '../words.ts';
-import { applyKind, keepWords } from './kinds/apply.ts';
-import type { ActionWords, Kind, Task } from './kinds/kind.ts';
+import { applyKind, keepActionInfo } from './kinds/apply.ts';
+import type { ActionInfo, Kind, Task } from './kinds/kind.ts';
 import { rebootKind, resetKind, rollbackKind, shutdownKind } from './kinds/power.ts';
 import { upgradeKind } from './kinds/upgrade.ts';
 import type { Action, PowerStepTask, RunPlan, RunTask } from './types.ts';
@@ -16,7 +16,7 @@ export const kinds: Readonly<Record<RunTask['kind'], Kind>> = {
   apply: applyKind,
 };
 
-export const actions: Readonly<Record<Action, ActionWords>> = { ...kinds, keep: keepWords };
+export const actions: Readonly<Record<Action, ActionInfo>> = { ...kinds, keep: keepActionInfo };
 
 /** These tasks are planned by `domain/power`, and the user can override their blockers. */
 export const isPower = (task: RunTask): task is PowerStepTask => 'overrides' in task;
@@ -76,7 +76,7 @@ export function taskHeading(task: Task): string {
 }
 
 /** Returns e.g. "an upgrade of homelab to v1.13.3" or "a reboot of 2 nodes in homelab". */
-export function taskInWords(task: Task): string {
+export function describeRunTask(task: Task): string {
   const { noun, target } = subjectOf(task);
   return `${noun === 'upgrade' ? 'an' : 'a'} ${noun} of ${target}${task.step ? ` to ${task.step.to}` : ''}`;
 }

@@ -1,6 +1,6 @@
 import type { PlannedCommand } from '../preflight/plan.ts';
 import { obstacleSummary } from '../storage/obstacles.ts';
-import { choiceWords } from './choice-words.ts';
+import { describeRunChoice } from './choice-words.ts';
 import { actions } from './kinds.ts';
 import { advance, begin } from './machine.ts';
 import { turnOf } from './turn.ts';
@@ -120,7 +120,7 @@ function turnRecord(passages: readonly Passage[], index: number): TurnRecord {
 }
 
 /** Returns null if the event is already covered by the command records or reflects no decision. */
-function incidentWords({ event, before, after }: Passage): string | null {
+function describeIncident({ event, before, after }: Passage): string | null {
   const name = turnOf(before)?.node.name ?? 'the run';
   switch (event.type) {
     case 'prepared':
@@ -128,7 +128,7 @@ function incidentWords({ event, before, after }: Passage): string | null {
     case 'checked':
       return after.reasons.length > 0 ? `${name} was not started: ${after.reasons.join('; ')}` : null;
     case 'chosen':
-      return `${name}: ${choiceWords(event.choice, before).label}, as chosen`;
+      return `${name}: ${describeRunChoice(event.choice, before).label}, as chosen`;
     case 'not started':
       return `talosctl ${actions[before.step?.action ?? 'upgrade'].noun} of ${name} was not started: ${event.reason}`;
     case 'step ended':
@@ -171,7 +171,7 @@ export function historyOf(plan: RunPlan, entries: readonly TimedEvent[]): RunHis
     turns: plan.nodes.map((_, index) => turnRecord(passages, index)),
     overrides: passages.flatMap(overridesIn),
     incidents: passages.flatMap((passage) => {
-      const words = incidentWords(passage);
+      const words = describeIncident(passage);
       return words === null ? [] : [{ at: passage.at, words }];
     }),
   };

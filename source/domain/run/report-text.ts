@@ -124,7 +124,7 @@ function table(nodes: readonly ReportNode[]): readonly string[] {
   ];
 }
 
-function endWords({ end, exitCode, endedAt }: ReportCommand): string {
+function describeCommandEnd({ end, exitCode, endedAt }: ReportCommand): string {
   const when = endedAt === null ? '' : `, ${time(endedAt)}`;
   switch (end) {
     case 'exit code':
@@ -148,7 +148,7 @@ function commandLines(command: ReportCommand): readonly string[] {
     '',
     ...bullets([
       `${actions[action].noun}, confirmed with ${code(confirmedBy)} at ${time(confirmedAt)}`,
-      [...started, endWords(command)].join('; '),
+      [...started, describeCommandEnd(command)].join('; '),
       ...changes.map(text),
       ...warnings.map((warning) => `warning: ${text(warning)}`),
     ]),

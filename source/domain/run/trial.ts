@@ -25,7 +25,7 @@ export function trialEndOf(state: RunState, appliedAt: number | null): number | 
   return mayBeOn(state) ? appliedAt + trialWith(task.trial, own.before.configuration.pods) * 1000 : null;
 }
 
-export function trialWords(state: RunState, left: number): string {
+export function describeTrialCountdown(state: RunState, left: number): string {
   const { node, own, task } = turnOf(state) ?? {};
   const name = node?.name ?? 'the node';
   const seconds = Math.max(0, Math.ceil(left / 1000));

@@ -12,12 +12,16 @@ import type { NodeState, RunNode, RunState, Step } from './types.ts';
 export function sinceOf(before: RunState, now: RunState): readonly string[] {
   if (before.phase === 'ended') return [];
   const [node, then, own] = [before.plan.nodes[before.at], before.nodes[before.at], now.nodes[before.at]];
-  const ofNode = node && then && own && before.step ? nodeWords(node, then, own, now) : [];
-  return [...(node ? stepWords(node, before, now) : []), ...ofNode, ...runWords(before, now)];
+  const ofNode = node && then && own && before.step ? describeNodeChange(node, then, own, now) : [];
+  return [
+    ...(node ? describeTalosctlChange(node, before, now) : []),
+    ...ofNode,
+    ...describeHowRunContinues(before, now),
+  ];
 }
 
 /** Describes what happened to a talosctl that may have been running. */
-function stepWords(node: RunNode, before: RunState, now: RunState): readonly string[] {
+function describeTalosctlChange(node: RunNode, before: RunState, now: RunState): readonly string[] {
   const { step } = before;
   if (!step || step.end !== null) return [];
   const talosctl = `talosctl ${actions[step.action].noun} of ${node.name}`;
@@ -25,10 +29,10 @@ function stepWords(node: RunNode, before: RunState, now: RunState): readonly str
     const isLeft = now.nodes[before.at]?.isTalosctlLeft === true;
     return isLeft ? [`${talosctl} hangs and was left running`] : [`${talosctl} has exited`];
   }
-  return [sameNodeWords(talosctl, step, now)];
+  return [describeTalosctlStatus(talosctl, step, now)];
 }
 
-function sameNodeWords(talosctl: string, { ticket }: Step, { step, reasons }: RunState): string {
+function describeTalosctlStatus(talosctl: string, { ticket }: Step, { step, reasons }: RunState): string {
   if (step?.ticket !== ticket) {
     return [`${talosctl} was never started`, reasons.join('; ')].filter(Boolean).join(': ');
   }
@@ -38,7 +42,7 @@ function sameNodeWords(talosctl: string, { ticket }: Step, { step, reasons }: Ru
   return step.end.kind === 'code' ? `${talosctl} exited with code ${step.end.code}` : `unknown how ${talosctl} exited`;
 }
 
-function nodeWords(node: RunNode, then: NodeState, own: NodeState, now: RunState): readonly string[] {
+function describeNodeChange(node: RunNode, then: NodeState, own: NodeState, now: RunState): readonly string[] {
   const { name } = node;
   const { seen } = own;
   if (own.state === 'failed' && then.state !== 'failed') {
@@ -54,7 +58,7 @@ function nodeWords(node: RunNode, then: NodeState, own: NodeState, now: RunState
 }
 
 /** The text says explicitly if nothing was started, to reassure the user. */
-function runWords(before: RunState, now: RunState): readonly string[] {
+function describeHowRunContinues(before: RunState, now: RunState): readonly string[] {
   const name = now.plan.nodes[now.at]?.name ?? '';
   switch (now.phase) {
     case 'preparing':
@@ -87,7 +91,7 @@ interface AwaitedAnswer {
   readonly words: string;
 }
 
-function wordsOf(state: RunState, { task, node: { name } }: Turn): string | null {
+function describePendingQuestion(state: RunState, { task, node: { name } }: Turn): string | null {
   const { phase, action, reasons, disturbances } = state;
   const { noun } = actions[task.kind];
   switch (phase) {
@@ -107,6 +111,6 @@ function wordsOf(state: RunState, { task, node: { name } }: Turn): string | null
 /** Returns null if the run continues on its own, has ended, or was paused by the user. */
 export function awaitedAnswer(state: RunState): AwaitedAnswer | null {
   const turn = turnOf(state);
-  const words = turn && wordsOf(state, turn);
-  return words === null ? null : { key: `${state.phase} ${state.at} ${state.action}`, words };
+  const text = turn && describePendingQuestion(state, turn);
+  return text === null ? null : { key: `${state.phase} ${state.at} ${state.action}`, words: text };
 }

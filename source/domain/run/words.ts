@@ -1,6 +1,6 @@
 import { wipedText } from '../power/wiped.ts';
 import { listed, outOf } from '../words.ts';
-import { rowAfter, wordOf } from './choices.ts';
+import { getConfirmationWord, rowAfter } from './choices.ts';
 import { conditionLabel, conditionOf } from './condition-words.ts';
 import type { Turn } from './kinds/kind.ts';
 import { rollbackResult, wentForward } from './kinds/power.ts';
@@ -9,24 +9,24 @@ import { hasSucceeded, isAwaitingStorage, isComplete, isInFinalCheck, taskAt, tu
 import type { Before, NodeState, Observation, RunNode, RunState, RunTask, StepEnd } from './types.ts';
 
 /** The screen and `--plain` share these texts about a run. */
-export { choiceWords, drainWords, lateEvictions } from './choice-words.ts';
+export { describeDrainDelay, describeRunChoice, lateEvictions } from './choice-words.ts';
 export { conditionOf } from './condition-words.ts';
 
 /** Returns e.g. "exited with code 143". */
-function stepEndWords(end: StepEnd): string {
+function describeTalosctlExit(end: StepEnd): string {
   if (end.kind === 'unknown') return 'disappeared';
   return end.code === 0 ? 'is done' : `exited with code ${end.code}`;
 }
 
-function workingWords({ node }: Turn, { plan, step, action, pauseWanted }: RunState): string {
+function describeWorkingPhase({ node }: Turn, { plan, step, action, pauseWanted }: RunState): string {
   const isGone = step !== null && step.end !== null;
-  const words = isGone
-    ? `talosctl ${stepEndWords(step.end)}: checking the node`
+  const text = isGone
+    ? `talosctl ${describeTalosctlExit(step.end)}: checking the node`
     : `${node.name} is being ${participleFor(step?.action ?? action, plan)}`;
-  return pauseWanted ? `${words}; pauses afterwards: ${pauseWanted.join('; ')}` : words;
+  return pauseWanted ? `${text}; pauses afterwards: ${pauseWanted.join('; ')}` : text;
 }
 
-function betweenWords({ node }: Turn, state: RunState): string {
+function describeBetweenPhase({ node }: Turn, state: RunState): string {
   if (isInFinalCheck(state)) return 'checking the cluster after the last node';
   if (isAwaitingStorage(state)) return `${node.name} is next: waiting for storage`;
   const { plan } = state;
@@ -37,7 +37,7 @@ function betweenWords({ node }: Turn, state: RunState): string {
 }
 
 /** Returns e.g. " (vm-2 went forward to v1.13.4)" after a rollback, or "" if no node went forward. */
-function forwardWords({ plan, nodes }: RunState): string {
+function formatRolledForwardNote({ plan, nodes }: RunState): string {
   const forward = plan.nodes.flatMap(({ name, fromVersion }, index) => {
     const seen = nodes[index]?.seen ?? null;
     const isForward = plan.task.kind === 'rollback' && wentForward(fromVersion, seen);
@@ -46,27 +46,27 @@ function forwardWords({ plan, nodes }: RunState): string {
   return forward.length === 0 ? '' : ` (${forward.join(', ')})`;
 }
 
-function endedWords(state: RunState): string {
+function describeEndedRun(state: RunState): string {
   const { outcome, reasons, nodes, plan } = state;
   const done = nodes.filter((own) => own.state === 'done').length;
   const unit = unitOf(plan.nodes);
-  const count = `${outOf(done, nodes.length, unit)} ${unit === 'step' ? 'done' : participleFor(plan.task.kind, plan)}${forwardWords(state)}`;
+  const count = `${outOf(done, nodes.length, unit)} ${unit === 'step' ? 'done' : participleFor(plan.task.kind, plan)}${formatRolledForwardNote(state)}`;
   if (hasSucceeded(state)) return `complete: ${count}`;
   if (isComplete(state)) return `ended with problems: ${count}`;
   if (outcome === 'complete') return `ended: ${count}, ${nodes.length - done} skipped`;
   return `ended early: ${[count, ...reasons].join('; ')}`;
 }
 
-function failureWords({ task, own }: Turn, { plan }: RunState): string {
+function describeStepFailure({ task, own }: Turn, { plan }: RunState): string {
   if (own.condition === kinds[task.kind].wanted) return `is ${participleFor(task.kind, plan)} now`;
   if (own.starts === 0) return 'was not started';
   return own.condition === 'on its way' ? 'is not finished' : 'failed';
 }
 
 /** Describes the state of the run in one line, naming the node if that is not obvious. */
-export function phaseWords(state: RunState): string {
+export function describeRunPhase(state: RunState): string {
   const turn = turnOf(state);
-  if (state.phase === 'ended' || !turn) return endedWords(state);
+  if (state.phase === 'ended' || !turn) return describeEndedRun(state);
   switch (state.phase) {
     case 'preparing':
       return state.plan.nodes.some(({ image }) => image !== null)
@@ -79,17 +79,17 @@ export function phaseWords(state: RunState): string {
     case 'confirming':
       return 'waiting for confirmation';
     case 'working':
-      return workingWords(turn, state);
+      return describeWorkingPhase(turn, state);
     case 'between':
-      return betweenWords(turn, state);
+      return describeBetweenPhase(turn, state);
     case 'paused':
       return ['paused', state.reasons.join('; ')].filter(Boolean).join(': ');
     case 'failed':
-      return `${turn.node.name} ${failureWords(turn, state)}; choose what to do next`;
+      return `${turn.node.name} ${describeStepFailure(turn, state)}; choose what to do next`;
   }
 }
 
-export interface ConfirmWords {
+export interface RunConfirmationText {
   /** The user must type exactly this word. */
   readonly word: string;
   /** The prompt reads like "Type intel to reboot it". */
@@ -99,24 +99,24 @@ export interface ConfirmWords {
   readonly why: string;
 }
 
-function nameWords({ role, confirmation }: RunNode): string {
+function typeNameHint({ role, confirmation }: RunNode): string {
   if (confirmation === 'cluster') return 'To confirm the last control plane, type the cluster name.';
   return `To confirm ${role === 'worker' ? 'it' : 'a control plane'}, type its name.`;
 }
 
 /** Returns null if nothing needs to be confirmed. */
-export function confirmWords(state: RunState): ConfirmWords | null {
+export function getRunConfirmationText(state: RunState): RunConfirmationText | null {
   const turn = turnOf(state);
   if (state.phase !== 'confirming' || !turn) return null;
   const { node, task } = turn;
-  const word = wordOf(node, state.plan);
+  const word = getConfirmationWord(node, state.plan);
   const row = state.action === 'apply' ? rowAfter(state) : [];
   const what =
     row.length === 0
       ? `Only ${node.name} will be ${participleFor(state.action, state.plan)}.`
       : `After ${node.name}, the same follows on ${listed(row)}, unless something fails.`;
   const why =
-    word === 'y' && node.role === 'worker' ? `To confirm a worker, type y. ${what}` : `${nameWords(node)} ${what}`;
+    word === 'y' && node.role === 'worker' ? `To confirm a worker, type y. ${what}` : `${typeNameHint(node)} ${what}`;
   const purpose =
     task.kind === 'reset' && state.action === 'reset'
       ? `wipe ${wipedText(task)}`
@@ -135,7 +135,7 @@ const wellParts = (seen: Observation, before: Before | null): readonly string[] 
 ];
 
 /** Returns e.g. "verified: version, boot id, schematic, services, Ready" from a finished node's last observation. */
-export function verifiedWords(node: RunNode, seen: Observation | null, before: Before | null = null): string {
+export function describeVerifiedFacts(node: RunNode, seen: Observation | null, before: Before | null = null): string {
   if (seen === null) return 'verified';
   const isBootIdKnown = seen.bootId !== null && before?.bootId !== null;
   const isConfigured = before?.configuration !== undefined;
@@ -150,31 +150,35 @@ export function verifiedWords(node: RunNode, seen: Observation | null, before: B
   return `verified: ${found.join(', ')}`;
 }
 
-function doneWords(node: RunNode, { seen, before, isTalosctlLeft, condition }: NodeState, task: RunTask): string {
+function describeDoneStep(
+  node: RunNode,
+  { seen, before, isTalosctlLeft, condition }: NodeState,
+  task: RunTask,
+): string {
   const left = isTalosctlLeft ? '; its talosctl was left running' : '';
   if (staysAway(task)) return `${condition}, now offline${left}`;
   const result = task.kind === 'rollback' ? rollbackResult(node.fromVersion, seen) : null;
-  return `${result === null ? '' : `${result}, `}${verifiedWords(node, seen, before)}${left}`;
+  return `${result === null ? '' : `${result}, `}${describeVerifiedFacts(node, seen, before)}${left}`;
 }
 
 /**
  * Returns the one-line status shown after a node's name. `index` is that of the step in the plan.
  * @param isBrief - true if the current failure is explained elsewhere on the page
  */
-export function nodeWords(state: RunState, index: number, isBrief = false): string {
-  const words = stepWords(state, index, isBrief);
+export function describeRunNode(state: RunState, index: number, isBrief = false): string {
+  const text = describeStepStatus(state, index, isBrief);
   const { plan } = state;
-  return unitOf(plan.nodes) === 'step' ? `${stepName(taskAt(plan, index), plan)}: ${words}` : words;
+  return unitOf(plan.nodes) === 'step' ? `${stepName(taskAt(plan, index), plan)}: ${text}` : text;
 }
 
-function stepWords(state: RunState, index: number, isBrief: boolean): string {
+function describeStepStatus(state: RunState, index: number, isBrief: boolean): string {
   const { plan, phase, at } = state;
   const [node, own, task] = [plan.nodes[index], state.nodes[index], taskAt(plan, index)];
   if (!node || !own) return '';
   const isOver = phase === 'ended';
-  if (own.state === 'done') return doneWords(node, own, task);
+  if (own.state === 'done') return describeDoneStep(node, own, task);
   if (own.state === 'skipped') return own.starts === 0 ? 'skipped' : `skipped: ${conditionLabel(own.condition)}`;
-  if (index === at && !isOver && phase !== 'failed') return phaseWords(state);
+  if (index === at && !isOver && phase !== 'failed') return describeRunPhase(state);
   if (own.starts === 0) return isOver || own.state === 'failed' ? `not ${participleFor(task.kind, plan)}` : 'waiting';
   return isBrief && index === at && !isOver ? conditionLabel(own.condition) : conditionOf(state, index).heading;
 }

@@ -1,4 +1,4 @@
-import { isDown, lastEventOf, serviceStateWord } from '../health.ts';
+import { formatServiceState, isDown, lastEventOf } from '../health.ts';
 import { lastValue } from '../loaded.ts';
 import type { NodeRecord, Service } from '../node.ts';
 import type { StaticPod } from '../tabs/containers.ts';
@@ -55,7 +55,7 @@ function serviceWorkloads(services: readonly Service[]): readonly Workload[] {
       kind: 'service',
       id: service.id,
       name: service.id,
-      problem: isDown(service) ? `${serviceStateWord(service)}: ${lastEventOf(service)}` : null,
+      problem: isDown(service) ? `${formatServiceState(service)}: ${lastEventOf(service)}` : null,
       restarts: 0,
       ...(service.state === 'Failed' && { failure: 'given up' }),
     }));

@@ -9,7 +9,7 @@ function sizeText(bytes: number): string {
 }
 
 /** Returns the size and file count, followed by a second line if the content is unknown. */
-export function bundleWords({ bytes, entries }: Collected): readonly string[] {
+export function describeBundle({ bytes, entries }: Collected): readonly string[] {
   if (entries === null) return [`${sizeText(bytes)}`, 'content unknown: it is encrypted or not an archive'];
   const files = `${entries.length} file${entries.length === 1 ? '' : 's'}`;
   return [`${sizeText(bytes)}, ${files}`];

@@ -74,7 +74,7 @@ export function containerShares({
   );
 }
 
-const words: Readonly<Record<string, string>> = {
+const statusLabels: Readonly<Record<string, string>> = {
   RUNNING: 'running',
   CONTAINER_RUNNING: 'running',
   SANDBOX_READY: 'ready',
@@ -84,11 +84,12 @@ const words: Readonly<Record<string, string>> = {
   CONTAINER_UNKNOWN: 'unknown',
 };
 
-export function statusWord(status: string): string {
-  return words[status] ?? status.toLowerCase().replaceAll('_', ' ');
+export function formatContainerStatus(status: string): string {
+  return statusLabels[status] ?? status.toLowerCase().replaceAll('_', ' ');
 }
 
-export const isRunning = ({ status }: Container): boolean => ['running', 'ready'].includes(statusWord(status));
+export const isRunning = ({ status }: Container): boolean =>
+  ['running', 'ready'].includes(formatContainerStatus(status));
 
 /**
  * Returns the IDs of pods in which only the sandbox runs, because their image cannot be pulled or they keep exiting.

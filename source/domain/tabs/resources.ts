@@ -39,7 +39,7 @@ export interface ResourceText {
 }
 
 /** An argument for `get` is safe if it is not a flag and has only printable characters. */
-export function isWord(word: string): boolean {
+export function isSafeArgument(word: string): boolean {
   return word !== '' && word.length <= 253 && !word.startsWith('-') && !/[\p{C}\s]/u.test(word);
 }
 

@@ -11,7 +11,7 @@ const overdueMs = 15 * minute;
 export const nextTimeAdvice =
   'To see the cause next time, send the kernel log to another machine (KmsgLogConfig) or attach a serial console.';
 
-type Words = Pick<EntryDraft, 'kind' | 'gravity' | 'text' | 'details' | 'series'>;
+type EntryDescription = Pick<EntryDraft, 'kind' | 'gravity' | 'text' | 'details' | 'series'>;
 
 const ofStage: Readonly<Record<string, string>> = {
   'shutting down': 'shutdown',
@@ -27,7 +27,7 @@ const done: Readonly<Record<string, string>> = {
   install: 'installed',
 };
 
-export const deedWords = (deed: string): string => done[deed] ?? 'rebooted';
+export const describeCompletedOperation = (deed: string): string => done[deed] ?? 'rebooted';
 
 function deedOf(absence: Absence): string {
   const { ours, boot } = absence;
@@ -42,7 +42,7 @@ function byWhom({ ours, boot }: Absence): string {
   return boot.detail === 'Ctrl+Alt+Del' ? ' with Ctrl+Alt+Del' : ' through the Talos API';
 }
 
-const calm = (kind: Words['kind'], text: string, details: readonly string[] = []): Words => ({
+const calm = (kind: EntryDescription['kind'], text: string, details: readonly string[] = []): EntryDescription => ({
   kind,
   gravity: 'calm',
   text,
@@ -52,7 +52,7 @@ const calm = (kind: Words['kind'], text: string, details: readonly string[] = []
 
 export const failedBootAdvice = 'Check its kernel log from before this boot for the task that failed.';
 
-function plannedBoot(absence: Absence, boot: KnownBoot, down: readonly string[]): Words {
+function plannedBoot(absence: Absence, boot: KnownBoot, down: readonly string[]): EntryDescription {
   if (boot.cause === 'failed') {
     const text = `Talos rebooted itself: ${boot.detail}`;
     return { kind: 'outage', gravity: 'bad', text, details: [...down, failedBootAdvice] };
@@ -78,7 +78,7 @@ function plannedBoot(absence: Absence, boot: KnownBoot, down: readonly string[])
       'The host of a virtual machine sends the same signal.',
     ]);
   }
-  return calm('boot', `${deedWords(deed)}${by}`, down);
+  return calm('boot', `${describeCompletedOperation(deed)}${by}`, down);
 }
 
 /**
@@ -88,7 +88,7 @@ function plannedBoot(absence: Absence, boot: KnownBoot, down: readonly string[])
 const lastReset = ({ hardware }: KnownBoot): readonly string[] =>
   hardware === null ? [] : [`Last hardware reset, which may be older: ${hardware}.`];
 
-const stopsTogether: NonNullable<Words['series']> = {
+const stopsTogether: NonNullable<EntryDescription['series']> = {
   name: 'stopped',
   withinMs: minute,
   // A reboot whose reason is unknown may have been planned.
@@ -97,7 +97,7 @@ const stopsTogether: NonNullable<Words['series']> = {
   advice: 'Check what they share: the power supply, the UPS, or the host of virtual machines.',
 };
 
-function unexpectedStop({ hardware, detail }: KnownBoot, down: string | null): Words {
+function unexpectedStop({ hardware, detail }: KnownBoot, down: string | null): EntryDescription {
   const reasons = [detail, hardware].filter((one) => one !== null);
   const unknown = 'The cause is unknown: a power loss, a freeze, a panic and a watchdog all look like this.';
   return {
@@ -110,12 +110,12 @@ function unexpectedStop({ hardware, detail }: KnownBoot, down: string | null): W
 }
 
 /** @param down - the downtime as text, e.g. "down for 4 min", or null if it is unknown */
-function unplannedBoot({ from, isFirst, spell }: Absence, boot: KnownBoot, down: string | null): Words {
+function unplannedBoot({ from, isFirst, spell }: Absence, boot: KnownBoot, down: string | null): EntryDescription {
   const versions =
     from !== null && boot.version !== null && from !== boot.version ? `Talos ${from} → ${boot.version}` : null;
   if (boot.cause === 'unexpected') {
-    const words = unexpectedStop(boot, down);
-    return versions === null ? words : { ...words, details: [versions, ...words.details] };
+    const description = unexpectedStop(boot, down);
+    return versions === null ? description : { ...description, details: [versions, ...description.details] };
   }
   if (versions !== null) return calm('upgrade', versions, down === null ? [] : [`It was ${down}.`]);
   if (isFirst && spell === null)
@@ -139,8 +139,8 @@ function withBoot(absence: Absence, boot: KnownBoot, { now, spans }: TimelineCon
     const whole = isBack ? spell : { ...spell, until: boot.at, sawEnd: true };
     const { details, ...times } = timesOfSpell(whole, spans, now);
     const down = `down${forHowLong(whole, now)}`;
-    const words = planned ? plannedBoot(absence, boot, [`It was ${down}.`]) : unplannedBoot(absence, boot, down);
-    return { ...times, ...words, log, details: [...words.details, ...details] };
+    const description = planned ? plannedBoot(absence, boot, [`It was ${down}.`]) : unplannedBoot(absence, boot, down);
+    return { ...times, ...description, log, details: [...description.details, ...details] };
   }
   const { previousEndedAt: last, at } = boot;
   const moment = { at, endedAt: null, isOngoing: false, log };
@@ -162,9 +162,14 @@ function withBoot(absence: Absence, boot: KnownBoot, { now, spans }: TimelineCon
 }
 
 /** Returns null if the machine is overdue. */
-function plannedAbsence(absence: Absence, spell: JoinedSpell, now: number, details: readonly string[]): Words | null {
+function plannedAbsence(
+  absence: Absence,
+  spell: JoinedSpell,
+  now: number,
+  details: readonly string[],
+): EntryDescription | null {
   const [deed, by] = [deedOf(absence), byWhom(absence)];
-  if (deed === 'shutdown' || deed === 'reset') return calm('boot', `${deedWords(deed)}${by}`, details);
+  if (deed === 'shutdown' || deed === 'reset') return calm('boot', `${describeCompletedOperation(deed)}${by}`, details);
   if (spell.until - spell.at > overdueMs) return null;
   const [kind, lasting] = deed === 'upgrade' ? (['upgrade', 'upgrading'] as const) : (['boot', 'rebooting'] as const);
   return calm(kind, `${stillLasts(spell, now) ? lasting : `${deed} started`}${by}`, details);
@@ -178,7 +183,7 @@ function withoutBoot(absence: Absence, spell: JoinedSpell, { now, spans }: Timel
   const after = isPlanned(absence) ? ` after its ${deedOf(absence)} began` : '';
   const again = spell.times > 1 && after === '' ? `, ${spell.times} times` : '';
   const what = silence ? 'not responding' : 'not back';
-  const words: Words = {
+  const description: EntryDescription = {
     kind: 'outage',
     gravity: 'bad',
     text: `${what}${forHowLong(spell, now)}${after}${again}`,
@@ -195,7 +200,7 @@ function withoutBoot(absence: Absence, spell: JoinedSpell, { now, spans }: Timel
       `${count} machines ${spell.sawStart ? 'stopped responding within a minute' : 'not responding'}`,
     advice: 'Check what they share: the network, the power supply, or the host of virtual machines.',
   };
-  return { ...times, ...words, series, log: { id: 'kernel', at: spell.at, isBeforeBoot: false } };
+  return { ...times, ...description, series, log: { id: 'kernel', at: spell.at, isBeforeBoot: false } };
 }
 
 /** Builds the entry for one absence, before it is merged with those of other machines. */

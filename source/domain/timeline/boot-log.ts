@@ -39,8 +39,8 @@ function linesOf(text: string): readonly KeptLine[] {
   return lines.flatMap((line) => (line.trim() === '' ? [] : keptLine(line)));
 }
 
-const isOfKernel = (line: KeptLine | undefined, words: RegExp): boolean =>
-  line?.writer === 'kernel' && words.test(line.message);
+const isOfKernel = (line: KeptLine | undefined, pattern: RegExp): boolean =>
+  line?.writer === 'kernel' && pattern.test(line.message);
 
 /** An arm64 kernel prints this line before its version. */
 const armStart = /^Booting Linux on physical CPU /;

@@ -35,7 +35,7 @@ const isSoon = (from: number | null, to: number | null): boolean =>
 /** Returns the last request in the lines, unless it is too old at the time `at`. */
 function requestIn(lines: readonly KeptLine[], at: number | null): Reason | null {
   for (const line of lines.toReversed()) {
-    const reason = requests.find(([words]) => words.test(line.message))?.[1];
+    const reason = requests.find(([pattern]) => pattern.test(line.message))?.[1];
     if (reason) return isSoon(line.at, at) ? reason : null;
   }
   return null;
@@ -127,7 +127,7 @@ function hardwareOf({ lines }: BootLog): string | null {
   const said = lines.filter(
     ({ writer, message }) => writer === 'kernel' && message.includes('Previous system reset reason'),
   );
-  return resetReasons.find(([words]) => said.some(({ message }) => words.test(message)))?.[1] ?? null;
+  return resetReasons.find(([pattern]) => said.some(({ message }) => pattern.test(message)))?.[1] ?? null;
 }
 
 const podUidIn = (cgroup: string): string | null => /\/pod([\da-f-]{32,36})/.exec(cgroup)?.[1] ?? null;

@@ -1,6 +1,6 @@
 import { minute } from '../duration.ts';
 import { explainsConfiguration, type PastChange } from '../history.ts';
-import { deedWords } from './absence-entries.ts';
+import { describeCompletedOperation } from './absence-entries.ts';
 import { takesDown } from './absences.ts';
 import { type EntryDraft, entryNodes, momentAt, type TimelineContext } from './drafts.ts';
 import {
@@ -124,17 +124,17 @@ export function memberDrafts(
 export const leaderChanges = (notes: readonly TimelineNote[]): readonly NoteOf<'leader'>[] =>
   pairsOf(notesOf(notes, 'leader'), ({ machine }) => machine.address).map(([, note]) => note);
 
-type CommandWords = readonly [EntryDraft['kind'], string] | null;
+type CommandDescription = readonly [EntryDraft['kind'], string] | null;
 
 const toVersion = (version: string | null): string => (version === null ? '' : ` to ${version}`);
 
-function failureWords(one: PastChange): CommandWords {
+function describeFailedCommand(one: PastChange): CommandDescription {
   if (one.kind === 'read' && one.isSnapshot) return ['snapshot', 'etcd snapshot failed'];
   return one.kind === 'upgrade' ? ['upgrade', `Talos upgrade${toVersion(one.version)} failed`] : null;
 }
 
-function commandWords(one: PastChange): CommandWords {
-  if (one.end !== 'succeeded') return one.end === 'failed' ? failureWords(one) : null;
+function describeCommand(one: PastChange): CommandDescription {
+  if (one.end !== 'succeeded') return one.end === 'failed' ? describeFailedCommand(one) : null;
   switch (one.kind) {
     case 'read':
       return one.isSnapshot ? ['snapshot', 'etcd snapshot saved'] : null;
@@ -145,7 +145,7 @@ function commandWords(one: PastChange): CommandWords {
     case 'upgrade':
       return one.restarts ? ['upgrade', `Talos upgraded${toVersion(one.version)}, by you`] : null;
     default:
-      return takesDown(one) ? ['boot', `${deedWords(one.kind)}, by you`] : null;
+      return takesDown(one) ? ['boot', `${describeCompletedOperation(one.kind)}, by you`] : null;
   }
 }
 
@@ -156,7 +156,7 @@ export function commandDrafts(
 ): readonly EntryDraft[] {
   const names = new Map(machines.map(({ address, name }) => [address, name]));
   return changes.flatMap((one): EntryDraft[] => {
-    const [kind, text] = commandWords(one) ?? [];
+    const [kind, text] = describeCommand(one) ?? [];
     if (kind === undefined || text === undefined) return [];
     const { node, at } = one;
     const { series, ...entry } = change(kind, at, text);

@@ -44,7 +44,7 @@ const recoveryMs = 5 * minute;
 /** An election, or a member that lags briefly, takes less time than this and is ignored. */
 const flickerMs = 15_000;
 
-const spellWords = {
+const entryTemplateByKind = {
   service: { kind: 'service', gravity: 'warning', log: null },
   problem: { kind: 'problem', gravity: 'warning', log: 'kubelet' },
   member: { kind: 'etcd', gravity: 'warning', log: 'etcd', text: 'etcd member unhealthy' },
@@ -52,7 +52,7 @@ const spellWords = {
   unreachable: { kind: 'outage', gravity: 'warning', log: null, text: 'cluster unreachable from here' },
 } as const;
 
-type Lesser = keyof typeof spellWords;
+type Lesser = keyof typeof entryTemplateByKind;
 
 function spellDraft(
   what: Lesser,
@@ -61,8 +61,8 @@ function spellDraft(
   { spans, now }: TimelineContext,
 ): EntryDraft {
   const { details, ...times } = timesOfSpell(spell, spans, now);
-  const words = spellWords[what];
-  const name = 'text' in words ? words.text : what === 'problem' ? spell.reason : `${spell.subject} failed`;
+  const template = entryTemplateByKind[what];
+  const name = 'text' in template ? template.text : what === 'problem' ? spell.reason : `${spell.subject} failed`;
   const lasting = what === 'quorum' && times.isOngoing ? 'etcd has no quorum' : name;
   const text =
     spell.times > 1 && (what === 'service' || !times.isOngoing)
@@ -71,13 +71,13 @@ function spellDraft(
   return {
     ...times,
     key: `${what} ${machineKey(machine)} ${spell.subject} ${spell.at}`,
-    kind: words.kind,
-    gravity: words.gravity,
+    kind: template.kind,
+    gravity: template.gravity,
     nodes: entryNodes(machine),
     text,
     details: [...(spell.reason === '' || spell.reason === name ? [] : [spell.reason]), ...details],
     ...(machine && {
-      log: { id: words.log ?? spell.subject, at: spell.at, isBeforeBoot: false },
+      log: { id: template.log ?? spell.subject, at: spell.at, isBeforeBoot: false },
       series: { name: `${name} ${times.isOngoing}`, withinMs: minute, text: () => name },
     }),
   };

@@ -299,7 +299,7 @@ const remedies: readonly (readonly [RegExp, string])[] = [
 ];
 
 /** Appends a remedy, if one is known, to an error message from a node or talosctl. */
-export function withRemedy(words: string): string {
-  const [, remedy] = remedies.find(([pattern]) => pattern.test(words)) ?? [];
-  return remedy === undefined ? words : `${words}. ${remedy}`;
+export function withRemedy(message: string): string {
+  const [, remedy] = remedies.find(([pattern]) => pattern.test(message)) ?? [];
+  return remedy === undefined ? message : `${message}. ${remedy}`;
 }

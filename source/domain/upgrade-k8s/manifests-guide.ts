@@ -15,7 +15,7 @@ export interface ManifestsQuestion {
 export interface ManifestsGuide {
   say(lines: readonly string[]): Promise<void>;
   /** Announces work that lasts until the next line or question. */
-  doing(words: string): Promise<void>;
+  doing(text: string): Promise<void>;
   /** Resolves to true if the user agrees. */
   ask(question: ManifestsQuestion): Promise<boolean>;
 }

@@ -6,7 +6,7 @@ import { type KubernetesComponent as Component, removedByMinor as removals } fro
 
 export const lastKnownRemovals = Object.keys(removals).sort(compareMinors).at(-1) ?? '';
 
-const wordsIn = (text = ''): readonly string[] => text.split(/\s+/).filter((word) => word !== '');
+const splitWords = (text = ''): readonly string[] => text.split(/\s+/).filter((word) => word !== '');
 
 /** `path` locates a component's settings in the main document. `kind` is its own document since Talos 1.14. */
 const holders: Readonly<Record<Component, { readonly path: readonly string[]; readonly kind: string }>> = {
@@ -50,7 +50,7 @@ function usesIn(
     place: { kind, name: null, path: [...path, ...below] },
     minor,
   });
-  const gone = wordsIn(gates);
+  const gone = splitWords(gates);
   const gatesGiven = itemsOf(given['feature-gates']).map((one) => one.split('=', 1)[0]?.trim() ?? '');
   const configured = ['extraConfig', 'config'].flatMap((field) => {
     const config = settings[field];
@@ -58,12 +58,12 @@ function usesIn(
     return gone.filter((gate) => gate in own).map((gate) => use('this feature gate', field, 'featureGates', gate));
   });
   const admission = ['enable-admission-plugins', 'disable-admission-plugins'].flatMap((flag) =>
-    wordsIn(plugins)
+    splitWords(plugins)
       .filter((plugin) => itemsOf(given[flag]).includes(plugin))
       .map((plugin) => use(`the admission plugin ${plugin}`, 'extraArgs', flag)),
   );
   return [
-    ...wordsIn(flags?.[component])
+    ...splitWords(flags?.[component])
       .filter((flag) => flag in given)
       .map((flag) => use('this flag', 'extraArgs', flag)),
     ...gone

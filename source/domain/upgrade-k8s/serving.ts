@@ -138,7 +138,7 @@ export const unaskedWarning = (names: readonly string[], why: string): string =>
 const maxLogLineLength = 300;
 
 /** @param line - the last log line; in a container's log it starts with the time, the stream and a flag */
-export function exitWords(name: string, code: number | null, line: string | null): string {
+export function describeProcessExit(name: string, code: number | null, line: string | null): string {
   const ended = code === null ? `${name} failed` : `${name} exited with code ${code}`;
   const text = line?.replace(/^\S+ std(?:out|err) [FP] /, '').trim();
   if (!text) return ended;

@@ -120,8 +120,8 @@ function boardOf(
   if (isFrom('1.7', version) !== false) return null;
   // All boards are arm64.
   if (kernelArguments === null) return architecture === 'amd64' ? null : unknownBoard;
-  const word = kernelArguments.findLast((one) => one.startsWith('talos.board='));
-  const board = word?.slice('talos.board='.length) ?? '';
+  const argument = kernelArguments.findLast((one) => one.startsWith('talos.board='));
+  const board = argument?.slice('talos.board='.length) ?? '';
   return board === '' || board === 'none' ? null : board;
 }
 

@@ -23,10 +23,10 @@ export async function generatedBases(
   secrets: string | null,
   { talosctl, run, signal }: RenderTools,
 ): Promise<Bases> {
-  async function talosctlPrints(...words: readonly string[]): Promise<string> {
+  async function talosctlPrints(...args: readonly string[]): Promise<string> {
     const answer = await run({
       file: talosctl.file,
-      arguments: [...talosctl.leadingArguments, 'gen', ...words],
+      arguments: [...talosctl.leadingArguments, 'gen', ...args],
       environment: talosctl.environment,
       folder: '/',
       timeoutMs,

@@ -47,7 +47,7 @@ function termsOf(expression: string): readonly Term[] {
   return open.length === 1 ? (open[0] ?? []) : [];
 }
 
-function wordValue(word: string, known: Known): Value {
+function evaluateToken(word: string, known: Known): Value {
   if (/^(["'])[^\\]*\1$/.test(word)) return word.slice(1, -1);
   return known.get(word) ?? null;
 }
@@ -58,7 +58,7 @@ function splitAt(terms: readonly Term[], word: string): readonly (readonly Term[
 }
 
 function jinjaValue(terms: Term, known: Known): Value {
-  if (typeof terms === 'string') return wordValue(terms, known);
+  if (typeof terms === 'string') return evaluateToken(terms, known);
   const of = (term: Term): Value => jinjaValue(term, known);
   // "A if B else C" has lower precedence than every operator handled here, so it cannot be evaluated.
   if (terms.includes('if')) return null;
@@ -74,7 +74,7 @@ function jinjaValue(terms: Term, known: Known): Value {
 }
 
 function goValue(terms: Term, known: Known): Value {
-  if (typeof terms === 'string') return wordValue(terms, known);
+  if (typeof terms === 'string') return evaluateToken(terms, known);
   const [name = '', ...rest] = terms;
   if (rest.length === 0) return goValue(name, known);
   if (rest.includes('|')) return null;

@@ -167,7 +167,7 @@ function bySimilarName({ file }: Patch, nodes: readonly RunningNode[]): Found | 
   return called.length > 0 ? found(called, 'similar name') : null;
 }
 
-function byRoleWord({ file }: Patch): Found {
+function matchByRoleWord({ file }: Patch): Found {
   const words = stepsOf(file.replace(/control[-_]plane/gi, 'cp')).flatMap((step) => step.split(/[-_.]/));
   const group = words.map(groupCalled).find((one) => one !== null);
   return group ? found(group, 'similar name') : found('all', 'nothing');
@@ -181,7 +181,7 @@ function assign(patch: Patch, uses: readonly Use[], evidence: Evidence): Found {
   if (said) return said;
   // Matching by role would be wrong here, because all nodes of that role would get one machine's settings.
   if (isOfOneMachine(patch)) return bySimilarName(patch, nodes) ?? byNodes(patch, evidence) ?? found([], 'nothing');
-  return byRole(patch) ?? bySimilarName(patch, nodes) ?? byNodes(patch, evidence) ?? byRoleWord(patch);
+  return byRole(patch) ?? bySimilarName(patch, nodes) ?? byNodes(patch, evidence) ?? matchByRoleWord(patch);
 }
 
 /** Decides which nodes get each patch, and returns the assignments in the order in which they are applied. */

@@ -11,7 +11,7 @@ import { editable } from '../../talosctl/parse/editable-configuration.ts';
 import type { PlaceholderSecrets } from '../../talosctl/parse/secret-placeholders.ts';
 import { withSecrets } from '../../talosctl/parse/with-secrets.ts';
 import { validateConfiguration } from '../../talosctl/validate-configuration.ts';
-import { fileNamePart, fileWords } from '../../text/file-words.ts';
+import { describeFileError, fileNamePart } from '../../text/file-words.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { ConfigurationEditor, EditResult, OpenEditor } from '../../ui/core/data-sources.ts';
 import type { Engine } from '../engine.ts';
@@ -143,7 +143,7 @@ export function createConfigurationEditor({ engine, found, run, now }: EditorOpt
       try {
         return await edit(...wanted);
       } catch (error) {
-        return ended(`cannot write to ${sanitizeLine(found.stateFolder)}: ${fileWords(error).why}`);
+        return ended(`cannot write to ${sanitizeLine(found.stateFolder)}: ${describeFileError(error).why}`);
       } finally {
         isBusy = false;
       }

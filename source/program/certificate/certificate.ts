@@ -3,7 +3,7 @@ import { createFile, replaceFile } from '../../config/private-file.ts';
 import { quoteForShell } from '../../domain/shell-quote.ts';
 import { newFile, newTalosconfigCommand } from '../../domain/talosconfig.ts';
 import { createRenewal } from '../../state/certificate/renewal.ts';
-import { fileWords, shownPath, timePart } from '../../text/file-words.ts';
+import { describeFileError, shownPath, timePart } from '../../text/file-words.ts';
 import type { CertificateSource } from '../../ui/core/data-sources.ts';
 import { isOnJumpHost } from '../contexts/other-contexts.ts';
 import type { Engine } from '../engine.ts';
@@ -32,7 +32,7 @@ export function openCertificate(
     replaceIn: async (text, made) =>
       (await import('../../config/edit-talosconfig.ts')).withNewCertificate(text, context, made),
     writers: { createFile, replaceFile },
-    fileWords,
+    describeFileError,
     backupEnding: () => `.bak-${timePart(Date.now())}`,
   });
   beforeStop(renewal.close);

@@ -3,7 +3,7 @@ import { changesOf } from '../../domain/convert/derived.ts';
 import { bootMarkerOf, type NodeRecord, nodeName } from '../../domain/node.ts';
 import { counted } from '../../domain/words.ts';
 import { AppError, exitCodes } from '../../text/errors.ts';
-import { fileWords } from '../../text/file-words.ts';
+import { describeFileError } from '../../text/file-words.ts';
 import type { Engine } from '../engine.ts';
 import { type DerivedReading, type DerivedRecord, keepDerived, readDerived, recordOf } from './derived.ts';
 
@@ -23,7 +23,7 @@ async function keepNow(engine: Engine, stateFolder: string, node: NodeRecord): P
     return (await keepDerived(engine, stateFolder, [node])).get(node.address);
   } catch (error) {
     if (error instanceof AppError) throw error;
-    return `cannot be recorded in ${stateFolder}: ${fileWords(error).why}`;
+    return `cannot be recorded in ${stateFolder}: ${describeFileError(error).why}`;
   }
 }
 
@@ -41,9 +41,9 @@ function judge(name: string, before: DerivedRecord, now: DerivedReading, boot: s
   const changes = changesOf(before.derived, now.derived);
   const isProof = next === null;
   if (changes.length === 0) {
-    const words = 'rebooted with its new configuration, and behaves as before';
+    const message = 'rebooted with its new configuration, and behaves as before';
     return isProof
-      ? { lines: [`${name}: ${words}`], exitCode: exitCodes.healthy, isProof }
+      ? { lines: [`${name}: ${message}`], exitCode: exitCodes.healthy, isProof }
       : notProven(`${name}: ${next}`);
   }
   const lines = [

@@ -22,7 +22,7 @@ import { createMaintenanceClient, readFingerprint } from '../../talosctl/mainten
 import { createProcessRunner } from '../../talosctl/process-runner.ts';
 import type { Runner } from '../../talosctl/runner.ts';
 import { AppError } from '../../text/errors.ts';
-import { fileWords } from '../../text/file-words.ts';
+import { describeFileError } from '../../text/file-words.ts';
 import type { DeploySource } from '../../ui/core/screen.ts';
 import { folderOptions } from '../drift/drift.ts';
 import { type ClusterSetup, missingProgram } from '../find.ts';
@@ -69,7 +69,7 @@ export async function explainingFiles<T>(folder: string, work: () => Promise<T>)
     return await work();
   } catch (error) {
     if (error instanceof AppError) throw error;
-    const { why, next } = fileWords(error);
+    const { why, next } = describeFileError(error);
     const place = (error as NodeJS.ErrnoException).path ?? folder;
     throw new AppError('other', `${place}: ${why}`, `${next} \`--folder DIR\` sets another folder.`, error);
   }

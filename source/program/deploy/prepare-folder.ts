@@ -34,11 +34,11 @@ function recordedMachines(choices: DeployChoices, machines: readonly BareMachine
     const disks = machines.find((one) => one.address === address)?.disks ?? [];
     const disk = disks.find((one) => one.id === id);
     const data = disk ? dataOn(disk) : null;
-    const words = disk
+    const diskLabel = disk
       ? `${diskText(disk)}${data === null ? '' : ` (${data})`}`
       : (id ?? 'the disk that its configuration chooses');
     const diskMark = disk ? markOf(disk, disks).value : null;
-    return { address, hostname, role, disk: words, diskMark, configuredAt: null, isLeftOut: false };
+    return { address, hostname, role, disk: diskLabel, diskMark, configuredAt: null, isLeftOut: false };
   });
 }
 

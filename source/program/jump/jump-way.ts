@@ -75,7 +75,7 @@ const nameOfStep = (): string => randomBytes(8).toString('hex');
 /** Runs talosctl on the jump host. Unless `isConfigRemote`, the talosconfig is copied there until we exit. */
 function wayThere(settings: Settings, link: SshLink, liesThere: boolean): Transport {
   const { wire } = link;
-  const jump = { mode: 'remote', ssh: sshWords(wire) } as const;
+  const jump = { mode: 'remote', ssh: buildSshArguments(wire) } as const;
   const own = { ...talosIdentityOf(settings), jump };
   const sent = { talosconfig: `${link.folder}/talosconfig`, jump: { ...jump, sentFrom: own.talosconfig } };
   const identity = liesThere ? own : { ...own, ...sent };
@@ -120,7 +120,7 @@ function wayThere(settings: Settings, link: SshLink, liesThere: boolean): Transp
 }
 
 /** Returns the port and destination as a user would type them. */
-const sshWords = ({ host: { destination, port } }: SshTarget): readonly string[] => [
+const buildSshArguments = ({ host: { destination, port } }: SshTarget): readonly string[] => [
   ...(port === null ? [] : ['-p', String(port)]),
   destination,
 ];
@@ -128,7 +128,7 @@ const sshWords = ({ host: { destination, port } }: SshTarget): readonly string[]
 /** Runs talosctl on this machine and tunnels its connections through the jump host. */
 async function wayThrough(settings: Settings, link: SshLink): Promise<Transport> {
   const { wire } = link;
-  const identity = { ...talosIdentityOf(settings), jump: { mode: 'forward', ssh: sshWords(wire) } } as const;
+  const identity = { ...talosIdentityOf(settings), jump: { mode: 'forward', ssh: buildSshArguments(wire) } } as const;
   const proxy = await openConnectProxy((to) => dialThrough(wire, to));
   return {
     file: settings.talosctlPath,

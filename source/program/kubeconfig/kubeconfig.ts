@@ -5,7 +5,7 @@ import { expandPath, type Places, userPlaces } from '../../config/paths.ts';
 import { createFile, replaceFile } from '../../config/private-file.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import { createKubeconfigFiles, type KubeconfigFiles } from '../../state/kubeconfig/kubeconfig.ts';
-import { fileNamePart, fileWords, shownPath } from '../../text/file-words.ts';
+import { describeFileError, fileNamePart, shownPath } from '../../text/file-words.ts';
 import type { KubeconfigSource, KubeconfigWanted } from '../../ui/core/data-sources.ts';
 import type { Engine } from '../engine.ts';
 import type { ClusterSetup } from '../find.ts';
@@ -18,7 +18,7 @@ export function kubeconfigFiles({ store, survey, beforeStop }: Engine): Kubeconf
     openOffer: async (text) => (await import('../../kubernetes/kubeconfig-merge.ts')).openOffer(text),
     writers: { createFile, replaceFile },
     listed: listedKubeconfigs(userPlaces()),
-    fileWords,
+    describeFileError,
     now: Date.now,
   });
   beforeStop(async () => files.close());

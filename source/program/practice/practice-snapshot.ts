@@ -25,7 +25,7 @@ const version = matching(
   /^v1\.(0|[1-9]\d{0,2})\.(0|[1-9]\d{0,2})(-[0-9A-Za-z.-]{1,40})?$/,
   'a version, e.g. "v1.13.1"',
 );
-const word = matching(/^[^\u0000-\u001f\u007f-\u009f]{1,100}$/, 'one line of text');
+const textLineSchema = matching(/^[^\u0000-\u001f\u007f-\u009f]{1,100}$/, 'one line of text');
 const role = z.enum(['controlplane', 'worker'], '"controlplane" or "worker"');
 const memberId = matching(/^[0-9a-f]{16}$/, 'an etcd member id, 16 hexadecimal digits');
 const bytes = z.int('a number of bytes').positive('a number of bytes');
@@ -41,7 +41,10 @@ const node = z.object(
     architecture: z.enum(['amd64', 'arm64'], '"amd64" or "arm64"').nullable(),
     schematic: matching(/^[0-9a-f]{64}$/, 'a schematic, 64 hexadecimal digits').nullable(),
     extensions: z
-      .array(z.object({ name: word, version: word }, 'an extension, with its name and version'), 'a list')
+      .array(
+        z.object({ name: textLineSchema, version: textLineSchema }, 'an extension, with its name and version'),
+        'a list',
+      )
       .max(100, 'at most 100 extensions')
       .nullable(),
     etcd: z.object({ memberId: memberId.nullable() }, 'the etcd status of the node, or null').nullable(),

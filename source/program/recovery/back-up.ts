@@ -21,7 +21,7 @@ export interface BackupWanted extends BackupWishes {
 }
 
 type TakenFrom = TakenBackup & { readonly node: string };
-type Warn = (words: string) => void;
+type Warn = (message: string) => void;
 
 /** A scheduled job fails once its certificate expires, and has no screen header to show the warning. */
 function warnOfCertificate({ settings }: ClusterSetup, node: string, warn: Warn): void {

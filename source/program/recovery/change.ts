@@ -9,10 +9,10 @@ function tellProgress({ actions, guide }: RecoveryWork): () => void {
   let said = '';
   return actions.subscribe(() => {
     const state = actions.getState();
-    const words = state?.progress[0]?.words ?? '';
-    if (words === said || !['working', 'watching'].includes(phaseOf(state) ?? '')) return;
-    said = words;
-    if (words !== '') guide.progress(words);
+    const text = state?.progress[0]?.words ?? '';
+    if (text === said || !['working', 'watching'].includes(phaseOf(state) ?? '')) return;
+    said = text;
+    if (text !== '') guide.progress(text);
   });
 }
 
@@ -24,8 +24,8 @@ const againMs = 2000;
 async function agree({ found, guide, warnings }: RecoveryWork, asked: ActionState): Promise<boolean> {
   const [step] = asked.plan.steps;
   if (!step || phaseOf(asked) === 'failed') {
-    const words = asked.progress[0]?.words ?? null;
-    await guide.tell('blocked', step?.blocked.join('; ') || (words ?? 'it cannot be done'));
+    const text = asked.progress[0]?.words ?? null;
+    await guide.tell('blocked', step?.blocked.join('; ') || (text ?? 'it cannot be done'));
     return false;
   }
   await guide.confirmChange({

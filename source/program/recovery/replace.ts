@@ -22,7 +22,7 @@ async function save({ engine, found, guide }: RecoveryWork): Promise<boolean> {
   const snapshots = openSnapshots(engine, found);
   guide.phase('snapshot');
   await guide.announce('saving an etcd snapshot first');
-  const warn = (words: string): void => void guide.tell('warning', words);
+  const warn = (message: string): void => void guide.tell('warning', message);
   const taken = await takeFrom(sources, snapshots, warn, ...savingBefore('replace', found));
   if ('snapshot' in taken) await guide.tell('done', ...snapshotSentences(taken));
   else await guide.tell('blocked', 'no etcd snapshot could be saved');

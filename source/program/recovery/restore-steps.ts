@@ -14,11 +14,11 @@ import {
 import {
   adviceLines,
   askedLines,
+  describeRestoreWait,
   kubeletLines,
   riskConfirmations,
   talosctlOn,
   unsavedLines,
-  waitWords,
   whyRetry,
   wipeReasons,
 } from '../../domain/recovery/restore-words.ts';
@@ -82,7 +82,7 @@ async function save(tools: RestoreTools, { plane, canAsk }: Of<'save'>): Outcome
   const taken = await takeFrom(
     [plane.address],
     openSnapshots(work.engine, work.found),
-    (words) => void work.guide.tell('warning', words),
+    (message) => void work.guide.tell('warning', message),
     ...savingBefore('wipe', work.found),
   );
   if ('problem' in taken) return noted(false, unsavedLines(plane));
@@ -151,7 +151,7 @@ export async function doRestoreStep(tools: RestoreTools, step: Exclude<RestoreSt
       return answered;
     }
     case 'wait':
-      await work.guide.announce(waitWords(step));
+      await work.guide.announce(describeRestoreWait(step));
       await pause(lookMs, signal);
       return memory;
     case 'save':

@@ -25,7 +25,7 @@ async function doBackup(wanted: BackupWanted, { engine, found, guide }: TaskTool
   }
   guide.phase('snapshot');
   await guide.announce('saving an etcd snapshot');
-  const saved = await backUp(engine, found, wanted, (words) => void guide.tell('warning', words));
+  const saved = await backUp(engine, found, wanted, (message) => void guide.tell('warning', message));
   if (!saved) return stoppedWith('No snapshot was saved.');
   if (!areSecretsUsable(saved.secrets)) await guide.tell('warning', secretsSentence(saved.secrets));
   const source = engine.store.getState().nodes.byId[saved.node];

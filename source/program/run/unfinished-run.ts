@@ -83,9 +83,9 @@ export function unfinishedRunOf(
 
   return (clusterName) => {
     const id = clusterId();
-    const words = runner.unfinished(clusterName, id);
-    if (words !== null && id === null) void askId();
-    return words;
+    const text = runner.unfinished(clusterName, id);
+    if (text !== null && id === null) void askId();
+    return text;
   };
 }
 

@@ -17,12 +17,12 @@ const takes = { away: 9000, booting: 14_000, running: 20_000, failed: 6000 } as 
 export function applyTo(call: Call, text: string): number {
   const { line, world } = call;
   const [target = ''] = line.nodes;
-  const failed = (words: string): number =>
+  const failed = (message: string): number =>
     fail(
       call,
       isTalosctlFrom(14, world.scenario)
-        ? `${target}: error applying configuration: ${words}`
-        : `error applying new configuration: ${words}`,
+        ? `${target}: error applying configuration: ${message}`
+        : `error applying new configuration: ${message}`,
     );
   const waiting = waitingMachine(call);
   if ('error' in waiting) return failed(waiting.error);
@@ -44,7 +44,7 @@ export function applyTo(call: Call, text: string): number {
 
 const withoutReboot = 'Applied configuration without a reboot';
 
-const invalid = (words: string): string => `rpc error: code = InvalidArgument desc = ${words}`;
+const invalid = (message: string): string => `rpc error: code = InvalidArgument desc = ${message}`;
 
 function record(call: Call, node: SimulatedNode, documents: readonly Fields[], text: string): void {
   const { world, line } = call;

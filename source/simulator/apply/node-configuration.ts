@@ -107,7 +107,7 @@ async function applyToEach(call: Call, text: string): Promise<number> {
   return errors.length === 0 ? 0 : fail(call, errors.join('\n'));
 }
 
-const invalid = (words: string) => rpcError('InvalidArgument', words);
+const invalid = (message: string) => rpcError('InvalidArgument', message);
 
 const noMainDocument =
   "the applied machine configuration doesn't contain v1alpha1 config, did you mean to patch the machine config instead?";

@@ -39,12 +39,12 @@ export async function bootstrap(call: Call): Promise<number> {
 function order(call: Call, state: NodeState | { readonly error: string }, snapshot: Snapshot | null): number {
   const unsent = snapshot ? whyNotSent(call.world, state) : null;
   if (unsent !== null) return fail(call, `error uploading snapshot: ${unsent}`);
-  const refusal = 'error' in state ? state.error : (refusalOf(call.world, state) ?? othersWords(call));
+  const refusal = 'error' in state ? state.error : (refusalOf(call.world, state) ?? simulateBootstrapRace(call));
   if (refusal !== null || 'error' in state) {
-    const words = isTalosctlFrom(14, call.world.scenario)
+    const message = isTalosctlFrom(14, call.world.scenario)
       ? refusal
       : multiError([`${targets(call)[0] ?? ''}: ${refusal}`]);
-    return fail(call, `error executing bootstrap: ${words}`);
+    return fail(call, `error executing bootstrap: ${message}`);
   }
   if (snapshot) restore(call, state, snapshot);
   else call.record({ at: call.look().now, node: state.node.address, bootstrapped: true });
@@ -84,7 +84,7 @@ function restore(call: Call, state: NodeState, { data, isSound: isGood }: Snapsh
   for (const one of gone) call.record({ at: at + 1, node: one.node.address, nodeDeleted: true });
 }
 
-const refused = (code: string, words: string): string => `rpc error: code = ${code} desc = ${words}`;
+const refused = (code: string, message: string): string => `rpc error: code = ${code} desc = ${message}`;
 const isBootstrapped = refused('AlreadyExists', 'etcd data directory is not empty');
 const notReady = refused('FailedPrecondition', 'etcd service is not ready for recovery yet');
 
@@ -109,7 +109,7 @@ function refusalOf(world: World, { node, booting, etcdWaits, clockOff }: NodeSta
 }
 
 /** With the fault, someone else bootstrapped first, and this node has already joined that cluster. */
-function othersWords(call: Call): string | null {
+function simulateBootstrapRace(call: Call): string | null {
   const { faults, nodes, scenario } = call.world;
   const chosen = nodes.find(({ node, etcdWaits }) => etcdWaits && holds(faults, 'bootstrapped-before', node.address));
   if (!chosen || scenario.bootstrappedAt !== null) return null;

@@ -66,8 +66,8 @@ async function watch(call: Call, { of, print }: WatchOptions): Promise<number> {
   let error: string | null = null;
   const ending = await follow(call, subscribe(call), {
     read: ({ target }, world, _from, to) => tell(target, { ...world, now: to }),
-    lost: (words) => {
-      error ??= words;
+    lost: (message) => {
+      error ??= message;
     },
     // Losing one node ends the watch for all nodes.
     isCut: () => error !== null,
@@ -108,8 +108,8 @@ export async function get(call: Call): Promise<number> {
 function typeNamed(name: string, resolver: NodeState): FoundType | { readonly error: string } {
   const meant = typesNamed(name);
   if (meant.length > 1) {
-    const words = `resource type "${name}" is ambiguous: [${meant.map(({ type }) => type.toLowerCase()).join(' ')}]`;
-    return { error: `rpc error: code = InvalidArgument desc = ${words}` };
+    const message = `resource type "${name}" is ambiguous: [${meant.map(({ type }) => type.toLowerCase()).join(' ')}]`;
+    return { error: `rpc error: code = InvalidArgument desc = ${message}` };
   }
   const type = findResourceType(name, resolver);
   return type ?? { error: `rpc error: code = NotFound desc = resource "${name}" is not registered` };

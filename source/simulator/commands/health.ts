@@ -142,7 +142,7 @@ async function waitFor(
   nodes: Omit<HealthScope, 'world'>,
   deadline: number,
 ): Promise<'passed' | 'timeout' | 'ended'> {
-  const tell = (words: string) => call.stderr(`waiting for ${name}: ${words}\n`);
+  const tell = (message: string) => call.stderr(`waiting for ${name}: ${message}\n`);
   tell('...');
   let told: string | null = null;
   for (;;) {

@@ -67,8 +67,8 @@ function imageProblem(world: World, state: NodeState, image: string): string | n
   const missing = `failed to resolve reference "${image}": ${image}: not found`;
   const problem = isBroken ? missing : pullProblem(world, state, image);
   if (problem === null) return null;
-  const words = `failed to pull image "${image}": 1 error(s) occurred:\n\t${problem}`;
-  return `error validating installer image "${image}": ${words}`;
+  const message = `failed to pull image "${image}": 1 error(s) occurred:\n\t${problem}`;
+  return `error validating installer image "${image}": ${message}`;
 }
 
 /** Talos checks etcd like this before it upgrades a control plane (internal/pkg/etcd, ValidateForUpgrade). */

@@ -40,8 +40,8 @@ export async function upgradeKubernetes(call: Call): Promise<number> {
     return fail(call, `unsupported upgrade path ${minor}->${minor} (from "${to}" to "${to}")`);
   }
   const { patchNode, kindsOf } = await import('../apply/node-configuration.ts');
-  const isEach = (words: string): void => {
-    for (const { node } of planes) call.stdout(` > ${JSON.stringify(node.address)}: ${words}\n`);
+  const isEach = (message: string): void => {
+    for (const { node } of planes) call.stdout(` > ${JSON.stringify(node.address)}: ${message}\n`);
   };
   for (const part of ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler']) {
     call.stdout(`updating ${JSON.stringify(part)} to version ${JSON.stringify(to)}\n`);

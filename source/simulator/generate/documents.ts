@@ -30,7 +30,7 @@ export function parseDocuments(text: string, minor?: number): readonly Fields[] 
   const documents = parseAllDocuments(text);
   if (!Array.isArray(documents)) return [];
   const broken = documents.flatMap(({ errors }) => errors)[0];
-  if (broken) return { problem: `decode error: ${goWords(broken, text, minor)}` };
+  if (broken) return { problem: `decode error: ${formatGoYamlError(broken, text, minor)}` };
   const values: Fields[] = [];
   for (const [at, document] of documents.entries()) {
     const value: unknown = document.toJS();
@@ -48,7 +48,7 @@ export function parseDocuments(text: string, minor?: number): readonly Fields[] 
   return values;
 }
 
-function goWords({ code, linePos, message }: YAMLParseError, text: string, minor = 13): string {
+function formatGoYamlError({ code, linePos, message }: YAMLParseError, text: string, minor = 13): string {
   const line = linePos?.[0].line ?? 1;
   if (code !== 'TAB_AS_INDENT') return `yaml: line ${line}: ${message.split('\n')[0]}`;
   const begun = /^\s*(?:- )*(?:[^\s:]+: +)?/.exec(text.split('\n')[line - 2] ?? '')?.[0] ?? '';
@@ -233,10 +233,10 @@ const excluded: Readonly<Record<string, readonly [words: string, place: string]>
 };
 
 function bothForms(documents: readonly Fields[], kind: string): readonly string[] {
-  const [words, place = ''] = excluded[kind] ?? [];
+  const [label, place = ''] = excluded[kind] ?? [];
   const old = documents.find((one) => kindOf(one) === '');
-  const isBoth = words !== undefined && valueAt(old, ...place.split('.')) !== undefined;
-  return isBoth ? [`${words} is already set in v1alpha1 config (.${place})`] : [];
+  const isBoth = label !== undefined && valueAt(old, ...place.split('.')) !== undefined;
+  return isBoth ? [`${label} is already set in v1alpha1 config (.${place})`] : [];
 }
 
 function clusterProblems(main: Fields): readonly string[] {

@@ -27,7 +27,7 @@ export interface StepCheck {
   readonly step: ActionStep;
   /** Plans the request again from the current data. */
   readonly planAnew: () => ActionPlan;
-  readonly tell: (words: string) => void;
+  readonly tell: (text: string) => void;
   readonly signal: AbortSignal;
 }
 

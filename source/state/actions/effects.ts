@@ -18,7 +18,7 @@ async function runStep(
   options: ActionOptions,
   request: ActionRequest,
   { command, about, word }: ActionStep,
-  tell: (words: string) => void,
+  tell: (text: string) => void,
   signal: AbortSignal,
 ): Promise<CommandEnd> {
   const { client, cluster, limits } = options;
@@ -34,8 +34,8 @@ async function runStep(
   if (end.kind === 'taken') return end;
   const { kind, message, hint } = end.failure;
   const hinted = hint === null ? message : `${message}; ${hint}`;
-  const words = kind === 'permission' ? `Talos does not allow it: ${message}` : hinted;
-  return end.kind === 'lost' ? { kind: 'lost', words } : { kind: 'refused', words, refusal: kind };
+  const text = kind === 'permission' ? `Talos does not allow it: ${message}` : hinted;
+  return end.kind === 'lost' ? { kind: 'lost', words: text } : { kind: 'refused', words: text, refusal: kind };
 }
 
 /** Runs the effects of one request. */
@@ -73,8 +73,8 @@ export function createActionEffects(given: ActionEffectsOptions): ActionEffects 
 
   const teller =
     (ticket: number) =>
-    (words: string): void =>
-      answer({ type: 'told', ticket, words });
+    (text: string): void =>
+      answer({ type: 'told', ticket, words: text });
 
   async function check({ ticket, index }: Of<'check'>, { request, steps }: ActionPlan): Promise<void> {
     const step = steps[index];

@@ -1,4 +1,4 @@
-import { judge, lateWords, serviceTargetOf } from '../../domain/actions/judge.ts';
+import { describeStepTimeout, judge, serviceTargetOf } from '../../domain/actions/judge.ts';
 import { blindSight, type Sight } from '../../domain/actions/sight.ts';
 import type { ActionEffect, ActionRequest, ActionStep } from '../../domain/actions/types.ts';
 import { summarizeEtcd } from '../../domain/etcd.ts';
@@ -130,7 +130,7 @@ export async function watchStep(
     const { is, words } = judgement;
     if (is !== 'not yet') return { isSo: is === 'so', words };
     if (now() - begun >= limit || signal.aborted) {
-      const late = lateWords(request, judgement, limit, forLog);
+      const late = describeStepTimeout(request, judgement, limit, forLog);
       return { isSo: false, words: lost === null ? late : `the response was lost (${lost}); ${late}` };
     }
     tell(words);

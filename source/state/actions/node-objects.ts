@@ -106,7 +106,7 @@ const finalKinds: readonly FailureKind[] = ['permission', 'certificate', 'certif
 type Left = Awaited<ReturnType<ActionOptions['evictPods']>>;
 
 /** Returns text such as "2 pods left: default/web-1, default/db-0", followed by any reason for the delay. */
-function leftWords(left: Left, released: readonly ReleasedPod[] = []): string {
+function describeRemainingPods(left: Left, released: readonly ReleasedPod[] = []): string {
   const held = left.filter(({ refusal }) => refusal !== null);
   const refused = held.find(({ pod }) => !released.some((one) => one.pod === pod));
   const awaited = released.find(({ pod }) => held.some((one) => one.pod === pod));
@@ -122,7 +122,7 @@ function leftWords(left: Left, released: readonly ReleasedPod[] = []): string {
 export async function drainNode(
   options: ActionOptions,
   node: NodeObject,
-  tell: (words: string) => void,
+  tell: (text: string) => void,
   signal: AbortSignal,
 ): Promise<CommandEnd> {
   const cordoned = await cordonObject(options, node, true, signal);
@@ -142,7 +142,7 @@ interface DrainedNode extends NodeObject {
 export async function emptyNode(
   options: Pick<ActionOptions, 'survey' | 'cluster' | 'evictPods' | 'note' | 'limits' | 'now'>,
   node: DrainedNode,
-  tell: (words: string) => void,
+  tell: (text: string) => void,
   signal: AbortSignal,
 ): Promise<CommandEnd> {
   const { note, limits, now } = options;
@@ -153,24 +153,24 @@ export async function emptyNode(
     if (!evicted.has(path)) note({ node: node.address, what: ['POST', path], outcome: 'begun' });
     evicted.add(path);
   };
-  const refused = (words: string): CommandEnd => ({ kind: 'refused', words });
+  const refused = (text: string): CommandEnd => ({ kind: 'refused', words: text });
   let kubeconfig: string | null = null;
   for (;;) {
-    let words: string;
+    let text: string;
     try {
       kubeconfig ??= await kubeconfigOf(options, signal);
       const round = { signal, timeoutMs: limits.kubernetes };
       const left = await options.evictPods(kubeconfig, node.name, round, before, node.keepsUnmanaged);
       if (left.length === 0) return { kind: 'taken' };
       // After the deadline, the API server's refusal is shown even for pods whose operator was being awaited.
-      words = leftWords(left, now() < until ? node.released : []);
+      text = describeRemainingPods(left, now() < until ? node.released : []);
     } catch (error) {
       const { kind, message } = appErrorOf(error);
       if (finalKinds.includes(kind)) return refused(`not drained: ${message}`);
-      words = message;
+      text = message;
     }
-    if (now() >= until || signal.aborted) return refused(`not drained after ${durationText(limit)}: ${words}`);
-    tell(words);
+    if (now() >= until || signal.aborted) return refused(`not drained after ${durationText(limit)}: ${text}`);
+    tell(text);
     await pause(limits.evict, signal);
   }
 }

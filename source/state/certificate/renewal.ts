@@ -41,7 +41,7 @@ export interface RenewalOptions {
   readonly replaceIn: (text: string, made: string) => Promise<string>;
   readonly writers: FileWriters;
   /** Explains why a file could not be written. @throws the error itself if it is not a file system error. */
-  readonly fileWords: (error: unknown) => { readonly why: string; readonly next: string };
+  readonly describeFileError: (error: unknown) => { readonly why: string; readonly next: string };
   /** Returns the suffix that is appended to the old file's name for the backup. */
   readonly backupEnding: () => string;
 }
@@ -82,7 +82,7 @@ export function createRenewal(options: RenewalOptions): Renewal {
 
   function failureOf(error: unknown): RenewalState {
     if (error instanceof AppError) return { kind: 'failed', problem: error.message, hint: error.hint };
-    const { why, next } = options.fileWords(error);
+    const { why, next } = options.describeFileError(error);
     return { kind: 'failed', problem: `${talosconfig} could not be replaced: ${why}`, hint: next };
   }
 

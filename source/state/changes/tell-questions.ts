@@ -7,7 +7,7 @@ interface QuestionsOptions {
   readonly awayMs: () => number;
   /** The user is notified after being away for this long. */
   readonly patienceMs: number;
-  readonly tell: (words: string) => void;
+  readonly tell: (text: string) => void;
 }
 
 /** Notifies the user once for each unanswered question of a run. Returns a function that stops this. */
@@ -15,11 +15,11 @@ export function tellQuestions({ run, awayMs, patienceMs, tell }: QuestionsOption
   let open: string | null = null;
   let timer: NodeJS.Timeout | undefined;
 
-  const wait = (words: string, ms: number): void => {
+  const wait = (text: string, ms: number): void => {
     timer = setTimeout(() => {
       const left = patienceMs - awayMs();
-      if (left <= 0) tell(words);
-      else wait(words, left);
+      if (left <= 0) tell(text);
+      else wait(text, left);
     }, ms);
   };
 

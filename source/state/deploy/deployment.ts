@@ -167,18 +167,18 @@ export function createDeployment(tools: DeployTools, unfinished: DeployRecord | 
 
   async function sendConfiguration(machine: DeployedRecord): Promise<Failure | null> {
     const { address, hostname } = machine;
-    const words = ['talosctl', 'apply-config', '--insecure', '-n', address, '-f', `${hostname}.yaml`];
+    const command = ['talosctl', 'apply-config', '--insecure', '-n', address, '-f', `${hostname}.yaml`];
     if ((await maintenance.look(address, signal)) !== 'answers') {
       const message = `${hostname} is no longer waiting for a configuration`;
       return { kind: 'other', message, hint: 'Nothing was sent. Its row shows its new state.' };
     }
     const use = async (file: string): Promise<Failure | null> => {
-      tools.note(address, words, 'begun');
+      tools.note(address, command, 'begun');
       // This is saved before sending, because the machine may receive the configuration even if talos-tui exits.
       changeMachine(address, { configuredAt: now() });
       const fingerprint = store.getState().fingerprints[address] ?? null;
       const end = await maintenance.configure(address, file, fingerprint, signal);
-      tools.note(address, words, end.kind === 'taken' ? 'exit code 0' : end.failure.message);
+      tools.note(address, command, end.kind === 'taken' ? 'exit code 0' : end.failure.message);
       // Only a refusal clears the mark. After a lost connection, the machine may have the configuration.
       if (end.kind === 'refused') changeMachine(address, { configuredAt: null });
       return end.kind === 'taken' ? null : end.failure;

@@ -64,7 +64,7 @@ function refuseOther(images: readonly FactoryImage[], host: string): void {
 }
 
 /** Lists the extensions that each machine's boot image lacks, such as "i915 (intel)". */
-const addedWords = (images: readonly FactoryImage[]): string =>
+const describeAddedExtensions = (images: readonly FactoryImage[]): string =>
   images
     .flatMap(({ machine: { image }, hostname, extensions }) =>
       extensions
@@ -100,7 +100,7 @@ export async function registerImages(
   try {
     for (const [id, text] of wanted) await registerSchematic(factory, text, id);
   } catch (error) {
-    const added = addedWords(unknown);
+    const added = describeAddedExtensions(unknown);
     if (!(error instanceof AppError) || added === '') throw error;
     const without = `Or press Esc, and remove what the images do not have yet: ${added}. An upgrade can add it later.`;
     throw new AppError(error.kind, error.message, `${error.hint ?? ''} ${without}`.trim());

@@ -57,7 +57,7 @@ export interface DoctorOptions {
 const everyMs = { open: 60_000, closed: 120_000 };
 
 /** After this timeout, the doctor reads only the nodes that respond. */
-const firstWordMs = 10_000;
+const firstResponseTimeoutMs = 10_000;
 
 /** The number is limited because each read needs at least one process. */
 const partsAtOnce = 4;
@@ -153,7 +153,7 @@ export function createDoctor(options: DoctorOptions): Doctor {
   async function read(signal: AbortSignal, check?: DoctorOptions['checkApiServers']): Promise<void> {
     store.setState({ changes: options.readChanges() });
     // The page may open before every machine has responded.
-    await whenSettled(cluster, firstWordMs, ({ nodes }) =>
+    await whenSettled(cluster, firstResponseTimeoutMs, ({ nodes }) =>
       selectNodes(nodes).every((node) => node.contact.state === 'answering' || isSilent(node)),
     );
     const first = readParts(firstPass(selectNodes(cluster.getState().nodes), now()), signal).then(

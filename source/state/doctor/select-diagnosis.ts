@@ -17,8 +17,8 @@ import { noReadings, readingOf, type TabsState } from '../tabs/tab-store.ts';
 /** Looks up what was read from one machine. The cast is safe, because a part's name determines its value type. */
 export const examOf =
   (read: TabsState = noReadings): Patient['exam'] =>
-  (part, word) =>
-    readingOf(read, part, word === undefined ? [] : [word]).loaded as Loaded<never>;
+  (part, argument) =>
+    readingOf(read, part, argument === undefined ? [] : [argument]).loaded as Loaded<never>;
 
 /** The data that the doctor reads in addition to the live view's. */
 export interface DoctorState {

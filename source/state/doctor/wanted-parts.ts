@@ -116,10 +116,10 @@ export const firstPass = (nodes: readonly NodeRecord[], now: number): readonly W
 /** `unhealthy` holds the addresses of the nodes that have a problem after the first pass. */
 export const secondPass = (patients: readonly Patient[], ill: ReadonlySet<string>): readonly Wanted[] => [
   ...wantedOfIll.map(
-    ([part, isAsked = () => true, word]): Wanted => [
+    ([part, isAsked = () => true, argument]): Wanted => [
       part,
       (node, known) => ill.has(node.address) && isAsked(node, known),
-      word,
+      argument,
     ],
   ),
   wantedToCompare(patients),

@@ -74,7 +74,7 @@ export interface KubeconfigOptions {
   /** The absolute paths, in order, of the files in KUBECONFIG, which kubectl merges. */
   readonly listed: readonly string[];
   /** Explains why a file could not be read or written, and what to do about it. */
-  readonly fileWords: (error: unknown) => { readonly why: string; readonly next: string };
+  readonly describeFileError: (error: unknown) => { readonly why: string; readonly next: string };
   /** Returns the time in ms since the epoch. */
   readonly now: () => number;
 }
@@ -149,7 +149,7 @@ async function naming<T>(file: string, work: () => Promise<T>): Promise<T> {
 }
 
 export function createKubeconfigFiles(options: KubeconfigOptions): KubeconfigFiles {
-  const { writers, listed, fileWords, now } = options;
+  const { writers, listed, describeFileError, now } = options;
   const store = createStore<KubeconfigState>()(() => initial);
   let offer: KubeconfigOffer | null = null;
   let seen: { readonly target: KubeconfigTarget; readonly plan: KubeconfigPlan } | null = null;
@@ -160,7 +160,7 @@ export function createKubeconfigFiles(options: KubeconfigOptions): KubeconfigFil
   /** @throws the error itself if it is a bug rather than an AppError or a file system error. */
   function problemOf(error: unknown): string {
     if (error instanceof AppError) return [error.message, ...(error.hint ? [error.hint] : [])].join(': ');
-    const { why, next } = fileWords(error);
+    const { why, next } = describeFileError(error);
     return `${why}. ${next}`;
   }
 

@@ -5,7 +5,7 @@ import type { PartName, PartValue } from '../../talosctl/tabs/parts.ts';
 /** 'refused' means that the node responded with an error, and 'failed' that a retry may help. */
 export type ReadOfNode = <K extends PartName>(
   part: K,
-  ...words: readonly string[]
+  ...args: readonly string[]
 ) => Promise<{ readonly value: PartValue<K> } | 'refused' | 'failed'>;
 
 /** The sensor stays the same until the next boot. */

@@ -1,4 +1,4 @@
-import { awaitsBootstrap, awaitsBootstrapWords, bootstrapHint } from '../../domain/bootstrap.ts';
+import { awaitingBootstrapMessage, awaitsBootstrap, bootstrapHint } from '../../domain/bootstrap.ts';
 import type { Failure } from '../../domain/failure.ts';
 import { roleOfNode } from '../../domain/node.ts';
 import type { ApiServer } from '../../domain/preflight/survey.ts';
@@ -86,7 +86,7 @@ function isOpen(state: ClusterState): boolean {
 /** Returns a reason to skip `talosctl health` if it would only wait until its timeout. */
 function whyPutOff(state: ClusterState): Failure | null {
   if (awaitsBootstrap(selectNodes(state.nodes))) {
-    return { kind: 'unavailable', message: `not run: ${awaitsBootstrapWords}`, hint: bootstrapHint() };
+    return { kind: 'unavailable', message: `not run: ${awaitingBootstrapMessage}`, hint: bootstrapHint() };
   }
   if (isOpen(state)) return beingRead;
   const silent = silentNodes(state);

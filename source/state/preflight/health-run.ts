@@ -69,28 +69,28 @@ function waitsForSchedulable(steps: readonly HealthStep[]): boolean {
 }
 
 /** Returns talosctl's final message without its prefix, or null if there is none. */
-function lastWords(stderr: string): string | null {
+function getLastErrorLine(stderr: string): string | null {
   const line = stderr.split('\n').findLast((one) => one.trim() !== '');
   return line === undefined ? null : line.replace(/^healthcheck error: /, '');
 }
 
 /** Builds the result of a run that ended by itself. */
 function concludeHealth(steps: readonly HealthStep[], end: StreamEnd): Result<HealthReport> {
-  const words = lastWords(end.stderr);
+  const lastLine = getLastErrorLine(end.stderr);
   if (steps.length === 0 && end.exitCode !== 0) {
-    return { problem: end.failure ?? (classify(words ?? '') satisfies Failure) };
+    return { problem: end.failure ?? (classify(lastLine ?? '') satisfies Failure) };
   }
   if (steps.length === 0) {
-    const message = `talosctl health listed no checks${words === null ? '' : `; it printed ${quoteOutput(words)}`}`;
+    const message = `talosctl health listed no checks${lastLine === null ? '' : `; it printed ${quoteOutput(lastLine)}`}`;
     return { problem: { kind: 'parse', message, hint: null } };
   }
   const isWaiting = steps.some(({ state }) => state === 'waiting');
-  const said = words === null ? null : classify(words);
+  const said = lastLine === null ? null : classify(lastLine);
   if (isWaiting && end.exitCode !== null && said?.kind === 'timeout' && !said.connection) {
     const failed = steps.map((step) => (step.state === 'waiting' ? { ...step, state: 'failed' as const } : step));
     return { value: { steps: failed, isOver: true, problem: null } };
   }
-  const ending = end.failure?.message ?? essence(words ?? '');
+  const ending = end.failure?.message ?? essence(lastLine ?? '');
   return { value: { steps, isOver: true, problem: end.exitCode === 0 ? null : ending } };
 }
 

@@ -24,7 +24,7 @@ export interface Recoveries {
   begin(request: RecoveryRequest): string | null;
   answer(ticket: number, typed: string): void;
   /** Ends the session with this message, unless a confirmed change is in progress. */
-  stop(words: string): void;
+  stop(message: string): void;
   /** Forgets a session that has ended. */
   dismiss(): void;
 }
@@ -67,8 +67,8 @@ export function createRecoveries({ whyNot, work }: RecoveriesOptions): Recoverie
       return null;
     },
     answer: (ticket, typed) => current?.guide.answer(ticket, typed),
-    stop(words) {
-      if (store.getState().session?.running === null) current?.end({ kind: 'stopped', lines: [words] });
+    stop(message) {
+      if (store.getState().session?.running === null) current?.end({ kind: 'stopped', lines: [message] });
     },
     dismiss() {
       if (store.getState().session?.result) store.setState({ session: null });

@@ -1,9 +1,9 @@
-import { taskInWords } from '../../domain/run/kinds.ts';
+import { describeRunTask } from '../../domain/run/kinds.ts';
 import { begin } from '../../domain/run/machine.ts';
 import { turnOf } from '../../domain/run/turn.ts';
 import type { RunPlan } from '../../domain/run/types.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { errorWords } from './dispatcher.ts';
+import { formatErrorWithHint } from './dispatcher.ts';
 import { endedRuns, type FoundRun, findRun } from './find-run.ts';
 import { stepFolder } from './followed-step.ts';
 import { createJournal, type Journal, type RunRecord, reopenJournal } from './journal.ts';
@@ -69,7 +69,7 @@ export function refusalOf(held: Held): string | null {
     const { phase, plan } = held.session.state();
     return phase === 'ended'
       ? 'the report of the previous run is still being written'
-      : `${taskInWords(plan)} is already in progress`;
+      : `${describeRunTask(plan)} is already in progress`;
   }
   if (held.kind !== 'theirs') return null;
   return held.viewer.progress()?.state.phase === 'ended' ? null : held.words;
@@ -92,7 +92,7 @@ export function lookAtRun(place: RunPlace, clusterId: string): void {
     if (lock.kind === 'ours') takeUp(place, clusterId, lock);
     else view(place, clusterId, found.file, `${lock.words}; you can watch it here, and continue it if that one exits`);
   } catch (error) {
-    hold({ kind: 'broken', words: errorWords(error) });
+    hold({ kind: 'broken', words: formatErrorWithHint(error) });
   }
 }
 
@@ -129,7 +129,7 @@ function view(place: RunPlace, clusterId: string, file: string, words: string): 
       if (lock.kind === 'taken') return false;
       takeUp(place, clusterId, lock);
     } catch (error) {
-      hold({ kind: 'broken', words: errorWords(error) });
+      hold({ kind: 'broken', words: formatErrorWithHint(error) });
     }
     return true;
   };
@@ -152,7 +152,7 @@ function newJournal(
     lock = taken;
     const found = findRun(stateFolder, plan.clusterId);
     const isOpen = found.kind === 'run' && found.state.phase !== 'ended';
-    const unfinished = isOpen ? `${taskInWords(found.state.plan)} is unfinished; finish it first` : null;
+    const unfinished = isOpen ? `${describeRunTask(found.state.plan)} is unfinished; finish it first` : null;
     const problem = found.kind === 'broken' ? found.words : unfinished;
     const refusal = problem ?? leftStep(stateFolder, plan.clusterId, tools.steps);
     if (refusal === null) return { journal: createJournal(stateFolder, plan, begunAt), lock };
@@ -160,7 +160,7 @@ function newJournal(
     return refusal;
   } catch (error) {
     lock?.release();
-    return errorWords(error);
+    return formatErrorWithHint(error);
   }
 }
 

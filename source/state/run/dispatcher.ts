@@ -42,7 +42,7 @@ function isIdle(state: RunState, event: RunEvent, next: Advance): boolean {
   return event.type !== 'resumed' && next.state === state && next.effects.length === 0;
 }
 
-export const errorWords = (error: unknown): string =>
+export const formatErrorWithHint = (error: unknown): string =>
   error instanceof AppError ? [error.message, error.hint].filter(Boolean).join('. ') : whyFailed(error);
 
 export function createDispatcher(options: DispatcherOptions): Dispatcher {
@@ -55,7 +55,7 @@ export function createDispatcher(options: DispatcherOptions): Dispatcher {
 
   function fail(error: unknown): void {
     const rest = waiting.filter(({ onTaken }) => onTaken === null);
-    trouble = errorWords(error);
+    trouble = formatErrorWithHint(error);
     isAnswerDropped = rest.length < waiting.length;
     waiting = rest;
     if (waiting.length > 0) timer = setTimeout(drain, options.retryMs);

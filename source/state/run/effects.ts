@@ -183,8 +183,8 @@ function endStep({ tasks, hand, state, say }: EffectContext, { address, ticket }
     'end step',
     () => true,
     async (signal) => {
-      const words = await hand.end({ step, node, startedAt: null });
-      if (words !== null && !signal.aborted) say(words);
+      const message = await hand.end({ step, node, startedAt: null });
+      if (message !== null && !signal.aborted) say(message);
     },
   );
 }

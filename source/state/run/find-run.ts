@@ -1,5 +1,5 @@
 import { closeSync, openSync, readSync } from 'node:fs';
-import { actions, taskInWords } from '../../domain/run/kinds.ts';
+import { actions, describeRunTask } from '../../domain/run/kinds.ts';
 import { upgradeIn } from '../../domain/run/turn.ts';
 import type { RunState, RunTask } from '../../domain/run/types.ts';
 import { AppError } from '../../text/errors.ts';
@@ -38,12 +38,12 @@ function clusterOf(file: string): string | null {
   }
 }
 
-function wordsOf(file: string, error: unknown): string {
+function describeJournalError(file: string, error: unknown): string {
   const hint = error instanceof AppError ? error.hint : null;
   const message = whyFailed(error);
   // The journal's own errors name their file.
-  const words = error instanceof AppError ? message : `${file}: ${message}`;
-  return sanitizeLine([words, hint].filter(Boolean).join('. '));
+  const text = error instanceof AppError ? message : `${file}: ${message}`;
+  return sanitizeLine([text, hint].filter(Boolean).join('. '));
 }
 
 interface Run {
@@ -74,7 +74,8 @@ export function findRun(stateFolder: string, clusterId: string): FoundRun {
     if ('problem' in result) {
       // A journal whose cluster is unknown may belong to this cluster.
       const isOurs = [clusterId, null].includes(clusterOf(file));
-      if (isOurs && isNewest && !isReported(file)) return { kind: 'broken', words: wordsOf(file, result.problem) };
+      if (isOurs && isNewest && !isReported(file))
+        return { kind: 'broken', words: describeJournalError(file, result.problem) };
       continue;
     }
     const { run } = result;
@@ -128,7 +129,7 @@ export function unfinishedRun(stateFolder: string, clusterName: string, clusterI
     if (state.phase === 'ended') continue;
     const { task, clusterName: name, clusterId: id } = record.plan;
     if (isTakenSurely(stateFolder, id)) return sanitizeLine(`another talos-tui is ${doing(task)} ${name}${unsure('')}`);
-    return sanitizeLine(`${taskInWords(record.plan)}, started ${begun}, is unfinished${unsure('of ')}`);
+    return sanitizeLine(`${describeRunTask(record.plan)}, started ${begun}, is unfinished${unsure('of ')}`);
   }
   return null;
 }

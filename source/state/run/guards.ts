@@ -26,8 +26,8 @@ export function createQuestionAge({ tools, tasks, state, answer }: EffectContext
 
   function end(): void {
     const name = turnOf(state())?.node.name ?? '';
-    const words = `${name} was checked more than ${Math.round(limit / 60_000)} min ago and must be checked again`;
-    answer({ type: 'disturbed', reasons: [words] });
+    const message = `${name} was checked more than ${Math.round(limit / 60_000)} min ago and must be checked again`;
+    answer({ type: 'disturbed', reasons: [message] });
   }
 
   return {

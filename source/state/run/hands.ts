@@ -28,7 +28,7 @@ import type { ClusterStore } from '../store.ts';
 import type { ControlPlanesOptions } from '../upgrade-k8s/control-planes.ts';
 
 /** Shows the current activity on one line. `until` is its deadline, in ms since the epoch. */
-export type Tell = (words: string, until?: number) => void;
+export type Tell = (text: string, until?: number) => void;
 
 export interface DrainProgress {
   readonly tell: Tell;

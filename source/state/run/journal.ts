@@ -98,9 +98,9 @@ function writing<T>(file: string, write: () => T): T {
     return write();
   } catch (error) {
     if (error instanceof AppError) throw error;
-    const words = `the journal ${file} cannot be written: ${whyFailed(error)}`;
+    const message = `the journal ${file} cannot be written: ${whyFailed(error)}`;
     const hint = 'Nothing is started without it. Free some space or make it writable, then try again.';
-    throw new AppError('other', words, hint, error);
+    throw new AppError('other', message, hint, error);
   }
 }
 

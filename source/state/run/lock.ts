@@ -57,10 +57,10 @@ function holds(row: Row, number: number): Extract<ClusterLock, { kind: 'taken' }
   // The text after the slash only distinguishes machines that share a host name.
   const holder = `talos-tui with pid ${by.pid} on ${by.host.split('/', 1)[0]}`;
   const away = `; it runs on another machine: once it is gone, remove ${file}`;
-  const words = sanitizeText(
+  const message = sanitizeText(
     `${holder} is already changing this cluster${since}${presence === 'elsewhere' ? away : ''}`,
   );
-  return { kind: 'taken', by, words };
+  return { kind: 'taken', by, words: message };
 }
 
 export function isTaken(stateFolder: string, clusterId: string): boolean {
@@ -95,8 +95,8 @@ export function lockCluster(stateFolder: string, clusterId: string, now: number)
   try {
     return take(rowOf(stateFolder, clusterId), now);
   } catch (error) {
-    const words = `cannot write a lock in ${stateFolder}: ${whyFailed(error)}`;
-    throw new AppError('other', words, 'Without it two runs could change the cluster at once.', error);
+    const message = `cannot write a lock in ${stateFolder}: ${whyFailed(error)}`;
+    throw new AppError('other', message, 'Without it two runs could change the cluster at once.', error);
   }
 }
 

@@ -203,10 +203,10 @@ export function tellerOf(
 ): { readonly tell: Tell; readonly done: () => void } {
   let own: Activity | null = null;
   return {
-    tell(words, until) {
+    tell(text, until) {
       if (signal.aborted) return;
-      const since = own?.words === words ? own.since : now();
-      own = { words, since, until: until ?? null };
+      const since = own?.words === text ? own.since : now();
+      own = { words: text, since, until: until ?? null };
       live.activity = own;
       onChange();
     },

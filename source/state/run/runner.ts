@@ -109,8 +109,8 @@ export function createRunner(options: RunnerOptions): RunDriver {
       if (held.kind !== 'ours' && held.kind !== 'theirs') lookAtRun(place, clusterId);
     },
     begin(plan) {
-      const words = isReadOnly ? 'read only: nothing is changed' : refusalOf(held);
-      if (words !== null) return words;
+      const blocker = isReadOnly ? 'read only: nothing is changed' : refusalOf(held);
+      if (blocker !== null) return blocker;
       const before = held;
       const problem = beginRun(place, plan);
       if (problem !== null) {

@@ -127,8 +127,8 @@ function createSession(options: SessionOptions, entries: readonly JournalEntry[]
     plan,
     answer: dispatcher.answer,
     onChange,
-    onTrouble(words) {
-      live.trouble = words;
+    onTrouble(message) {
+      live.trouble = message;
       tellMeanwhile(live, hand.isRunning);
       onChange();
     },
@@ -142,8 +142,8 @@ function createSession(options: SessionOptions, entries: readonly JournalEntry[]
     answer: dispatcher.answer,
     isStuck: dispatcher.isStuck,
     teller: (signal) => tellerOf(live, signal, tools.now, onChange),
-    say(words) {
-      live.activity = { words, since: tools.now(), until: null };
+    say(message) {
+      live.activity = { words: message, since: tools.now(), until: null };
       onChange();
     },
     onChecks(checks) {

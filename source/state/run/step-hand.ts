@@ -18,7 +18,8 @@ interface StepNotes {
   readonly after: (of: StepOf, outcome: string) => void;
 }
 
-const endWords = (end: StepEnd): string => (end.kind === 'code' ? outcomes.exited(end.code) : 'its result is unknown');
+const describeStepEnd = (end: StepEnd): string =>
+  end.kind === 'code' ? outcomes.exited(end.code) : 'its result is unknown';
 
 function createStepNotes({ audit, hands }: RunTools, plan: RunPlan): StepNotes {
   const before: StepNotes['before'] = (of, outcome) => {
@@ -76,7 +77,7 @@ export interface StepHandOptions {
   readonly answer: (event: RunEvent) => void;
   readonly onChange: () => void;
   /** This is called with the reason the step's state cannot be read, and with null once it can. */
-  readonly onTrouble: (words: string | null) => void;
+  readonly onTrouble: (message: string | null) => void;
 }
 
 /** If a step ended longer ago than this, its exit was not noticed as it happened. */
@@ -175,7 +176,7 @@ export function createStepHand(options: StepHandOptions): StepHand {
 
   function ended(of: StepOf, end: StepEnd, told: ToldProgress): void {
     tellSequence(of, told);
-    notes.after(of, endWords(end));
+    notes.after(of, describeStepEnd(end));
     const { ticket, action, command } = of.step;
     const isLost = isLostInDrain(told, end) && !tools.stepCommandOf(command).isElsewhere;
     // Errors of other commands may quote a machine configuration.

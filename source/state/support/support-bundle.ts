@@ -60,7 +60,7 @@ interface BundleJob {
   readonly isPlain: boolean;
   readonly signal: AbortSignal;
   /** Reports the latest progress text. */
-  readonly tell: (words: string) => void;
+  readonly tell: (text: string) => void;
 }
 
 interface Bundle {
@@ -80,22 +80,22 @@ interface BundleOptions {
 }
 
 /** Turns a talosctl progress bar into "100 % · intel: collect dmesg.log". Returns null for other lines. */
-function progressWords(line: string): string | null {
+function parseProgressLine(line: string): string | null {
   const found = /(\d{1,3})% +(\S+): *(.*)$/.exec(sanitizeLine(line));
   return found ? `${found[1]} % · ${found[2]}: ${found[3]}` : null;
 }
 
 /** Reports talosctl's progress bars, where each update replaces the last. */
-function follow(tell: (words: string) => void): (piece: string) => void {
+function follow(tell: (text: string) => void): (piece: string) => void {
   let open = '';
   let last = '';
   return (piece) => {
     const lines = (open + piece).split(/[\r\n]/);
     open = (lines.pop() ?? '').slice(-1000);
-    const words = lines.map(progressWords).findLast((line) => line !== null);
-    if (words === undefined || words === null || words === last) return;
-    last = words;
-    tell(words);
+    const text = lines.map(parseProgressLine).findLast((line) => line !== null);
+    if (text === undefined || text === null || text === last) return;
+    last = text;
+    tell(text);
   };
 }
 

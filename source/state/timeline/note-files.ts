@@ -17,7 +17,7 @@ const maxFolderBytes = 4_000_000;
 /** Even the smallest file takes up this much disk space. */
 const blockBytes = 4096;
 
-const text = z.string().transform((words) => sanitizeLine(words).slice(0, 500));
+const text = z.string().transform((value) => sanitizeLine(value).slice(0, 500));
 /** Messages are sanitised on reading, because older versions stored them with their secrets. */
 const message = z.string().transform(sanitizeMessage).pipe(text);
 /** The limit keeps times within the range of a `Date`. */

@@ -1,8 +1,8 @@
 import { parseDocument } from 'yaml';
 import * as z from 'zod';
 import {
+  isSafeArgument,
   isSensitiveName,
-  isWord,
   noWatch,
   type PrintColumn,
   type ResourceField,
@@ -76,7 +76,7 @@ function columnOf({ name, jsonPath }: { readonly name: string; readonly jsonPath
 export const readResourceTypes: ResourceReader<readonly ResourceType[]> = (resources) =>
   resources.flatMap(({ metadata, spec }): readonly ResourceType[] => {
     const name = String(metadata.id);
-    if (!isWord(name)) return [];
+    if (!isSafeArgument(name)) return [];
     const { aliases, defaultNamespace, displayType, printColumns, sensitivity } = definitionSpec.parse(spec);
     return [
       {

@@ -45,7 +45,7 @@ const reasons: Partial<Record<YAML.ErrorCode, string>> = {
 const reasonOf = ({ code, message }: YAML.YAMLError): string =>
   /^Implicit \w* ?keys? need/.test(message) ? 'a field has no colon' : (reasons[code] ?? 'not valid YAML');
 
-const wordOf = (value: unknown): string | null =>
+const toNonEmptyString = (value: unknown): string | null =>
   typeof value === 'string' && value !== '' ? sanitizeLine(value) : null;
 
 /** Talos reads the values of these maps as strings, so 010 and 1.10 are not numbers there. */
@@ -81,8 +81,8 @@ export function readDocuments(text: string): ReadDocuments {
     }
     if (value === null) continue;
     if (!isFields(value)) return { reason: 'a document without fields', line };
-    const kind = wordOf(value.kind);
-    documents.push({ kind: kind ?? 'v1alpha1', name: kind === null ? null : wordOf(value.name), value });
+    const kind = toNonEmptyString(value.kind);
+    documents.push({ kind: kind ?? 'v1alpha1', name: kind === null ? null : toNonEmptyString(value.name), value });
   }
   return { documents };
 }
@@ -135,7 +135,7 @@ export function createLineFinder(text: string): LineFinder {
   return (at, path) => {
     const same = [...documents].filter((one) => {
       if (!YAML.isMap(one.contents)) return false;
-      const [kind, name] = [wordOf(one.get('kind')) ?? 'v1alpha1', wordOf(one.get('name'))];
+      const [kind, name] = [toNonEmptyString(one.get('kind')) ?? 'v1alpha1', toNonEmptyString(one.get('name'))];
       return kind === at.kind && (at.name === null || name === at.name);
     });
     // A patch may repeat a document, so the one that matches most of the path is used.

@@ -91,8 +91,13 @@ export function readLoadAverage(line: string): LoadAverage {
   return { one, five, fifteen };
 }
 
-const word = text.nullish().transform((one) => one ?? '');
-const spec = z.object({ class: word, subclass: word, vendor: word, product: word });
+const textOrEmptySchema = text.nullish().transform((one) => one ?? '');
+const spec = z.object({
+  class: textOrEmptySchema,
+  subclass: textOrEmptySchema,
+  vendor: textOrEmptySchema,
+  product: textOrEmptySchema,
+});
 
 export const readCards: ResourceReader<readonly Card[]> = (resources) =>
   resources.map((resource) => {

@@ -21,8 +21,8 @@ const stepLine = /^waiting for (.+?): (.*)$/;
 const endLine = /^(healthcheck error: |rpc error: |error )/;
 const countLine = /^\d+ errors? occurred:$/;
 
-function messageOf(words: readonly string[]): string | null {
-  return words.length === 0 ? null : words.join('; ').slice(0, maxMessageLength);
+function messageOf(messageLines: readonly string[]): string | null {
+  return messageLines.length === 0 ? null : messageLines.join('; ').slice(0, maxMessageLength);
 }
 
 /** A step is `waiting for NAME: ...`, then OK, SKIP (nothing to check) or lines on what it is waiting for. */
@@ -30,21 +30,21 @@ export function createHealthProgress(): HealthProgress {
   const steps = new Map<string, HealthStep>();
   let open = '';
   let current: string | null = null;
-  let words: readonly string[] = [];
+  let messageLines: readonly string[] = [];
 
   function tell(name: string, text: string): void {
     if (steps.size >= maxSteps && !steps.has(name)) return;
     current = name;
-    words = text === '...' || text === 'OK' || text === 'SKIP' || countLine.test(text) ? [] : [text];
+    messageLines = text === '...' || text === 'OK' || text === 'SKIP' || countLine.test(text) ? [] : [text];
     const state = text === 'OK' || text === 'SKIP' ? 'passed' : 'waiting';
-    steps.set(name, { name, state, message: messageOf(words) });
+    steps.set(name, { name, state, message: messageOf(messageLines) });
   }
 
-  function addWord(text: string): void {
+  function addMessageLine(text: string): void {
     const step = current === null ? undefined : steps.get(current);
-    if (step?.state !== 'waiting' || words.length >= maxMessageLines) return;
-    words = [...words, text];
-    steps.set(step.name, { ...step, message: messageOf(words) });
+    if (step?.state !== 'waiting' || messageLines.length >= maxMessageLines) return;
+    messageLines = [...messageLines, text];
+    steps.set(step.name, { ...step, message: messageOf(messageLines) });
   }
 
   function read(line: string): void {
@@ -54,7 +54,9 @@ export function createHealthProgress(): HealthProgress {
     else if (line.trim() !== '') {
       const text = line.replace(/^\s*\* /, '');
       const named = /^([^\s"]+): (rpc error: .*)$/.exec(text);
-      addWord(named ? `${sanitizeLine(named[1] ?? '')}: ${essence(named[2] ?? '')}` : sanitizeMessage(text).trim());
+      addMessageLine(
+        named ? `${sanitizeLine(named[1] ?? '')}: ${essence(named[2] ?? '')}` : sanitizeMessage(text).trim(),
+      );
     }
   }
 

@@ -14,8 +14,8 @@ const maxConfigLength = 1_000_000;
 const options = { logLevel: 'error', prettyErrors: false, uniqueKeys: false } as const;
 
 /** Talos reads an unquoted number or boolean as a string. */
-const words = z.union([z.string(), z.number(), z.boolean()]).transform(String);
-const optional = words.nullish();
+const scalarTextSchema = z.union([z.string(), z.number(), z.boolean()]).transform(String);
+const optional = scalarTextSchema.nullish();
 const address = z.object({ ip: optional, vip: z.object({ ip: optional }).nullish() });
 
 /** Only the fields that are used are described, so that the others are free to change. */
@@ -26,7 +26,7 @@ const v1alpha1 = z.object({
       install: z
         .object({
           image: optional,
-          extraKernelArgs: z.array(words).nullish(),
+          extraKernelArgs: z.array(scalarTextSchema).nullish(),
           grubUseUKICmdline: z.boolean().nullish(),
         })
         .nullish(),

@@ -19,7 +19,7 @@ import type { Row } from './table.ts';
  * sparse, so further fields are from Talos's pkg/machinery/resources/network/*_status.go.
  */
 
-const word = text.nullish().transform((one) => one ?? '');
+const textOrEmptySchema = text.nullish().transform((one) => one ?? '');
 const orNull = text.nullish().transform((one) => one || null);
 const count = z
   .number()
@@ -32,9 +32,15 @@ const texts = z
   .transform((list) => list ?? []);
 
 /** Flags are printed as one string, such as "permanent,noprefixroute". */
-const flags = word.transform((one) => one.split(/[,|]/).filter(Boolean));
+const flags = textOrEmptySchema.transform((one) => one.split(/[,|]/).filter(Boolean));
 
-const addressSpec = z.object({ address: text, linkName: word, family: word, scope: word, flags });
+const addressSpec = z.object({
+  address: text,
+  linkName: textOrEmptySchema,
+  family: textOrEmptySchema,
+  scope: textOrEmptySchema,
+  flags,
+});
 
 export const readAddresses: ResourceReader<readonly LinkAddress[]> = (resources) =>
   resources.map(({ spec }) => {
@@ -46,9 +52,9 @@ const neighborSpec = z.object({
   neighbors: z
     .array(
       z.object({
-        chassisID: word,
-        systemName: word,
-        portID: word,
+        chassisID: textOrEmptySchema,
+        systemName: textOrEmptySchema,
+        portID: textOrEmptySchema,
         vlans: z.array(z.object({ id: z.number() })).nullish(),
       }),
     )
@@ -71,9 +77,9 @@ const topSpeed = 10_000_000;
 
 const linkSpec = z.object({
   index: count,
-  type: word,
-  kind: word,
-  operationalState: word,
+  type: textOrEmptySchema,
+  kind: textOrEmptySchema,
+  operationalState: textOrEmptySchema,
   linkState: z
     .boolean()
     .nullish()
@@ -117,10 +123,10 @@ const routeSpec = z.object({
     .union([text, z.number().transform(String)])
     .nullish()
     .transform((one) => one ?? ''),
-  family: word,
-  scope: word,
-  type: word,
-  protocol: word,
+  family: textOrEmptySchema,
+  scope: textOrEmptySchema,
+  type: textOrEmptySchema,
+  protocol: textOrEmptySchema,
   src: orNull,
 });
 

@@ -7,7 +7,7 @@ import {
 } from '../../domain/tabs/security.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { first, type Resource, type ResourceReader, text } from './resources.ts';
-import { kernelWords, readKernelArguments } from './upgrade-resources.ts';
+import { readKernelArguments, splitKernelArguments } from './upgrade-resources.ts';
 
 const optional = z
   .string()
@@ -51,7 +51,7 @@ export const readKernelProtection: ResourceReader<KernelProtection> = (resources
   kernelProtection(readKernelArguments(resources));
 
 /** Parses the output of `read /proc/cmdline`. */
-export const kernelProtectionOf = (line: string): KernelProtection => kernelProtection(kernelWords(line));
+export const kernelProtectionOf = (line: string): KernelProtection => kernelProtection(splitKernelArguments(line));
 
 const nameOf = ({ metadata }: Resource): string => sanitizeLine(String(metadata.id));
 

@@ -7,7 +7,7 @@ const condition = /name:"[^"]*" {1,2}reason:"((?:[^"\\]|\\.)*)"/g;
  * Shortens the machine status in a `talosctl upgrade` line to "BOOTING, waiting for: etcd not running". `unmet` holds
  * the unmet conditions as Go prints them.
  */
-function stageWords(stage: string, ready: string, unmet: string): string {
+function describeStage(stage: string, ready: string, unmet: string): string {
   if (ready === 'true') return `${stage}, ready`;
   const reasons = [...unmet.matchAll(condition)].map(([, reason = '']) => reason.replaceAll('\\"', '"'));
   return reasons.length === 0 ? `${stage}, not ready` : `${stage}, waiting for: ${reasons.join('; ')}`;
@@ -82,7 +82,7 @@ const trackerRules: readonly Rule[] = [
     ([, stage = '', ready = '', unmet = '']) => ({
       kind: 'stage',
       stage,
-      words: stageWords(stage, ready, unmet),
+      words: describeStage(stage, ready, unmet),
     }),
   ],
   [

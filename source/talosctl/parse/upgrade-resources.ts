@@ -9,7 +9,7 @@ export const readSecurityState: ResourceReader<BootSecurity> = (resources) => {
   return { secureBoot: spec.secureBoot, bootedWithUki: spec.bootedWithUKI ?? null };
 };
 
-export function kernelWords(line: string): readonly string[] {
+export function splitKernelArguments(line: string): readonly string[] {
   return line
     .split(/\s+/)
     .map(sanitizeLine)
@@ -18,7 +18,7 @@ export function kernelWords(line: string): readonly string[] {
 
 /** Reads `get cmdline` (Talos 1.11 and newer). */
 export const readKernelArguments: ResourceReader<readonly string[]> = (resources) =>
-  kernelWords(z.object({ cmdline: z.string() }).parse(first(resources).spec).cmdline);
+  splitKernelArguments(z.object({ cmdline: z.string() }).parse(first(resources).spec).cmdline);
 
 const volumeSpec = z.object({
   partition_label: z.string().nullish(),

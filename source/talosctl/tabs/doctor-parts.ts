@@ -81,8 +81,8 @@ const readClusterEndpoint: ResourceReader<string | null> = (resources) => {
 /** Groups log lines of the form "192.168.1.101: LINE" by node. */
 export const parseLogLines: Parser<readonly string[]> = (stdout, asked, answered) => {
   const pieces = stdout.split('\n').flatMap((line) => {
-    const [, node, words] = /^(\S+): (.*)$/.exec(line) ?? [];
-    return words === undefined ? [] : [{ node, value: sanitizeMessage(words) }];
+    const [, node, message] = /^(\S+): (.*)$/.exec(line) ?? [];
+    return message === undefined ? [] : [{ node, value: sanitizeMessage(message) }];
   });
   const { byNode, unnamed, garbage } = sortByNode(pieces, asked);
   const isNoLog = pieces.length === 0 && stdout.trim() !== '';

@@ -12,7 +12,7 @@ export interface Versions {
  */
 export interface ReadPart<T> extends Versions {
   readonly kind: 'read';
-  readonly reader: (words: readonly string[]) => Reader<T>;
+  readonly reader: (args: readonly string[]) => Reader<T>;
   /** A tab that polls faster skips this part until its value is this old, unless the user presses `r`. */
   readonly holdsMs?: number;
   /** This overrides the default timeout for a slow reading. */
@@ -22,7 +22,7 @@ export interface ReadPart<T> extends Versions {
 /** A part that streams while it is visible. Its output is folded into one value. */
 export interface StreamPart<T> extends Versions {
   readonly kind: 'stream';
-  readonly command: (words: readonly string[]) => readonly string[];
+  readonly command: (args: readonly string[]) => readonly string[];
   readonly initial: T;
   /**
    * Folds a chunk of stdout into the value without side effects. A chunk may end anywhere except inside a character, so
@@ -39,15 +39,15 @@ export interface EachPart<T> extends Versions {
   readonly initial: T;
   /** Returns the value without the items that are gone, and the IDs of the items that are still to be read. */
   begin(value: T, items: unknown): { readonly value: T; readonly missing: readonly string[] };
-  readonly reader: (words: readonly string[]) => Reader<unknown>;
+  readonly reader: (args: readonly string[]) => Reader<unknown>;
   /** @param result - null if the item could not be read because it is gone or hidden */
-  put(value: T, word: string, told: unknown): T;
+  put(value: T, itemId: string, told: unknown): T;
 }
 
 export type Part<T> = ReadPart<T> | StreamPart<T> | EachPart<T>;
 
 export function readPart<T>(
-  reader: Reader<T> | ((words: readonly string[]) => Reader<T>),
+  reader: Reader<T> | ((args: readonly string[]) => Reader<T>),
   rest: Versions & Pick<ReadPart<T>, 'holdsMs' | 'timeoutMs'> = {},
 ): ReadPart<T> {
   return { kind: 'read', reader: typeof reader === 'function' ? reader : () => reader, ...rest };

@@ -132,7 +132,7 @@ export const networkParts = {
   resolvers: readPart(resource('resolvers', readResolvers, 'null-when-none'), setOnce),
   timeServers: readPart(resource('timeservers', readTimeServers, 'null-when-none'), setOnce),
   /** This lists all sockets, including listening ones. The argument `--programs` adds their processes. */
-  connections: readPart((words) => proxied(['netstat', '--all', ...words], parseConnections)),
+  connections: readPart((args) => proxied(['netstat', '--all', ...args], parseConnections)),
   /** Reading a file needs os:admin, but talosctl has no other source of traffic counters. */
   deviceCounters: readPart(proxied(['read', '/proc/net/dev'], wholeText(readDeviceCounters))),
 } as const;
@@ -191,7 +191,7 @@ const processParts = {
 
 const resourceWatch: StreamPart<WatchRead> = {
   kind: 'stream',
-  command: (words) => ['get', ...words, '-o', 'json', '--watch'],
+  command: (args) => ['get', ...args, '-o', 'json', '--watch'],
   initial: noWatchRead,
   take: readWatch,
 };
@@ -199,14 +199,14 @@ const resourceWatch: StreamPart<WatchRead> = {
 export const resourceParts = {
   resourceTypes: readPart(resource('rd', readResourceTypes)),
   /** The argument is a resource type. */
-  resourceTable: readPart((words) => ({
-    command: ['get', ...words],
+  resourceTable: readPart((args) => ({
+    command: ['get', ...args],
     fan: 'sequential',
     parse: parseResourceTable,
   })),
   /** The arguments are a resource type and an ID. */
-  resource: readPart((words) => ({
-    command: ['get', ...words, '-o', 'yaml'],
+  resource: readPart((args) => ({
+    command: ['get', ...args, '-o', 'yaml'],
     fan: 'sequential',
     parse: wholeText(readResourceText),
   })),
@@ -293,9 +293,9 @@ export function limitsOf(name: PartName): { readonly timeoutMs?: number } {
 }
 
 /** Returns the part's talosctl command without the target and identity flags. */
-export function commandOf({ part, words }: WantedPart): readonly string[] {
+export function commandOf({ part, words: args }: WantedPart): readonly string[] {
   const own = partOf(part);
-  return own.kind === 'stream' ? own.command(words) : own.reader(own.kind === 'each' ? ['PID'] : words).command;
+  return own.kind === 'stream' ? own.command(args) : own.reader(own.kind === 'each' ? ['PID'] : args).command;
 }
 
 /** The client methods that the tabs of the node screen need. */
@@ -326,10 +326,10 @@ export function createPartsClient({ read }: PartsClientOptions): PartsClient {
   }
 
   return {
-    async readPart({ part, words }, nodes, via) {
+    async readPart({ part, words: args }, nodes, via) {
       const own = partOf(part);
       if (own.kind === 'stream') throw new Error(`${part} is a stream`);
-      return part === 'timeCheck' ? checkTime(nodes, via) : read(own.reader(words), nodes, via);
+      return part === 'timeCheck' ? checkTime(nodes, via) : read(own.reader(args), nodes, via);
     },
   };
 }

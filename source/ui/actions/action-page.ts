@@ -15,14 +15,14 @@ import { wheelAt } from '../text/progress.ts';
 import {
   type ActionStanding,
   actionStanding,
+  actionStatusLabels,
   capital,
+  describeActionProgress,
   logOfStep,
   openRequest,
-  requestWords,
   type StepAt,
   standingGlyphs,
   standingTones,
-  standingWords,
   stepAtCursor,
   stepAtTurn,
   stepsOf,
@@ -44,7 +44,7 @@ const warningLines = ({ at, columns }: DetailsInput): readonly Line[] =>
   items(at.step.warnings, statusGlyphs.warning, columns, 'warning');
 
 /** Shows the step's result, or what it is waiting for. */
-function ownWords({ at, columns }: DetailsInput, sign: string, tone: Tone): readonly Line[] {
+function progressMessageLines({ at, columns }: DetailsInput, sign: string, tone: Tone): readonly Line[] {
   return at.progress.words === null ? [] : hanging(` ${sign} `, at.progress.words, columns, tone);
 }
 
@@ -74,7 +74,7 @@ function refusedLines(input: DetailsInput): readonly Line[] {
   const isTold = own === null || at.step.blocked.includes(own) || own === at.step.blocked.join('; ');
   return [
     ...items(at.step.blocked, statusGlyphs.blocked, columns, 'blocked'),
-    ...(isTold ? [] : ownWords(input, '•', 'plain')),
+    ...(isTold ? [] : progressMessageLines(input, '•', 'plain')),
     ...choiceLines(input),
   ];
 }
@@ -90,20 +90,20 @@ const lines: Readonly<Record<ActionStanding, (input: DetailsInput) => readonly L
   checking: (input) => [
     ...(input.at.progress.words === null
       ? [lineOf(' … refreshing the cluster before asking')]
-      : ownWords(input, '…', 'plain')),
+      : progressMessageLines(input, '…', 'plain')),
     ...doesLines(input),
   ],
   confirming: (input) => [
     ...warningLines(input),
     ...exactly(input, 'Will run'),
     ...doesLines(input),
-    ...ownWords(input, '•', 'plain'),
+    ...progressMessageLines(input, '•', 'plain'),
   ],
-  working: (input) => [...ownWords(input, '…', 'plain'), ...doesLines(input), ...exactly(input, 'Running')],
-  watching: (input) => [...ownWords(input, '…', 'plain'), ...doesLines(input), ...exactly(input, 'Ran')],
-  done: (input) => [...ownWords(input, '✔', 'passed'), ...exactly(input, 'Ran')],
+  working: (input) => [...progressMessageLines(input, '…', 'plain'), ...doesLines(input), ...exactly(input, 'Running')],
+  watching: (input) => [...progressMessageLines(input, '…', 'plain'), ...doesLines(input), ...exactly(input, 'Ran')],
+  done: (input) => [...progressMessageLines(input, '✔', 'passed'), ...exactly(input, 'Ran')],
   failed: (input) => [
-    ...ownWords(input, '✖', 'blocked'),
+    ...progressMessageLines(input, '✖', 'blocked'),
     ...warningLines(input),
     ...exactly(input, 'Command'),
     ...choiceLines(input),
@@ -111,7 +111,7 @@ const lines: Readonly<Record<ActionStanding, (input: DetailsInput) => readonly L
   refused: refusedLines,
   skipped: (input) => [
     lineOf(' – skipped, nothing changed'),
-    ...ownWords(input, '•', 'plain'),
+    ...progressMessageLines(input, '•', 'plain'),
     ...exactly(input, 'Would have run'),
   ],
 };
@@ -139,7 +139,7 @@ function timeText({ progress: { startedAt, endedAt, state } }: StepAt, now: numb
 function rowsOf(steps: readonly StepAt[], now: number): readonly Line[] {
   const width = (texts: readonly string[]): number => Math.max(0, ...texts.map(displayWidth));
   const nameWidth = Math.min(maxNameWidth, width(steps.map(({ step }) => step.name)));
-  const wordsWidth = width(steps.map((at) => standingWords[actionStanding(at)]));
+  const statusWidth = width(steps.map((at) => actionStatusLabels[actionStanding(at)]));
   const times = steps.map((at) => timeText(at, now));
   const timeWidth = width(times);
   return steps.map((at, index) => {
@@ -149,7 +149,7 @@ function rowsOf(steps: readonly StepAt[], now: number): readonly Line[] {
     return [
       piece(`${standingGlyphs[standing] ?? wheelAt(now)} `, tone),
       piece(`${padEnd(clipMiddle(at.step.name, nameWidth), nameWidth)}${gap}`, tone === 'dim' ? 'plain' : tone),
-      piece(`${toWidth(standingWords[standing], wordsWidth)}${gap}${time}`, tone),
+      piece(`${toWidth(actionStatusLabels[standing], statusWidth)}${gap}${time}`, tone),
       piece(steps.length > 1 ? (at.progress.words ?? '') : '', 'dim'),
     ];
   });
@@ -173,8 +173,8 @@ function nextLine(screen: Screen, state: ActionState, columns: number): readonly
     return hanging(' ', `${turn.step.name}: ${ways}`, columns, 'bold');
   }
   if (standing !== 'confirming') {
-    const words = isUnderWay(state) ? 'goes back; the action continues' : 'cancels; nothing has started yet';
-    return [lineOf(` Esc ${words}.`, 'dim')];
+    const escapeHint = isUnderWay(state) ? 'goes back; the action continues' : 'cancels; nothing has started yet';
+    return [lineOf(` Esc ${escapeHint}.`, 'dim')];
   }
   const { question, isHeld } = screen.view.getState().action;
   const asked = askedBy(state);
@@ -199,7 +199,7 @@ function content(screen: Screen, columns: number): PageContent {
   }
   const steps = stepsOf(state);
   // With a single step, its row already shows the request's status.
-  const standing = steps.length === 1 ? [] : [requestWords(state)];
+  const standing = steps.length === 1 ? [] : [describeActionProgress(state)];
   const title = [capital(state.plan.title), clusterTitle(screen), ...standing].join(' · ');
   return {
     head: [lineOf(` ${title}`, 'bold'), ...nextLine(screen, state, columns)],

@@ -65,7 +65,7 @@ export function actionStanding({ step, progress }: StepAt): ActionStanding {
   return isRefused ? 'refused' : progress.state;
 }
 
-export const standingWords: Readonly<Record<ActionStanding, string>> = {
+export const actionStatusLabels: Readonly<Record<ActionStanding, string>> = {
   waiting: 'waiting',
   checking: 'checking',
   confirming: 'waiting for confirmation',
@@ -105,34 +105,34 @@ export const standingTones: Readonly<Record<ActionStanding, Tone>> = {
 export const capital = (text: string): string => text.slice(0, 1).toUpperCase() + text.slice(1);
 
 /** Returns a summary such as "2 done, 1 failed, 1 skipped". */
-function outcomeWords(state: ActionState): string {
+function describeOutcomes(state: ActionState): string {
   const counts = new Map<string, number>();
   for (const at of stepsOf(state)) {
-    const how = at.progress.state === 'waiting' ? 'not started' : standingWords[actionStanding(at)];
+    const how = at.progress.state === 'waiting' ? 'not started' : actionStatusLabels[actionStanding(at)];
     counts.set(how, (counts.get(how) ?? 0) + 1);
   }
   return [...counts].map(([how, count]) => `${count} ${how}`).join(', ');
 }
 
 /** Returns the status for the page title, e.g. "1 of 2 · waiting for confirmation" or "done". */
-export function requestWords(state: ActionState): string {
+export function describeActionProgress(state: ActionState): string {
   const all = stepsOf(state);
   const turn = stepAtTurn(state);
   if (turn) {
     const place = all.length > 1 ? `${turn.index + 1} of ${all.length} · ` : '';
-    return `${place}${standingWords[actionStanding(turn)]}`;
+    return `${place}${actionStatusLabels[actionStanding(turn)]}`;
   }
   const isDone = all.length > 0 && all.every(({ progress }) => progress.state === 'done');
-  return isDone ? 'done' : outcomeWords(state);
+  return isDone ? 'done' : describeOutcomes(state);
 }
 
 /** Returns the text for the header of other pages, e.g. "restart kubelet 1/2: kubelet on intel · in progress". */
-export function actionHeaderWords(state: ActionState | null): { readonly text: string; readonly short: string } | null {
+export function actionHeaderText(state: ActionState | null): { readonly text: string; readonly short: string } | null {
   if (!state) return null;
   const turn = stepAtTurn(state);
-  if (!turn) return { text: `${state.plan.title}: ${requestWords(state)}`, short: state.plan.title };
+  if (!turn) return { text: `${state.plan.title}: ${describeActionProgress(state)}`, short: state.plan.title };
   const short = `${state.plan.title} ${turn.index + 1}/${state.plan.steps.length}`;
-  return { text: `${short}: ${turn.step.name} · ${standingWords[actionStanding(turn)]}`, short };
+  return { text: `${short}: ${turn.step.name} · ${actionStatusLabels[actionStanding(turn)]}`, short };
 }
 
 /** Adapts the action page to the guard that drops keys typed before the user could have read a question. */

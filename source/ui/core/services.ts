@@ -1,4 +1,4 @@
-import { countServices, lastEventOf, serviceStateWord } from '../../domain/health.ts';
+import { countServices, formatServiceState, lastEventOf } from '../../domain/health.ts';
 import { errorOf, isNotAllowed } from '../../domain/loaded.ts';
 import { isSilent, type NodeRecord, nodeName, type Service } from '../../domain/node.ts';
 import { memoize } from '../../state/selectors.ts';
@@ -40,7 +40,7 @@ export function serviceIndex(ordered: readonly Service[], chosen: string | null)
 
 const glyphs = { up: '●', down: '▲', over: '○' } as const;
 
-const healthWords = { OK: ', healthy', Fail: ', unhealthy', '?': '' } as const;
+const healthSuffixes = { OK: ', healthy', Fail: ', unhealthy', '?': '' } as const;
 
 /** From this many columns on, services that have ended also show their last event. */
 const roomForEvents = 44;
@@ -48,8 +48,8 @@ const roomForEvents = 44;
 /** Returns e.g. "● running, healthy" or "▲ failed · exit code 1", in exactly `columns` columns. */
 export function stateLine(service: Service, columns: number): Line {
   const standing = serviceStanding(service);
-  const health = service.state === 'Running' ? healthWords[service.health] : '';
-  const state = `${glyphs[standing]} ${serviceStateWord(service)}${health}`;
+  const health = service.state === 'Running' ? healthSuffixes[service.health] : '';
+  const state = `${glyphs[standing]} ${formatServiceState(service)}${health}`;
   // The event of a running service only says that it has started, or has passed its health check.
   const isNews = standing === 'down' || (columns >= roomForEvents && standing === 'over');
   const event = isNews ? lastEventOf(service) : '';

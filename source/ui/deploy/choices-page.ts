@@ -5,8 +5,8 @@ import {
   type DeployChoices,
   defaultChoices,
   defaultKubernetes,
+  describeFaultTolerance,
   endpointUrl,
-  toleranceWords,
 } from '../../domain/deploy/choices.ts';
 import { type ChoiceProblem, problemsOf } from '../../domain/deploy/problems.ts';
 import { userKey } from '../../domain/own-keys.ts';
@@ -189,7 +189,7 @@ export function chooseForDeployment(screen: Screen, choices: DeployChoices): voi
 
 function headLines({ choices, problems, skipped }: ChoicesInput, columns: number): readonly Line[] {
   const { joins, isPrepared } = choices.cluster;
-  const tolerance = joins || isPrepared ? '' : ` ${toleranceWords(controlPlanes(choices).length)}.`;
+  const tolerance = joins || isPrepared ? '' : ` ${describeFaultTolerance(controlPlanes(choices).length)}.`;
   const count = problems.length === 1 ? 'one choice needs' : `${problems.length} choices need`;
   return [
     ...(problems.length === 0

@@ -19,5 +19,5 @@ export function newsLines({ busy, trouble }: DeployState, columns: number): read
 }
 
 /** Talos skips the installation if it is already on a disk, and its ISO then halts (`talos.halt_if_installed`). */
-export const usedWords =
+export const alreadyInstalledText =
   'Talos is already on its disk, perhaps as a node of another cluster, so a new installation may never start. To keep it, remove the stick and restart the machine. To erase it, choose the reset entry in the boot menu of the stick.';

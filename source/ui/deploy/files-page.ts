@@ -37,7 +37,7 @@ const standing = (file: DeployFile): readonly [string, Tone] => {
 };
 
 /** Describes what happens in addition to writing the files. */
-function otherWords({ factory, isPractice }: DeploySource, { cluster }: DeployChoices): string {
+function describeSideEffects({ factory, isPractice }: DeploySource, { cluster }: DeployChoices): string {
   const images = isPractice ? '' : `${factory} will build the images. `;
   return cluster.joins
     ? `${images}Your talosconfig stays as it is.`
@@ -49,8 +49,8 @@ function content(screen: Screen, columns: number): PageContent {
   const { choices } = screen.view.getState().deploy;
   const head = newsLines(source.store.getState(), columns);
   if (!choices || choices.cluster.isPrepared) {
-    const words = `The configurations come from ${source.folder}. Nothing is written there. Press ${userKey('write', 'w')} to continue.`;
-    return { head, rows: [], keys: [], title: 'files', details: hanging(' ', words, columns) };
+    const message = `The configurations come from ${source.folder}. Nothing is written there. Press ${userKey('write', 'w')} to continue.`;
+    return { head, rows: [], keys: [], title: 'files', details: hanging(' ', message, columns) };
   }
   const files = source.store.getState().files ?? [];
   const { cursor } = pageView(screen, 'deploy-files');
@@ -62,11 +62,11 @@ function content(screen: Screen, columns: number): PageContent {
     head: [
       ...head,
       ...hanging(' ', `Press ${userKey('write', 'w')} to write these files${secrets} to ${source.folder}.`, columns),
-      ...hanging(' ', otherWords(source, choices), columns, 'dim'),
+      ...hanging(' ', describeSideEffects(source, choices), columns, 'dim'),
     ],
     rows: files.map((one) => {
-      const [words, tone] = standing(one);
-      return [piece(padEnd(one.file, width)), piece(words, tone)];
+      const [message, tone] = standing(one);
+      return [piece(padEnd(one.file, width)), piece(message, tone)];
     }),
     keys: files.map((one) => one.file),
     title: file?.file ?? '',

@@ -1,10 +1,10 @@
 import {
   controlPlanes,
   type DeployChoices,
+  describeFaultTolerance,
   type JoinedCluster,
   type MachineChoices,
   type PreparedMachine,
-  toleranceWords,
   withOtherRole,
 } from '../../domain/deploy/choices.ts';
 import { canExtend, otherParts, proposeExtensions } from '../../domain/deploy/extensions.ts';
@@ -63,14 +63,14 @@ function diskRow(choice: MachineChoices, machine: BareMachine, change: Change): 
 
 const shortName = (extension: string): string => extension.replace('siderolabs/', '');
 
-interface ImageWords {
+interface ImageDescription {
   readonly help: string;
   /** A short warning about the image, shown in the list, or null if there is none. */
   readonly risk: string | null;
 }
 
 /** Describes what happens to the image that the machine was booted from. */
-function imageWords(machine: BareMachine, extensions: readonly string[]): ImageWords {
+function describeImage(machine: BareMachine, extensions: readonly string[]): ImageDescription {
   const { image, architecture } = machine;
   const isSame = [...extensions].sort().join() === [...image.extensions].sort().join();
   const proposed = proposeExtensions(machine);
@@ -101,7 +101,7 @@ function imageWords(machine: BareMachine, extensions: readonly string[]): ImageW
 }
 
 function extensionsRow({ extensions }: MachineChoices, machine: BareMachine, change: Change): RowParts {
-  const { help, risk } = imageWords(machine, extensions);
+  const { help, risk } = describeImage(machine, extensions);
   const { isSigned } = machine.image;
   const none = whyUnread(machine, 'extensions') ? 'unknown' : 'none';
   const boot = isSigned === null ? ' It is unknown whether it uses Secure Boot: the image will not be signed.' : '';
@@ -153,7 +153,7 @@ export function machineRows(choice: MachineChoices, input: ChoicesInput): readon
     row('role', {
       label: 'role',
       value: role === 'controlplane' ? 'control plane' : 'worker',
-      help: `Control planes run etcd and the Kubernetes API. You have ${toleranceWords(others + controlPlanes(choices).length)}.`,
+      help: `Control planes run etcd and the Kubernetes API. You have ${describeFaultTolerance(others + controlPlanes(choices).length)}.`,
       next: () => withOtherRole(choices, choice, { nodes: (cluster.joins && running?.nodes) || [], patches }),
     }),
     row('disk', diskRow(choice, machine, change)),

@@ -9,7 +9,7 @@ import {
   unreadText,
   whyNoSystem,
 } from '../../domain/deploy/machine.ts';
-import { situationWords } from '../../domain/deploy/next-step.ts';
+import { deployStateTexts } from '../../domain/deploy/next-step.ts';
 import { userKey } from '../../domain/own-keys.ts';
 import { isLinkUp, isVirtualLink } from '../../domain/tabs/network.ts';
 import { counted } from '../../domain/words.ts';
@@ -19,9 +19,9 @@ import type { Screen } from '../core/screen.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
 import { blank, hanging, type Line, labelled, lineOf, piece, type Tone } from '../text/lines.ts';
 import { addressAt, submitAddresses } from './commands.ts';
-import { deployOf, newsLines, usedWords } from './deploy-view.ts';
+import { alreadyInstalledText, deployOf, newsLines } from './deploy-view.ts';
 
-const joined = (...words: readonly (string | null | undefined | false)[]): string => words.filter(Boolean).join(', ');
+const joined = (...text: readonly (string | null | undefined | false)[]): string => text.filter(Boolean).join(', ');
 
 /** Memory is sold in powers of two, so 1 GB is 2^30 bytes here. */
 const memoryText = ({ memoryBytes }: BareMachine): string =>
@@ -87,15 +87,15 @@ function machineLines(machine: BareMachine, fingerprint: string | null, columns:
 const addressWidth = 16;
 const situationWidth = 30;
 
-const noDiskWords =
+const noDiskText =
   'Talos needs a disk of at least 10 GB inside the machine. Add one and restart the machine, or remove it from the list.';
 
 /** Machines booted from Talos 1.9 or older do not report their version. */
-const unknownWords = (): string =>
+const describeUnknownVersion = (): string =>
   `It cannot get a configuration, because the Talos version of its image is unknown. Boot it from a newer image, or remove it (${userKey('exclude', 'x')}) and add it again.`;
 
 /** Only the first problem is quoted, because a machine that stops responding fails every read the same way. */
-function unreadWords({ unread: [first, ...rest] }: BareMachine): string {
+function describeFailedReads({ unread: [first, ...rest] }: BareMachine): string {
   const others = rest.length === 0 ? '' : ` Also unknown: ${rest.map(({ part }) => part).join(', ')}.`;
   return `talos-tui ${first && unreadText(first)}.${others} To read it again, remove it (${userKey('exclude', 'x')}) and add it again. If that does not help, use a talosctl that matches its Talos version.`;
 }
@@ -112,22 +112,22 @@ function standingOf(state: DeployState, address: string): readonly [string, Tone
   const situation = state.seen[address]?.situation;
   const machine = state.machines[address];
   if (!situation) return ['connecting', 'reading', null];
-  if (situation !== 'waiting') return [situationWords[situation].short, 'warning', null];
-  if (machine?.unread.length) return ['cannot be read completely', 'warning', unreadWords(machine)];
-  if (machine?.talos === null) return ['Talos version unknown', 'warning', unknownWords()];
-  if (machine && installDisks(machine).length === 0) return ['no disk for Talos', 'warning', noDiskWords];
+  if (situation !== 'waiting') return [deployStateTexts[situation].short, 'warning', null];
+  if (machine?.unread.length) return ['cannot be read completely', 'warning', describeFailedReads(machine)];
+  if (machine?.talos === null) return ['Talos version unknown', 'warning', describeUnknownVersion()];
+  if (machine && installDisks(machine).length === 0) return ['no disk for Talos', 'warning', noDiskText];
   return machine?.disks.some(hasTalos)
-    ? ['has Talos on its disk', 'warning', usedWords]
-    : [situationWords.waiting.short, 'passed', null];
+    ? ['has Talos on its disk', 'warning', alreadyInstalledText]
+    : [deployStateTexts.waiting.short, 'passed', null];
 }
 
 function rowOf(state: DeployState, address: string): Line {
   const machine = state.machines[address];
-  const [words, tone] = standingOf(state, address);
+  const [text, tone] = standingOf(state, address);
   const isReading = !machine && state.seen[address]?.situation === 'waiting';
   return [
     piece(toWidth(address, addressWidth)),
-    piece(toWidth(words, situationWidth), tone),
+    piece(toWidth(text, situationWidth), tone),
     piece(machine ? ` ${machineText(machine)}` : isReading ? ' reading its hardware …' : '', 'dim'),
   ];
 }
@@ -150,7 +150,7 @@ function content(screen: Screen, columns: number): PageContent {
     keys: addresses,
     title: address,
     details: [
-      ...(one ? hanging(' ', situationWords[one.situation].long, columns) : [lineOf(' Connecting …', 'dim')]),
+      ...(one ? hanging(' ', deployStateTexts[one.situation].long, columns) : [lineOf(' Connecting …', 'dim')]),
       ...(warning === null ? [] : hanging(' ▲ ', warning, columns, 'warning')),
       ...(machine && one?.situation === 'waiting'
         ? [blank, ...machineLines(machine, fingerprints[address] ?? null, columns)]

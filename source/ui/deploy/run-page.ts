@@ -1,4 +1,4 @@
-import { type DeployedMachine, situationWords } from '../../domain/deploy/next-step.ts';
+import { type DeployedMachine, deployStateTexts } from '../../domain/deploy/next-step.ts';
 import { deployPhases } from '../../domain/deploy/phases.ts';
 import { type DeployState, deployedMachines, type MemberLook } from '../../state/deploy/deploy-state.ts';
 import { displayWidth, toWidth } from '../../text/width.ts';
@@ -55,7 +55,7 @@ function giveUpContent({ record }: DeployState, columns: number): PageContent {
 function standing({ situation, isReady, isLeftOut, etcd }: DeployedMachine, member: MemberLook | null): [string, Tone] {
   if (isLeftOut) return ['excluded', 'dim'];
   if (situation !== 'member') {
-    return [situationWords[situation].short, ['waiting', 'installing'].includes(situation) ? 'plain' : 'warning'];
+    return [deployStateTexts[situation].short, ['waiting', 'installing'].includes(situation) ? 'plain' : 'warning'];
   }
   if (member?.response !== 'answers') return ['installed; not responding', 'plain'];
   if (etcd === 'learner') return ['in etcd; does not vote yet', 'plain'];
@@ -114,13 +114,13 @@ function content(screen: Screen, columns: number): PageContent {
     head: [...progressLines(phases, screen.now(), columns, 0), blank],
     rows: machines.map((machine) => {
       const one = seen[machine.address];
-      const [words, tone] = one ? standing(machine, one.member) : ['connecting', 'reading' as const];
+      const [statusText, tone] = one ? standing(machine, one.member) : ['connecting', 'reading' as const];
       const role = machine.role === 'controlplane' ? 'control plane' : 'worker';
       return [
         piece(toWidth(machine.hostname, nameWidth)),
         piece(toWidth(machine.address, addressWidth), 'dim'),
         piece(toWidth(role, 15), 'dim'),
-        piece(words, tone),
+        piece(statusText, tone),
       ];
     }),
     keys: machines.map(({ address }) => address),

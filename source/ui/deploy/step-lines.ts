@@ -1,5 +1,5 @@
 import { hasDisk, hasTalos } from '../../domain/deploy/machine.ts';
-import { type DeployStep, situationWords } from '../../domain/deploy/next-step.ts';
+import { type DeployStep, deployStateTexts } from '../../domain/deploy/next-step.ts';
 import { keyLabel, userKey } from '../../domain/own-keys.ts';
 import { quoteForShell } from '../../domain/shell-quote.ts';
 import type { DeployState } from '../../state/deploy/deploy-state.ts';
@@ -7,7 +7,7 @@ import type { DeployedRecord, DeployRecord } from '../../state/deploy/record.ts'
 import { exactCommandLines } from '../text/commands.ts';
 import { blank, hanging, type Line } from '../text/lines.ts';
 import { resultLines } from '../text/summary.ts';
-import { usedWords } from './deploy-view.ts';
+import { alreadyInstalledText } from './deploy-view.ts';
 
 /** The command always names the deployment's cluster, because that is not the one that is open. */
 export const deployCommand = (
@@ -36,19 +36,19 @@ const remedies: Readonly<Record<string, string>> = {
   kubelet: 'If it keeps crashing, check its log: talos-tui logs NODE kubelet',
 };
 
-const installingWords =
+const installingText =
   'A machine downloads Talos, installs it and restarts in a few minutes. After 15 minutes, this page says what to check.';
 
 /** Shows what the deployment is waiting for, and each machine that is itself waiting for something. */
 function waitLines(
   { record, seen, machines }: DeployState,
-  { words, isEtcdStarting }: Extract<DeployStep, { kind: 'wait' }>,
+  { words: message, isEtcdStarting }: Extract<DeployStep, { kind: 'wait' }>,
   columns: number,
 ): readonly Line[] {
   const held = (record?.machines ?? []).flatMap(({ address, hostname, isLeftOut }) => {
     if (isLeftOut) return [];
     if (seen[address]?.situation === 'installing' && machines[address]?.disks.some(hasTalos))
-      return `${hostname}: ${usedWords}`;
+      return `${hostname}: ${alreadyInstalledText}`;
     const waitsFor = seen[address]?.member?.waitsFor;
     return waitsFor ? `${hostname}: ${waitsFor.reason}. ${remedies[waitsFor.name] ?? ''}` : [];
   });
@@ -56,8 +56,8 @@ function waitLines(
     !isEtcdStarting &&
     (record?.machines ?? []).some(({ address, isLeftOut }) => !isLeftOut && seen[address]?.situation === 'installing');
   return [
-    ...hanging(' ', `${words} …`, columns),
-    ...(isInstalling ? hanging(' ', installingWords, columns, 'dim') : []),
+    ...hanging(' ', `${message} …`, columns),
+    ...(isInstalling ? hanging(' ', installingText, columns, 'dim') : []),
     ...held.flatMap((text) => [blank, ...hanging(' ▲ ', text, columns, 'warning')]),
   ];
 }
@@ -68,7 +68,7 @@ function stuckLines(
   columns: number,
 ): readonly Line[] {
   const situation = seen[address]?.situation;
-  const text = (words: string): readonly Line[] => hanging(' ', words, columns);
+  const text = (message: string): readonly Line[] => hanging(' ', message, columns);
   const heading = hanging(' ▲ ', `${hostname} needs attention.`, columns, 'warning');
   if (record && situation === 'member' && seen[address]?.member?.etcd === 'timed out') {
     return [
@@ -88,16 +88,16 @@ function stuckLines(
   const canExclude = record?.machines.some((one) => one.address !== address && !one.isLeftOut);
   return [
     ...heading,
-    ...text(situation ? situationWords[situation].long : ''),
+    ...text(situation ? deployStateTexts[situation].long : ''),
     ...(isBack && machine && diskMark !== null && !hasDisk(machine, diskMark)
-      ? hanging(' ▲ ', goneWords(hostname), columns, 'warning')
+      ? hanging(' ▲ ', describeMissingDisk(hostname), columns, 'warning')
       : []),
     blank,
     ...text(canExclude ? `${next} To continue without it, select it and press ${userKey('exclude', 'x')}.` : next),
   ];
 }
 
-const goneWords = (hostname: string): string =>
+const describeMissingDisk = (hostname: string): string =>
   `The machine no longer has the disk that was chosen for Talos. Check its cables, or set another disk in patches/nodes/${hostname}.yaml.`;
 
 function configureLines(
@@ -106,11 +106,11 @@ function configureLines(
   columns: number,
 ): readonly Line[] {
   const fingerprint = fingerprints[address];
-  const text = (words: string): readonly Line[] => hanging(' ', words, columns);
+  const text = (message: string): readonly Line[] => hanging(' ', message, columns);
   return [
     ...text(`${hostname} gets its configuration, installs Talos and restarts.`),
     ...hanging(' ▲ ', `Everything on this disk is erased: ${disk}`, columns, 'warning'),
-    ...(machines[address]?.disks.some(hasTalos) ? hanging(' ▲ ', usedWords, columns, 'warning') : []),
+    ...(machines[address]?.disks.some(hasTalos) ? hanging(' ▲ ', alreadyInstalledText, columns, 'warning') : []),
     ...(fingerprint
       ? [
           blank,
@@ -171,8 +171,8 @@ export function deployStepLines(state: DeployState, step: DeployStep, columns: n
   if (step.kind === 'wait') return waitLines(state, step, columns);
   if (step.kind === 'finished') return finishedLines(state, columns);
   if (step.kind === 'empty') {
-    const words = `No control plane is left for this cluster. Select a machine and press ${userKey('add', 'a')} to include it again.`;
-    return hanging(' ', words, columns);
+    const message = `No control plane is left for this cluster. Select a machine and press ${userKey('add', 'a')} to include it again.`;
+    return hanging(' ', message, columns);
   }
   const machine = state.record?.machines.find(({ address }) => address === step.address);
   if (!state.record || !machine) return [];

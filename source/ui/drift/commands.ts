@@ -45,7 +45,7 @@ function whyNoPatch(comparison: NodeComparison | undefined, { kind }: Difference
     : null;
 }
 
-const patchWords = ['patch', 'machineconfig', '--patch', '@FILE'] as const;
+const patchCommandArgs = ['patch', 'machineconfig', '--patch', '@FILE'] as const;
 
 /** Returns the patch that makes the selected row's nodes match the folder, or the reason why there is none. */
 export function patchAtCursor(screen: Screen): RowPatch | { readonly problem: string } {
@@ -60,10 +60,10 @@ export function patchAtCursor(screen: Screen): RowPatch | { readonly problem: st
   if (why !== undefined) return { problem: why };
   const patch = drift.patch(difference);
   if ('problem' in patch) return patch;
-  const command = tabs.command(patchWords, address);
+  const command = tabs.command(patchCommandArgs, address);
   return {
     text: patch.text,
-    command: command ? screen.upgrade.shown(command) : quoteForShell(['talosctl', '-n', address, ...patchWords]),
+    command: command ? screen.upgrade.shown(command) : quoteForShell(['talosctl', '-n', address, ...patchCommandArgs]),
     each: row.addresses.length > 1 ? ', node by node' : '',
   };
 }

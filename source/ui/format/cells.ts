@@ -37,8 +37,8 @@ function summaryOf(nodes: readonly NodeComparison[]): string | null {
     [count(({ pending }) => pending === 'staged'), 'staged'],
     [count(({ pending }) => pending === 'trial'), 'on trial'],
   ] as const;
-  const words = parts.flatMap(([number, text]) => (number === 0 ? [] : `${number} ${text}`));
-  return words.length === 0 ? null : `${words.join(', ')}: ${userKey('compare', 'c')} lists them`;
+  const phrases = parts.flatMap(([number, text]) => (number === 0 ? [] : `${number} ${text}`));
+  return phrases.length === 0 ? null : `${phrases.join(', ')}: ${userKey('compare', 'c')} lists them`;
 }
 
 /** This happens if, say, the role may not read configurations. The page then reports it once, not in each row. */
@@ -113,10 +113,10 @@ function etcdText(node: NodeRecord, etcd: EtcdSummary, list: readonly EtcdMember
   if (!id) return unknownCell;
   if (isNotAllowed(node.facts.etcdStatus)) return 'not allowed';
   const member = etcd.members?.find((candidate) => candidate.id === id);
-  const word = etcd.leaderId === id ? 'leader' : member?.learner ? 'learner' : 'member';
+  const label = etcd.leaderId === id ? 'leader' : member?.learner ? 'learner' : 'member';
   const alarm = etcd.alarms?.find((candidate) => candidate.memberId === id);
-  if (alarm) return `${word} ${alarm.alarm}`;
-  return member && !member.healthy ? `${word} ✖` : word;
+  if (alarm) return `${label} ${alarm.alarm}`;
+  return member && !member.healthy ? `${label} ✖` : label;
 }
 
 function kubernetesText(node: NodeRecord): string {

@@ -72,8 +72,8 @@ function part(kind: HeaderPart['kind'], side: Side, text: string | null, short?:
   return [short === undefined ? { kind, side, text } : { kind, side, text, short }];
 }
 
-export function upgradePart(words: string): HeaderPart {
-  return { kind: 'upgrade', side: 'right', text: words, short: words.split(':')[0] ?? words };
+export function upgradePart(progressText: string): HeaderPart {
+  return { kind: 'upgrade', side: 'right', text: progressText, short: progressText.split(':')[0] ?? progressText };
 }
 
 /** Replaces the health with the run's text, for when a run has taken a node down and nothing else is wrong. */

@@ -54,12 +54,12 @@ const left: Edit = (characters, cursor) => moveTo(characters, cursor - 1);
 const right: Edit = (characters, cursor) => moveTo(characters, cursor + 1);
 const toStart: Edit = (characters) => moveTo(characters, 0);
 const toEnd: Edit = (characters) => moveTo(characters, characters.length);
-const wordLeft: Edit = (characters, cursor) => moveTo(characters, wordStart(characters, cursor));
-const wordRight: Edit = (characters, cursor) => moveTo(characters, wordEnd(characters, cursor));
+const moveWordLeft: Edit = (characters, cursor) => moveTo(characters, findWordStart(characters, cursor));
+const moveWordRight: Edit = (characters, cursor) => moveTo(characters, findWordEnd(characters, cursor));
 const removeLeft: Edit = (characters, cursor) => remove(characters, cursor - 1, cursor);
 const removeRight: Edit = (characters, cursor) => remove(characters, cursor, cursor + 1);
-const removeWordLeft: Edit = (characters, cursor) => remove(characters, wordStart(characters, cursor), cursor);
-const removeWordRight: Edit = (characters, cursor) => remove(characters, cursor, wordEnd(characters, cursor));
+const removeWordLeft: Edit = (characters, cursor) => remove(characters, findWordStart(characters, cursor), cursor);
+const removeWordRight: Edit = (characters, cursor) => remove(characters, cursor, findWordEnd(characters, cursor));
 const removeToStart: Edit = (characters, cursor) => remove(characters, 0, cursor);
 const removeToEnd: Edit = (characters, cursor) => remove(characters, cursor, characters.length);
 
@@ -72,12 +72,12 @@ const edits: Readonly<Record<Key, Edit>> = {
   'ctrl+a': toStart,
   end: toEnd,
   'ctrl+e': toEnd,
-  'ctrl+left': wordLeft,
-  'alt+left': wordLeft,
-  'alt+b': wordLeft,
-  'ctrl+right': wordRight,
-  'alt+right': wordRight,
-  'alt+f': wordRight,
+  'ctrl+left': moveWordLeft,
+  'alt+left': moveWordLeft,
+  'alt+b': moveWordLeft,
+  'ctrl+right': moveWordRight,
+  'alt+right': moveWordRight,
+  'alt+f': moveWordRight,
   backspace: removeLeft,
   'ctrl+h': removeLeft,
   delete: removeRight,
@@ -93,14 +93,14 @@ const edits: Readonly<Record<Key, Edit>> = {
 const isWordCharacter = (character: string | undefined): boolean =>
   character !== undefined && /^[\p{L}\p{N}\p{M}_]/u.test(character);
 
-function wordStart(characters: readonly string[], cursor: number): number {
+function findWordStart(characters: readonly string[], cursor: number): number {
   let index = cursor;
   while (index > 0 && !isWordCharacter(characters[index - 1])) index--;
   while (index > 0 && isWordCharacter(characters[index - 1])) index--;
   return index;
 }
 
-function wordEnd(characters: readonly string[], cursor: number): number {
+function findWordEnd(characters: readonly string[], cursor: number): number {
   let index = cursor;
   while (index < characters.length && !isWordCharacter(characters[index])) index++;
   while (index < characters.length && isWordCharacter(characters[index])) index++;

@@ -48,7 +48,7 @@ import { manifestsBindings } from '../upgrade/kubernetes/manifests-page.ts';
 import { optionAtCursor } from '../upgrade/kubernetes/plan-pages.ts';
 import { checkAtCursor } from '../upgrade/preflight-page.ts';
 
-const pageWords: Readonly<Record<WizardPage, string>> = {
+const descriptionByPage: Readonly<Record<WizardPage, string>> = {
   target: 'go to page 1: target',
   nodes: 'go to page 2: nodes, their order and images',
   preflight: 'go to page 3: preflight',
@@ -332,7 +332,7 @@ const ways: readonly Binding[] = [
       keys: [String(index + 1)],
       focus: [...stepPages, 'sheet'],
       footer: null,
-      description: pageWords[page],
+      description: descriptionByPage[page],
       isPage: true,
       run: (screen) => goToPage(screen, page),
     }),

@@ -1,6 +1,6 @@
 import { nameProblem } from '../../domain/kubeconfig/plan-kubeconfig.ts';
 import type { Wishes } from '../../domain/kubeconfig/types.ts';
-import { writtenWords } from '../../domain/kubeconfig/words.ts';
+import { describeWrittenFile } from '../../domain/kubeconfig/words.ts';
 import { whyNotAllowed } from '../../domain/roles.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { KubeconfigWanted } from '../core/data-sources.ts';
@@ -142,7 +142,7 @@ export async function writeKubeconfigNow(screen: Screen): Promise<void> {
     else screen.tell(sanitizeLine(result.problem));
     return;
   }
-  const written = offered ? writtenWords(result, offered) : [];
+  const written = offered ? describeWrittenFile(result, offered) : [];
   if (isOpen) {
     // The permission to replace entries is only valid once.
     const { wishes } = screen.view.getState().kubeconfig;

@@ -1,6 +1,11 @@
 import { isAllThere } from '../../domain/kubeconfig/plan-kubeconfig.ts';
 import type { KubeconfigPlan } from '../../domain/kubeconfig/types.ts';
-import { certificateWords, changeWords, serverWarning, sideEffects } from '../../domain/kubeconfig/words.ts';
+import {
+  describeCertExpiry,
+  describeKubeconfigPlan,
+  serverWarning,
+  sideEffects,
+} from '../../domain/kubeconfig/words.ts';
 import { userKey } from '../../domain/own-keys.ts';
 import type { KubeconfigState } from '../../state/kubeconfig/kubeconfig.ts';
 import { selectNodes } from '../../state/selectors.ts';
@@ -53,7 +58,7 @@ function planLines(plan: KubeconfigPlan, columns: number): readonly Line[] {
   if (blocked !== null)
     return isAllThere(plan) ? hanging(' ', sanitizeLine(blocked), columns) : blockedLines(blocked, columns);
   return [
-    ...changeWords(plan).flatMap((words) => hanging(' • ', sanitizeLine(words), columns)),
+    ...describeKubeconfigPlan(plan).flatMap((message) => hanging(' • ', sanitizeLine(message), columns)),
     ...sideEffects(plan).flatMap(({ text, isRisky }) =>
       isRisky
         ? hanging(` ${statusGlyphs.warning} `, sanitizeLine(text), columns, 'warning')
@@ -66,7 +71,7 @@ function offeredLines(screen: Screen, { offered }: KubeconfigState, columns: num
   if (!offered) return [];
   const nodes = selectNodes(screen.cluster().nodes);
   const warning = serverWarning(offered.server, nodes);
-  const certificate = certificateWords(offered, screen.cluster().clock);
+  const certificate = describeCertExpiry(offered, screen.cluster().clock);
   return [
     ...labelled('server', sanitizeLine(offered.server), columns),
     ...labelled('certificate', certificate, columns),
@@ -82,7 +87,9 @@ function resultLines(screen: Screen, columns: number): readonly Line[] {
     ...(failure === null ? [] : blockedLines(failure.message, columns)),
     ...(failure ? hanging('   → ', sanitizeLine(failure.hint ?? tryAgain), columns) : []),
     ...(look?.problem && failure === null ? blockedLines(look.problem, columns) : []),
-    ...(written ?? []).flatMap((words) => hanging(` ${statusGlyphs.passed} `, sanitizeLine(words), columns, 'passed')),
+    ...(written ?? []).flatMap((message) =>
+      hanging(` ${statusGlyphs.passed} `, sanitizeLine(message), columns, 'passed'),
+    ),
   ];
 }
 
@@ -107,12 +114,12 @@ function content(screen: Screen, columns: number): PageContent {
   const settings = settingsOf(screen);
   const files = screen.everyday.files.kubeconfig.getState();
   const { written, problem } = screen.view.getState().kubeconfig;
-  const [words, tone] =
+  const [message, tone] =
     problem === null
       ? standing(files, written !== null, pageView(screen, 'kubeconfig').field !== null)
       : ([`${statusGlyphs.blocked} not written`, 'blocked'] as const);
   return {
-    head: [lineOf(` Kubeconfig · ${clusterTitle(screen)}`, 'bold'), [piece(` ${sanitizeLine(words)}`, tone)]],
+    head: [lineOf(` Kubeconfig · ${clusterTitle(screen)}`, 'bold'), [piece(` ${sanitizeLine(message)}`, tone)]],
     gapAfter: 2,
     rows: choiceLines(settings),
     keys: settings.map(({ key }) => key),

@@ -8,7 +8,7 @@ import type { Screen } from '../core/screen.ts';
 import { logLineAt, markText } from './format.ts';
 import { bodyOf } from './line-rows.ts';
 import { keptMarks, linePlacesIn, nextMark, takenPlaces, toggled } from './range.ts';
-import { levelWords } from './title.ts';
+import { describeLevelFilter } from './title.ts';
 
 export function changeLog(screen: Screen, change: Partial<LogView>): void {
   screen.view.setState((view) => ({ log: { ...view.log, ...change } }));
@@ -61,16 +61,18 @@ const nextLevels: Readonly<Record<Level, Level>> = { 0: 2, 1: 2, 2: 3, 3: 4, 4: 
 export function cycleLevel(screen: Screen): void {
   const level = nextLevels[logOf(screen).level];
   changeLog(screen, { level });
-  screen.tell(level === 0 ? 'lines of every level' : `${levelWords(level)} only, including their continuation lines`);
+  screen.tell(
+    level === 0 ? 'lines of every level' : `${describeLevelFilter(level)} only, including their continuation lines`,
+  );
 }
 
 const nextTimes = { local: 'utc', utc: 'relative', relative: 'local' } as const;
-const timeWords = { local: 'local times', utc: 'times in UTC', relative: 'times as age' } as const;
+const timeModeLabels = { local: 'local times', utc: 'times in UTC', relative: 'times as age' } as const;
 
 export function cycleTimes(screen: Screen): void {
   const times = nextTimes[logOf(screen).times];
   changeLog(screen, { times });
-  screen.tell(timeWords[times]);
+  screen.tell(timeModeLabels[times]);
 }
 
 export function toggleWrap(screen: Screen): void {

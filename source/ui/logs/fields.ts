@@ -119,12 +119,12 @@ const maxFolderLength = 14;
 
 /** A save label names the folder, unless the typed path has its own or an error message needs the space. */
 function label({ takeAway }: Screen, { kind, state, problem }: LogField): string {
-  const words = fieldLabels[kind];
-  if (!kind.startsWith('save')) return words;
-  if (problem !== null || /^\s*[~/]/.test(state.text)) return `${words} as:`;
+  const text = fieldLabels[kind];
+  if (!kind.startsWith('save')) return text;
+  if (problem !== null || /^\s*[~/]/.test(state.text)) return `${text} as:`;
   const letters = [...takeAway.folder];
   const folder = letters.length > maxFolderLength ? `…${letters.slice(1 - maxFolderLength).join('')}` : takeAway.folder;
-  return `${words} in ${folder} as:`;
+  return `${text} in ${folder} as:`;
 }
 
 const fieldHints: Readonly<Record<LogFieldKind, string>> = {

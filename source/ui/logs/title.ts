@@ -54,12 +54,12 @@ const count = (value: number): string => value.toLocaleString('en-US');
 
 /** Returns e.g. "12 lines", or "12 lines, 40 % searched" during a search. */
 function foundText({ count: number, progress }: SearchHit, one: string, several: string): string {
-  const words = `${count(number)} ${number === 1 ? one : several}`;
-  return progress < 1 ? `${words}, ${Math.floor(progress * 100)} % searched` : words;
+  const label = `${count(number)} ${number === 1 ? one : several}`;
+  return progress < 1 ? `${label}, ${Math.floor(progress * 100)} % searched` : label;
 }
 
 /** Returns e.g. "warning and worse". */
-export function levelWords(level: Level): string {
+export function describeLevelFilter(level: Level): string {
   return level >= 4 ? 'errors' : `${levelNames[level]} and worse`;
 }
 
@@ -68,9 +68,9 @@ const typedWidths = [24, 8] as const;
 
 function filterText(view: LogView, passed: SearchHit | null, typedWidth: number): string | null {
   if (!passed) return null;
-  const level = view.level > 0 ? levelWords(view.level) : '';
-  const words = [clip(view.filter.trim(), typedWidth), level].filter(Boolean).join(', ');
-  return `& ${words}: ${foundText(passed, 'line', 'lines')}`;
+  const level = view.level > 0 ? describeLevelFilter(view.level) : '';
+  const label = [clip(view.filter.trim(), typedWidth), level].filter(Boolean).join(', ');
+  return `& ${label}: ${foundText(passed, 'line', 'lines')}`;
 }
 
 function searchText(view: LogView, hits: SearchHit | null, typedWidth: number): string | null {

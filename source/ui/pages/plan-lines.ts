@@ -10,13 +10,13 @@ import { hanging, type Line, labelled, statusGlyphs, type Tone } from '../text/l
 export function findingLines(finding: Finding, name: string | null, columns: number): readonly Line[] {
   const { address, reason, remedy, canOverride, isOverridden } = finding;
   const status = isOverridden ? 'warning' : finding.status;
-  const word = isOverridden ? 'overridden' : status;
+  const label = isOverridden ? 'overridden' : status;
   const about = name === null || finding.concerns.length === 0 || reason.startsWith(name) ? '' : `${name}: `;
   const isOpen = canOverride && !isOverridden && address !== null;
   const help = (isOpen && finding.fix) || remedy;
   const override = `to override it, press ${userKey('override-blocker', '!')} on page 3 (preflight)`;
   return [
-    ...hanging(` ${statusGlyphs[status]} `, `${word}: ${about}${reason}`, columns, status),
+    ...hanging(` ${statusGlyphs[status]} `, `${label}: ${about}${reason}`, columns, status),
     ...(help === null ? [] : hanging('   → ', help, columns)),
     ...(isOpen ? hanging('     ', override, columns, 'dim') : []),
   ];
@@ -127,7 +127,7 @@ export function countsText(plan: AnyPlan): string {
   ] as const;
   return parts
     .filter(([count]) => count > 0)
-    .map(([count, word]) => `${count} ${word}`)
+    .map(([count, label]) => `${count} ${label}`)
     .join(', ');
 }
 

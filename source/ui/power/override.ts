@@ -22,7 +22,7 @@ function ownName(screen: Screen, address: string): string {
 }
 
 /** Returns the exact text that the user must type to override this finding. */
-function overrideWord(screen: Screen, check: PowerCheck, { address }: Finding): string {
+function getPowerOverrideWord(screen: Screen, check: PowerCheck, { address }: Finding): string {
   if (check.id === 'quorum') return breakQuorum;
   if (address !== null) return ownName(screen, address);
   return nameOfCluster(screen);
@@ -31,11 +31,11 @@ function overrideWord(screen: Screen, check: PowerCheck, { address }: Finding): 
 /** Returns null if the finding cannot be overridden or has been already. */
 export function overrideHint(screen: Screen, check: PowerCheck, finding: Finding): string | null {
   if (!overridableFindings(check).includes(finding)) return null;
-  return `to override it, press ${userKey('override', 'o')} and type ${overrideWord(screen, check, finding)}`;
+  return `to override it, press ${userKey('override', 'o')} and type ${getPowerOverrideWord(screen, check, finding)}`;
 }
 
-export function overrideWords(screen: Screen, check: PowerCheck): readonly string[] {
-  return [...new Set(overridableFindings(check).map((one) => overrideWord(screen, check, one)))];
+export function listPowerOverrideWords(screen: Screen, check: PowerCheck): readonly string[] {
+  return [...new Set(overridableFindings(check).map((one) => getPowerOverrideWord(screen, check, one)))];
 }
 
 function checkAtCursor(screen: Screen): PowerCheck | undefined {
@@ -64,14 +64,14 @@ export function openPowerOverride(screen: Screen): void {
 /** Asks for the words that override the next blockers of the selected check. */
 export function askOverride(screen: Screen): ConfirmQuestion | null {
   const check = checkAtCursor(screen);
-  const word = check ? overrideWords(screen, check) : [];
+  const word = check ? listPowerOverrideWords(screen, check) : [];
   return word.length === 0 ? null : { word, purpose: 'override it' };
 }
 
 /** Overrides the selected check's blockers whose confirmation word matches the typed text. */
 export function overrideTyped(screen: Screen, { state }: PageField, check = checkAtCursor(screen)): void {
   if (!check) return;
-  const found = overridableFindings(check).filter((one) => overrideWord(screen, check, one) === state.text);
+  const found = overridableFindings(check).filter((one) => getPowerOverrideWord(screen, check, one) === state.text);
   setOverrides(screen, [...chosen(screen), ...found.map(({ address, key }) => ({ check: check.id, address, key }))]);
 }
 

@@ -12,7 +12,7 @@ import { foldedText, formatChecks } from '../text/check-lines.ts';
 import { exactCommandLines, quieted } from '../text/commands.ts';
 import { hanging, type Line, labelled, paragraphs, piece, statusGlyphs } from '../text/lines.ts';
 import { closePower, submitOption, targetOfUpgrade, whyNoPowerBegin } from './commands.ts';
-import { askOverride, overrideHint, overrideTyped, overrideWords } from './override.ts';
+import { askOverride, listPowerOverrideWords, overrideHint, overrideTyped } from './override.ts';
 import { findingsAbout, overridden, type PowerNow, powerNow } from './plan.ts';
 import { type PowerRow, powerRowAtCursor, powerRows } from './rows.ts';
 import { powerTitle, storyOf } from './tasks.ts';
@@ -153,7 +153,8 @@ function nextText(screen: Screen, { plan, request }: PowerNow): string | null {
   // The blocking check is named because its row may be off screen.
   const blocker = plan.checks.find(({ status }) => status === 'blocked');
   if (!blocker) return why;
-  const way = overrideWords(screen, blocker).length > 0 ? `, then ${userKey('override', 'o')} overrides it` : '';
+  const way =
+    listPowerOverrideWords(screen, blocker).length > 0 ? `, then ${userKey('override', 'o')} overrides it` : '';
   return `blocked by the check "${blocker.title}"; ${userKey('next-finding', 'n')} shows why${way}`;
 }
 
@@ -167,12 +168,12 @@ const whyNothing = ({ checks }: PowerPlan, columns: number): readonly Line[] =>
 function headOf(screen: Screen, now: PowerNow, columns: number): readonly Line[] {
   const { task, addresses } = now.request;
   const [only] = addresses.length === 1 ? addresses : [];
-  const words = only
+  const heading = only
     ? `${powerTitle(task)} ${task.kind === 'apply' ? 'to ' : ''}${screen.nodeName(only)} · ${clusterTitle(screen)}`
     : [powerTitle(task), clusterTitle(screen), counted(addresses.length, 'node')].join(' · ');
   const next = nextText(screen, now);
   return [
-    [piece(` ${words} · `, 'bold'), ...verdictOf(now)],
+    [piece(` ${heading} · `, 'bold'), ...verdictOf(now)],
     ...(next === null ? [] : [[piece(` ${next}`)]]),
     ...(now.plan.verdict === 'nothing to do' ? whyNothing(now.plan, columns) : []),
   ];

@@ -109,7 +109,7 @@ function afterwardsRows({ plan: { afterwards } }: PowerNow): readonly PowerRow[]
   }));
 }
 
-const groupWords: Readonly<Record<PowerRow['kind'], string>> = {
+const groupLabelsByKind: Readonly<Record<PowerRow['kind'], string>> = {
   story: 'does',
   option: 'options',
   node: 'nodes',
@@ -117,14 +117,15 @@ const groupWords: Readonly<Record<PowerRow['kind'], string>> = {
   folded: 'checks',
   afterwards: 'after',
 };
-const groupWidth = Math.max(...Object.values(groupWords).map(displayWidth));
+const groupWidth = Math.max(...Object.values(groupLabelsByKind).map(displayWidth));
 
 /** Puts each group's label at the start of its first row. */
 function inGroups(rows: readonly PowerRow[]): readonly PowerRow[] {
   return rows.map((row, index) => {
     const before = rows[index - 1];
-    const word = before && groupWords[before.kind] === groupWords[row.kind] ? '' : groupWords[row.kind];
-    return { ...row, line: [piece(`${toWidth(word, groupWidth)}${gap}`, 'dim'), ...row.line] };
+    const groupLabel =
+      before && groupLabelsByKind[before.kind] === groupLabelsByKind[row.kind] ? '' : groupLabelsByKind[row.kind];
+    return { ...row, line: [piece(`${toWidth(groupLabel, groupWidth)}${gap}`, 'dim'), ...row.line] };
   });
 }
 

@@ -28,7 +28,7 @@ export function openSession(screen: Screen): RecoverySession | null {
 }
 
 /** Returns a notice while this program's restore has etcd down, so read errors are expected. Otherwise returns null. */
-export function restoringWords(session: RecoverySession | null): string | null {
+export function getRestoreNotice(session: RecoverySession | null): string | null {
   const phase = session?.phases.find(({ state }) => state === 'running')?.phase;
   const isRestoring = session?.isHalfDone && (phase === 'wipe' || phase === 'restore');
   return isRestoring ? 'etcd is being restored: Kubernetes is down until etcd runs again' : null;

@@ -4,7 +4,7 @@ import { whyNotAllowed } from '../../domain/roles.ts';
 import { choicesOf } from '../../domain/run/choices.ts';
 import { isInFinalCheck } from '../../domain/run/turn.ts';
 import type { Choice, Phase } from '../../domain/run/types.ts';
-import { confirmWords } from '../../domain/run/words.ts';
+import { getRunConfirmationText } from '../../domain/run/words.ts';
 import { beginAction, whyBusy } from '../actions/commands.ts';
 import type { RunPageView } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
@@ -76,7 +76,7 @@ export function openAskedConfirm(screen: Screen): void {
 /** Returns what the user must type to confirm the current node, or null if there is no prompt. */
 export function askedOfNode(screen: Screen): ConfirmQuestion | null {
   const state = stateOf(screen);
-  return state && confirmWords(state);
+  return state && getRunConfirmationText(state);
 }
 
 const notOffered: Readonly<Record<Choice, string>> = {

@@ -2,7 +2,7 @@ import { durationText } from '../../domain/duration.ts';
 import { keyLabel, userKey } from '../../domain/own-keys.ts';
 import { nextOf, type RunReport, wayBackOf } from '../../domain/run/report.ts';
 import { hasSucceeded, isComplete, upgradeIn } from '../../domain/run/turn.ts';
-import { phaseWords } from '../../domain/run/words.ts';
+import { describeRunPhase } from '../../domain/run/words.ts';
 import { counted, someOf } from '../../domain/words.ts';
 import type { RunProgress } from '../../state/run/run-view.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
@@ -125,7 +125,7 @@ export function endedRunLines({ screen, run, columns }: EndInput): readonly Line
   const unlisted = [...waysBack, ...onKeys];
   const summary = {
     isComplete: hasSucceeded(state),
-    headline: phaseWords(state),
+    headline: describeRunPhase(state),
     left: [...(state.finalProblems ?? []), ...(ended?.left ?? alsoLeft)]
       .filter((text) => !unlisted.includes(text))
       .map(sanitizeLine),

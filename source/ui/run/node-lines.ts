@@ -1,9 +1,9 @@
-import { coarseDuration, durationText, lastSeenWords, usualTime } from '../../domain/duration.ts';
+import { coarseDuration, describeLastSeen, durationText, usualTime } from '../../domain/duration.ts';
 import { actions, staysAway } from '../../domain/run/kinds.ts';
 import { nodeSteps, type StepRow, workOf } from '../../domain/run/node-steps.ts';
 import { taskAt, upgradeIn } from '../../domain/run/turn.ts';
 import type { NodeState, RunNode } from '../../domain/run/types.ts';
-import { nodeWords } from '../../domain/run/words.ts';
+import { describeRunNode } from '../../domain/run/words.ts';
 import type { RunProgress, TurnTimes } from '../../state/run/run-view.ts';
 import { displayWidth, padEnd } from '../../text/width.ts';
 import { fitNames } from '../format/cells.ts';
@@ -61,13 +61,13 @@ const tookOf = ({ startedAt, endedAt }: TurnTimes): number | null =>
   startedAt === null || endedAt === null ? null : endedAt - startedAt;
 
 /** Returns e.g. "last seen 20 s ago · the last node took 2 min 41 s". */
-function awayWords({ state, sightings, turns }: RunProgress, now: number): string {
+function describeWaitTime({ state, sightings, turns }: RunProgress, now: number): string {
   const seen = state.nodes[state.at]?.seen ?? null;
   const isAway = seen !== null && !seen.answers;
   const isBackSoon = !staysAway(taskAt(state.plan, state.at));
   const done = turns.filter((_, index) => state.nodes[index]?.state === 'done').flatMap((one) => tookOf(one) ?? []);
   return [
-    ...(isAway && sightings ? [lastSeenWords(sightings.answeredAt, now, isBackSoon && done.length === 0)] : []),
+    ...(isAway && sightings ? [describeLastSeen(sightings.answeredAt, now, isBackSoon && done.length === 0)] : []),
     // The preceding text, or the progress bar of a new image, already shows the typical duration.
     ...(done.length === 0 && ((isAway && sightings) || !isBackSoon || workOf(state) === 'image')
       ? []
@@ -88,7 +88,7 @@ export function workLines({ run, now, columns }: NodeLinesInput, room: number): 
   if (state.phase === 'failed') return progressLines(phases, now, columns, 0);
   // This is what the verdict is still waiting for. Nothing else on the page shows it.
   const missing = rows.find(({ name, state: how }) => name === 'verify' && how !== 'done')?.words ?? null;
-  const away = awayWords(run, now);
+  const away = describeWaitTime(run, now);
   const notes = [
     ...(missing === null ? [] : hanging('   ', `not yet: ${missing}`, columns, 'warning')),
     ...(away === '' ? [] : hanging('   ', away, columns, 'dim')),
@@ -167,7 +167,7 @@ export function nodeRows({ run, now, columns: room }: NodeLinesInput): readonly 
       // These are Talos versions, so a Kubernetes upgrade does not show them.
       upgradeIn(state.plan.task) === null ? versionsOf(node, own) : '',
       padEnd(timeText(own, turns[index], now), minTimeWidth),
-      nodeWords(state, index, true),
+      describeRunNode(state, index, true),
     ];
     return { cells, glyph: isTurn ? '▸' : glyphs[own.state], tone: isTurn ? 'bold' : tones[own.state] };
   });

@@ -6,14 +6,14 @@ import { actions, nounFor, staysAway, stepName, taskTitle, unitOf } from '../../
 import { leftRunningOf } from '../../domain/run/left-running.ts';
 import { isComplete, isInFinalCheck, taskAt, turnOf } from '../../domain/run/turn.ts';
 import type { Phase, RunState } from '../../domain/run/types.ts';
-import { nodeWords, phaseWords } from '../../domain/run/words.ts';
+import { describeRunNode, describeRunPhase } from '../../domain/run/words.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import type { RunProgress, RunView } from '../../state/run/run-view.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import type { RunSource } from '../core/screen.ts';
 import { nodeAtTurn, runOf } from '../pages/run-view.ts';
 
-const words: Readonly<Record<Phase, string>> = {
+const phaseLabels: Readonly<Record<Phase, string>> = {
   preparing: 'preparing',
   checking: 'checking',
   confirming: 'waiting for confirmation',
@@ -25,7 +25,7 @@ const words: Readonly<Record<Phase, string>> = {
 };
 
 /** Returns e.g. "upgrade 2/3: intel · waiting for confirmation" for other pages' headers, or null without a run. */
-export function headerWords(view: RunView): string | null {
+export function describeRunForHeader(view: RunView): string | null {
   const run = runOf(view);
   if (!run) return view.kind === 'theirs' ? 'another talos-tui has a run' : null;
   const { state } = run;
@@ -38,7 +38,7 @@ export function headerWords(view: RunView): string | null {
   if (isInFinalCheck(state)) return `${noun}: final check`;
   const name = nodeAtTurn(view)?.name ?? '';
   const isUnfinished = state.phase === 'failed' && turnOf(state)?.own.condition === 'on its way';
-  const standing = isUnfinished ? 'not finished; choose what to do next' : words[state.phase];
+  const standing = isUnfinished ? 'not finished; choose what to do next' : phaseLabels[state.phase];
   return `${noun} ${Math.min(state.at + 1, state.plan.nodes.length)}/${state.plan.nodes.length}: ${name} · ${standing}`;
 }
 
@@ -46,7 +46,7 @@ export function headerWords(view: RunView): string | null {
  * Returns a notice while this program's run reboots the only control plane, so read errors are expected. Otherwise
  * returns null.
  */
-export function onlyNodeAwayWords(view: RunView, { nodes }: ClusterState): string | null {
+export function getSoleControlPlaneNotice(view: RunView, { nodes }: ClusterState): string | null {
   if (view.kind !== 'ours' || view.run.state.phase !== 'working') return null;
   const { plan, at } = view.run.state;
   if (staysAway(taskAt(plan, at))) return null;
@@ -109,7 +109,7 @@ function notDone(state: RunState): readonly string[] {
     .map(({ name, index }) => (isInSteps ? `${stepName(taskAt(plan, index), plan)} of ${name}` : name));
   const what = isInSteps ? 'done' : actions[plan.task.kind].participle;
   return [
-    ...open.filter(({ own }) => own.starts > 0).map(({ name, index }) => `${name}: ${nodeWords(state, index)}`),
+    ...open.filter(({ own }) => own.starts > 0).map(({ name, index }) => `${name}: ${describeRunNode(state, index)}`),
     ...(untouched.length === 0 ? [] : [`not ${what}: ${untouched.join(', ')}`]),
   ];
 }
@@ -118,7 +118,7 @@ function ofEnded({ state, journal, report, alsoLeft }: RunProgress): readonly st
   const left = leftRunningOf(state);
   const reasons = state.reasons.filter((reason) => !left.includes(reason));
   return [
-    `${taskTitle(state.plan)}, ${phaseWords({ ...state, reasons })}`,
+    `${taskTitle(state.plan)}, ${describeRunPhase({ ...state, reasons })}`,
     ...(state.finalProblems ?? []).map((problem) => `problem: ${problem}`),
     ...notDone(state),
     ...[...left, ...alsoLeft].map((sentence) => `left: ${sentence}`),
@@ -136,7 +136,7 @@ function ofUnfinished({ state }: RunProgress): readonly string[] {
 }
 
 /** Returns the run's state and what it left behind, for printing on exit, or null if this program has no run. */
-export function partingWords(view: RunView): string | null {
+export function formatRunExitSummary(view: RunView): string | null {
   if (view.kind !== 'ours') return null;
   const { run } = view;
   return (run.state.phase === 'ended' ? ofEnded(run) : ofUnfinished(run)).join('\n');

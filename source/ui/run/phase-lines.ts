@@ -7,12 +7,12 @@ import { awaitedNow, remediesOf } from '../../domain/run/storage-wait.ts';
 import { isInFinalCheck, turnOf } from '../../domain/run/turn.ts';
 import type { Phase } from '../../domain/run/types.ts';
 import {
-  choiceWords,
   conditionOf,
-  confirmWords,
-  drainWords,
+  describeDrainDelay,
+  describeRunChoice,
+  describeRunPhase,
+  getRunConfirmationText,
   lateEvictions,
-  phaseWords,
 } from '../../domain/run/words.ts';
 import { obstacleSummary } from '../../domain/storage/obstacles.ts';
 import { someOf } from '../../domain/words.ts';
@@ -43,7 +43,7 @@ function choiceLines({ screen, run, columns }: BodyInput): readonly Line[] {
   const { state, step } = run;
   const told = step?.ticket === state.step?.ticket ? (step?.told ?? null) : null;
   const choices = choicesOf(state).map((choice) => {
-    const { label, does } = choiceWords(choice, state, told);
+    const { label, does } = describeRunChoice(choice, state, told);
     return { key: userKey(choiceName(choice), choiceKeys[choice]), does: `${label}: ${does}` };
   });
   return nextKeyLines(choices, columns);
@@ -88,7 +88,7 @@ function checkLines(checks: readonly RunCheck[], columns: number): readonly Line
 
 function activityLines({ run, columns }: BodyInput): readonly Line[] {
   const { activity } = run;
-  if (!activity) return hanging(' … ', phaseWords(run.state), columns);
+  if (!activity) return hanging(' … ', describeRunPhase(run.state), columns);
   const until = activity.until === null ? '' : ` (until ${clockTime(activity.until)} at the latest)`;
   return hanging(' … ', `${activity.words}${until}`, columns);
 }
@@ -102,8 +102,8 @@ function confirming(input: BodyInput): readonly Line[] {
   const { screen, run, columns } = input;
   const { asked, plan, at } = run.state;
   const name = plan.nodes[at]?.name ?? '';
-  const words = confirmWords(run.state);
-  if (!asked || !words) return [];
+  const prompt = getRunConfirmationText(run.state);
+  if (!asked || !prompt) return [];
   const while_ = asked.meanwhile.length === 0 ? [] : [`While it is down: ${asked.meanwhile.join('; ')}`];
   // Warnings are already listed as findings, so do not repeat them as checks.
   const checks = run.checks.filter(({ status }) => status !== 'warning');
@@ -117,7 +117,7 @@ function confirming(input: BodyInput): readonly Line[] {
     effects,
     [lineOf(` Will run on ${name}:`, 'dim'), ...exactCommandLines(screen.upgrade.shown(asked.command), columns)],
     [...checkLines(checks, columns), ...(isFirst ? snapshotLines(input) : [])],
-    hanging(' ', words.why, columns, 'dim'),
+    hanging(' ', prompt.why, columns, 'dim'),
   ];
   return hasRoomForGaps(screen) ? paragraphs(parts) : parts.flat();
 }
@@ -133,7 +133,7 @@ function working(input: BodyInput): readonly Line[] {
   const isCurrent = step !== null && step.ticket === state.step?.ticket;
   const isDraining = isCurrent && step.told.steps.some(({ name, state: how }) => name === 'drain' && how === 'running');
   const late = isDraining ? lateEvictions(step.told.evictions, now) : [];
-  const { pods, options } = drainWords(late, kubernetes?.blocked ?? [], now);
+  const { pods, options } = describeDrainDelay(late, kubernetes?.blocked ?? [], now);
   return [
     ...(run.activity === null ? [] : activityLines(input)),
     ...items(problemsOf(isCurrent ? step : null), columns, statusGlyphs.warning, 'warning'),
@@ -185,7 +185,7 @@ function finalCheck(input: BodyInput): readonly Line[] {
   const { run, columns } = input;
   const problems = run.activity ? [run.activity.words] : (run.state.finalProblems ?? []);
   return [
-    ...hanging(' … ', phaseWords(run.state), columns),
+    ...hanging(' … ', describeRunPhase(run.state), columns),
     ...items(problems, columns, statusGlyphs.warning, 'warning'),
     ...(problems.length === 0 ? [] : [blank, ...choiceLines(input)]),
   ];

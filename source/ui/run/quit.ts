@@ -10,7 +10,7 @@ import type { RunSource, Screen } from '../core/screen.ts';
 import { closePageField } from '../pages/commands.ts';
 import { isRunUnderWay } from '../pages/run-view.ts';
 import { openSession } from '../recovery/commands.ts';
-import { partingWords } from './notices.ts';
+import { formatRunExitSummary } from './notices.ts';
 
 function shortAction({ everyday }: Screen): string | null {
   if (everyday.manifests.getState().work !== null) return 'Update the manifests';
@@ -86,8 +86,8 @@ export function quitLines(screen: Screen, columns: number): readonly string[] {
 }
 
 /** Returns the text to print after quitting, or null if nothing is left unfinished. */
-export function wordsAfterQuit(run: RunSource, recovery: Recoveries): string | null {
+export function formatExitMessage(run: RunSource, recovery: Recoveries): string | null {
   const { session } = recovery.getState();
   const left = session === null ? [] : unfinishedSentences(session).map((text) => sanitizeLine(text));
-  return [partingWords(run.getState()) ?? [], left].flat().join('\n') || null;
+  return [formatRunExitSummary(run.getState()) ?? [], left].flat().join('\n') || null;
 }

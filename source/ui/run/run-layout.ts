@@ -3,10 +3,10 @@ import { userKey } from '../../domain/own-keys.ts';
 import { choicesOf } from '../../domain/run/choices.ts';
 import { taskHeading, unitOf } from '../../domain/run/kinds.ts';
 import { leftRunningOf } from '../../domain/run/left-running.ts';
-import { trialWords } from '../../domain/run/trial.ts';
+import { describeTrialCountdown } from '../../domain/run/trial.ts';
 import { isInFinalCheck, turnOf } from '../../domain/run/turn.ts';
 import type { Action, Phase, RunState } from '../../domain/run/types.ts';
-import { choiceWords, confirmWords } from '../../domain/run/words.ts';
+import { describeRunChoice, getRunConfirmationText } from '../../domain/run/words.ts';
 import type { RunProgress, RunView } from '../../state/run/run-view.ts';
 import { fitParts } from '../../text/width.ts';
 import { clockTime } from '../../views/words.ts';
@@ -57,7 +57,7 @@ function newsLines({ screen, run, columns }: BodyInput): readonly Line[] {
 function trialLines({ run, now, columns }: BodyInput): readonly Line[] {
   const { trialEndsAt, state } = run;
   if (trialEndsAt === null) return [];
-  return hanging(' ▲ ', trialWords(state, trialEndsAt - now), columns, 'warning');
+  return hanging(' ▲ ', describeTrialCountdown(state, trialEndsAt - now), columns, 'warning');
 }
 
 const isReportOpen = (screen: Screen, { state }: RunProgress): boolean =>
@@ -107,7 +107,7 @@ function choiceLinesOf(screen: Screen, columns: number): Body | null {
   if (!field || !isTyped(field.kind) || !run) return null;
   const { state, step } = run;
   const told = step?.ticket === state.step?.ticket ? (step?.told ?? null) : null;
-  const { label, does } = choiceWords(field.kind, state, told);
+  const { label, does } = describeRunChoice(field.kind, state, told);
   // The description of the choice already has some of these sentences.
   const left = leftRunningOf(state).filter((text) => !does.includes(text));
   return {
@@ -147,10 +147,10 @@ function headParts({ state, startedAt }: RunProgress, now: number): readonly str
 }
 
 function questionOf(screen: Screen, run: RunProgress): Line | null {
-  const words = confirmWords(run.state);
+  const prompt = getRunConfirmationText(run.state);
   const { question, isHeld } = screen.view.getState().upgrade.run;
   const { field } = pageView(screen, 'run');
-  if (!words || screen.upgrade.run.getState().kind !== 'ours' || screen.cluster().readOnly) return null;
+  if (!prompt || screen.upgrade.run.getState().kind !== 'ours' || screen.cluster().readOnly) return null;
   if (run.trouble !== null) return null;
   if (question === null || isHeld) return lineOf(' … preparing the question', 'dim');
   // The open field confirms a choice, which has its own text.
@@ -158,7 +158,7 @@ function questionOf(screen: Screen, run: RunProgress): Line | null {
   const choices = choicesOf(run.state);
   const other = (['skip', 'revert'] as const).find((one) => choices.includes(one));
   const instead = `${other ? `${other}, ` : ''}pause or abort`;
-  return lineOf(` ▸ ${confirmHint(words, field !== null, instead)}`, 'bold');
+  return lineOf(` ▸ ${confirmHint(prompt, field !== null, instead)}`, 'bold');
 }
 
 /** A log needs a title and two lines. */

@@ -8,11 +8,11 @@ export function useRun({ subscribe, getState }: RunSource): RunView {
 }
 
 /** Derives a short text from the run, and re-renders only when that text changes. */
-export function useRunWords(
+export function useRunText(
   { subscribe, getState }: Pick<RunSource, 'getState' | 'subscribe'>,
-  words: (view: RunView) => string | null,
+  selectText: (view: RunView) => string | null,
 ): string | null {
-  return useSyncExternalStore(subscribe, () => words(getState()));
+  return useSyncExternalStore(subscribe, () => selectText(getState()));
 }
 
 const tickMs = 1000;

@@ -1,7 +1,7 @@
 import { Box, Text } from 'ink';
 import Spinner from 'ink-spinner';
 import { Fragment, type ReactElement, useSyncExternalStore } from 'react';
-import { actionHeaderWords as actionWords } from '../actions/action-view.ts';
+import { actionHeaderText } from '../actions/action-view.ts';
 import { practiceMark, type Screen } from '../core/screen.ts';
 import { useCluster, useView } from '../core/stores.tsx';
 import { healthTones, toneLooks } from '../core/theme.ts';
@@ -19,8 +19,8 @@ import {
 } from '../format/header.ts';
 import { isAsPlanned, plannedGlyph, usePlannedOutage } from '../overview/planned.ts';
 import { isWizardOpen } from '../pages/upgrade-view.ts';
-import { headerWords } from '../run/notices.ts';
-import { useRunWords } from '../run/use-run.ts';
+import { describeRunForHeader } from '../run/notices.ts';
+import { useRunText } from '../run/use-run.ts';
 import type { Tone } from '../text/lines.ts';
 
 const yellow: readonly PlacedPart['kind'][] = ['lateness', 'certificate', 'read-only', 'role', 'other health'];
@@ -46,13 +46,13 @@ export interface HeaderProps {
 export function Header({ columns, screen }: HeaderProps): ReactElement {
   const content = useCluster(selectHeader);
   const isOpen = useView(isWizardOpen);
-  const run = useRunWords(screen.upgrade.run, headerWords);
+  const run = useRunText(screen.upgrade.run, describeRunForHeader);
   const outage = usePlannedOutage(screen.upgrade.run);
   const planned = useCluster((state) => (isAsPlanned(state, outage) ? outage : null));
   const marked = useView((view) => view.marked.length);
   const isActionOpen = useView((view) => view.pages.at(-1) === 'action');
   const { subscribe, getState } = screen.everyday.actions;
-  const action = actionWords(useSyncExternalStore(subscribe, getState));
+  const action = actionHeaderText(useSyncExternalStore(subscribe, getState));
   // A run or action is omitted while its own page is open, because that page shows more detail.
   const parts = [
     ...(screen.faults === null ? [] : [practicePart(practiceMark)]),

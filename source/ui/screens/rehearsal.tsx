@@ -52,7 +52,7 @@ interface RehearsalProps {
   readonly rows: number;
 }
 
-function placeWords(screen: Screen, view: RehearsalView, row: RehearsalRow): string {
+function describeFaultTarget(screen: Screen, view: RehearsalView, row: RehearsalRow): string {
   if (row.fault === null) return '';
   if (!row.isOfNode) return 'everywhere';
   const place = faultPlace(view, row, usualPlace(screen));
@@ -68,7 +68,7 @@ export function Rehearsal({ screen, columns, rows }: RehearsalProps): ReactEleme
   useCluster((state) => state);
   useSurvey(screen);
   const view = useView((state) => state.rehearsal);
-  const places = view.rows.map((row) => placeWords(screen, view, row));
+  const places = view.rows.map((row) => describeFaultTarget(screen, view, row));
   const width = Math.max(0, ...places.map(displayWidth));
   const { top } = windowAround(
     view.rows.map(() => 1),

@@ -1,7 +1,7 @@
 import { userKey } from '../../domain/own-keys.ts';
 import { whyNotAllowed } from '../../domain/roles.ts';
 import { aboutEncryption, beforeItIsGivenAway, whatBundlesHold } from '../../domain/support/about.ts';
-import { bundleWords } from '../../domain/support/words.ts';
+import { describeBundle } from '../../domain/support/words.ts';
 import { counted } from '../../domain/words.ts';
 import type { SupportPart } from '../../state/support/support-bundle.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
@@ -107,7 +107,7 @@ function standing(part: SupportPart | undefined): readonly [string, string, Tone
     return [statusGlyphs.blocked, `not collected: ${collected?.problem ?? 'stopped'}`, 'blocked'];
   }
   const { problems } = collected.bundle;
-  const [summary = ''] = bundleWords(collected.bundle);
+  const [summary = ''] = describeBundle(collected.bundle);
   return problems.length === 0
     ? [statusGlyphs.passed, summary, 'passed']
     : [statusGlyphs.warning, `${summary}; incomplete`, 'warning'];
@@ -128,8 +128,8 @@ function rowsOf(screen: Screen): readonly Line[] {
   const names = fitNames(nodes, maxNameWidth);
   const width = Math.max(...[...settings.map(({ label }) => label), ...names].map(displayWidth));
   const states = nodes.map(({ address, name }, at) => {
-    const [glyph, words, tone] = standing(partOf(screen, address));
-    const state = [glyph, sanitizeLine(words)].filter(Boolean).join(' ');
+    const [glyph, text, tone] = standing(partOf(screen, address));
+    const state = [glyph, sanitizeLine(text)].filter(Boolean).join(' ');
     return [piece(toWidth(names[at] ?? name, width)), piece(`  ${state}`, tone)];
   });
   return [...choiceLines(settings.map((one) => ({ ...one, label: toWidth(one.label, width) }))), ...states];
@@ -146,7 +146,7 @@ export function supportValueAtCursor(screen: Screen): string {
 function aboutLines(screen: Screen, columns: number): readonly Line[] {
   const canEncrypt = screen.everyday.files.support.canEncrypt() === true;
   return [
-    ...whatBundlesHold.flatMap((words) => hanging(' • ', words, columns)),
+    ...whatBundlesHold.flatMap((text) => hanging(' • ', text, columns)),
     blank,
     ...hanging(` ${statusGlyphs.warning} `, beforeItIsGivenAway, columns, 'warning'),
     ...(canEncrypt ? hanging(' ', aboutEncryption, columns) : []),
@@ -159,11 +159,11 @@ function resultLines({ collected }: SupportPart, columns: number): readonly Line
     return hanging(` ${statusGlyphs.blocked} `, sanitizeLine(collected.problem), columns, 'blocked');
   }
   const { problems, entries, file } = collected.bundle;
-  const [, ...more] = bundleWords(collected.bundle);
+  const [, ...more] = describeBundle(collected.bundle);
   const saved = sanitizeLine(`${file}, only you can read it (0600)`);
   return [
     ...hanging(` ${statusGlyphs.passed} `, saved, columns, 'passed'),
-    ...more.flatMap((words) => hanging(' ', words, columns)),
+    ...more.flatMap((text) => hanging(' ', text, columns)),
     ...problems.flatMap(({ source, message }) =>
       hanging(` ${statusGlyphs.warning} `, sanitizeLine(`${source}: ${withoutRpc(message)}`), columns, 'warning'),
     ),

@@ -63,8 +63,8 @@ export function snapshotLines(screen: Screen, columns: number): readonly Line[] 
   const { etcdSnapshot: progress } = screen.view.getState();
   if (progress === null) return [];
   if (progress.state === 'taking') {
-    const words = `saving an etcd snapshot from ${progress.name} to ${progress.path}`;
-    return [...hanging(' … ', words, columns, 'reading'), blank];
+    const text = `saving an etcd snapshot from ${progress.name} to ${progress.path}`;
+    return [...hanging(' … ', text, columns, 'reading'), blank];
   }
   if (progress.state === 'failed') {
     return [...hanging(' ✖ ', `snapshot failed: ${progress.problem}`, columns, 'blocked'), blank];

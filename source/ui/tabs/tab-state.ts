@@ -32,7 +32,7 @@ function inputOf(screen: Screen): TabInput | null {
     node,
     cluster,
     choices: screen.view.getState().node.choices,
-    read: (part, words) => readingOf(own, part, words),
+    read: (part, args) => readingOf(own, part, args),
     now: cluster.clock,
     comparison: comparisonOf(screen, node.address),
   };

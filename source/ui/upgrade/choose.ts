@@ -5,7 +5,7 @@ import { changeChoices, readOnly, upgradeViewOf } from '../pages/upgrade-view.ts
 import { takeBackPowerOverride } from '../power/override.ts';
 import { chosenKubernetes } from './kubernetes/chosen.ts';
 import { hasBothRoles, plannedNode } from './nodes-page.ts';
-import { checkAtCursor, selectedOfKubernetes, wordsToOverride } from './preflight-page.ts';
+import { checkAtCursor, listCheckOverrideWords, selectedOfKubernetes } from './preflight-page.ts';
 
 /** Returns the addresses of the nodes to upgrade, in order. */
 const upgraded = (screen: Screen): readonly string[] =>
@@ -91,7 +91,7 @@ export function switchOrder(screen: Screen): void {
 export function whyNoOverride(screen: Screen): string | null {
   const isReadOnly = readOnly(screen);
   if (isReadOnly !== null) return isReadOnly;
-  return wordsToOverride(screen).length > 0 ? null : 'this check cannot be overridden';
+  return listCheckOverrideWords(screen).length > 0 ? null : 'this check cannot be overridden';
 }
 
 export function openOverride(screen: Screen): void {

@@ -9,10 +9,10 @@ import { chooseTarget, startImagePull, stepPage } from './commands.ts';
 import { commandTexts } from './commands-page.ts';
 import {
   checkAtCursor,
+  listCheckOverrideWords,
   overridables,
   selectedOfKubernetes,
   selectedOfTalos,
-  wordsToOverride,
 } from './preflight-page.ts';
 import { readTypedTarget } from './target-page.ts';
 
@@ -37,7 +37,7 @@ export const targetField: FieldDefinition = {
 /** Overrides a check's next blocker on the node whose name was typed. The field's `kind` is the check's id. */
 export const overrideField = confirmField('preflight', {
   ask(screen, { kind }) {
-    const word = checkAtCursor(screen)?.id === kind ? wordsToOverride(screen) : [];
+    const word = checkAtCursor(screen)?.id === kind ? listCheckOverrideWords(screen) : [];
     return word.length === 0 ? null : { word, purpose: 'override it' };
   },
   confirmed(screen, field) {

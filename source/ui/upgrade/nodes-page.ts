@@ -67,7 +67,7 @@ function nodeDetails(screen: Screen, node: NodePlan, columns: number): readonly 
   return paragraphs([problems, facts]);
 }
 
-const partWords: Readonly<Record<NodePart, string>> = {
+const labelByNodePart: Readonly<Record<NodePart, string>> = {
   upgrade: '',
   'at target': 'at the target',
   newer: 'newer than the target',
@@ -95,7 +95,7 @@ function versionsText({ from, to, part }: NodePlan): string {
 
 /** Explains the node's position in the order, or why the node is not upgraded. */
 function placeText({ part, place }: NodePlan): string {
-  return part === 'left out' ? partWords[part] : (place ?? partWords[part]);
+  return part === 'left out' ? labelByNodePart[part] : (place ?? labelByNodePart[part]);
 }
 
 const maxNameWidth = 20;
@@ -166,7 +166,7 @@ function headOf(screen: Screen, plan: Plan, columns: number): readonly Line[] {
   const upgraded = plan.nodes.filter(({ part }) => part === 'upgrade').length;
   const all = plan.nodes.length;
   const changes = new Set(plan.nodes.flatMap(({ image }) => image?.edits ?? []).map((one) => editsText([one])));
-  const words = [
+  const phrases = [
     upgraded === all ? allOf(all, 'node') : `${upgraded} of ${counted(all, 'node')}`,
     ...(upgraded > 1 ? ['one at a time'] : []),
     ...(hasBothRoles(plan) ? [orders[order]] : []),
@@ -176,7 +176,7 @@ function headOf(screen: Screen, plan: Plan, columns: number): readonly Line[] {
   return [
     ...stepLines(plan.path, plan.step, columns),
     ...(changes.size > 0 ? labelled('change', [...changes].join(', '), columns, 'bold') : []),
-    ...labelled('order', all === 1 ? 'the only node' : words.join(' · '), columns),
+    ...labelled('order', all === 1 ? 'the only node' : phrases.join(' · '), columns),
   ];
 }
 

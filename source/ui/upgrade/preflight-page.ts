@@ -8,7 +8,7 @@ import type { Screen } from '../core/screen.ts';
 import { pageView } from '../pages/commands.ts';
 import type { PageContent } from '../pages/page.ts';
 import { countsText, findingLines } from '../pages/plan-lines.ts';
-import { overrideWords } from '../power/override.ts';
+import { listPowerOverrideWords } from '../power/override.ts';
 import {
   foldedText,
   formatCheckRows,
@@ -68,7 +68,7 @@ function pullSummary(plan: Plan, survey: Survey): string | null {
   return told.length === 0 ? null : `images: ${told.join(', ')}, of ${states.length}`;
 }
 
-function wordsOf(pull: Pull): { readonly text: string; readonly tone: Tone } {
+function describePull(pull: Pull): { readonly text: string; readonly tone: Tone } {
   if (pull.state === 'pulled') return { text: 'pulled', tone: 'passed' };
   if (pull.state === 'pulling') return { text: 'pulling; this may take minutes', tone: 'reading' };
   return { text: `pull failed: ${pull.message}`, tone: 'blocked' };
@@ -81,7 +81,7 @@ function pullLines(screen: Screen, columns: number): readonly Line[] {
   return plannedPulls(screen.plan()).flatMap((one) => {
     const pull = pullOf(survey, one);
     if (!pull) return [];
-    const { text, tone } = wordsOf(pull);
+    const { text, tone } = describePull(pull);
     return hanging(` ${glyphs[pull.state]} `, `${one.node.name}: ${text}`, columns, tone);
   });
 }
@@ -179,10 +179,10 @@ export function overridables(screen: Screen, { findings }: Check): readonly Over
 }
 
 /** Returns the words that the user can type to override a blocker of the selected check. */
-export function wordsToOverride(screen: Screen): readonly string[] {
+export function listCheckOverrideWords(screen: Screen): readonly string[] {
   const [talos, kubernetes] = [selectedOfTalos(screen), selectedOfKubernetes(screen)];
   if (talos) return overridables(screen, talos).map(({ name }) => name);
-  return kubernetes ? overrideWords(screen, kubernetes) : [];
+  return kubernetes ? listPowerOverrideWords(screen, kubernetes) : [];
 }
 
 function nameOf(screen: Screen, { address }: Finding): string | null {
@@ -192,7 +192,7 @@ function nameOf(screen: Screen, { address }: Finding): string | null {
 function detailsOf(screen: Screen, check: AnyCheck, columns: number): readonly Line[] {
   const { status, summary, findings } = check;
   const next = nextBlockers(findings);
-  const words = wordsToOverride(screen);
+  const words = listCheckOverrideWords(screen);
   const typed = words.length === 1 ? words[0] : 'the node’s name';
   const hint = `to override it, press ${userKey('override-blocker', '!')} and type ${typed}`;
   // If several nodes in a row have the same problem, its remedy is shown only once.

@@ -1,11 +1,11 @@
 import { type Difference, placeText } from '../../domain/drift/difference.ts';
 import {
   type DriftState,
-  type DriftWord,
-  driftWord,
+  type DriftStatus,
   type FolderMistake,
   type FolderNote,
   type FolderView,
+  getDriftStatus,
   type MissingPart,
   type NodeComparison,
   sharedDifferences,
@@ -194,7 +194,7 @@ function nodeRows(nodes: DriftState['nodes'], addresses: readonly string[]): rea
 /** If every configuration in the folder is for another cluster, one sentence replaces the rows. */
 export function isOtherCluster({ nodes }: DriftState): boolean {
   const compared = Object.values(nodes).filter(({ kind }) => kind === 'compared');
-  return compared.length > 0 && compared.every((one) => driftWord(one) === 'other cluster');
+  return compared.length > 0 && compared.every((one) => getDriftStatus(one) === 'other cluster');
 }
 
 /** Errors in the folder, and the reasons that nodes were not compared, come first. */
@@ -216,7 +216,7 @@ export function driftRows(state: DriftState, addresses: readonly string[]): read
   ];
 }
 
-const countedAs: Readonly<Record<DriftWord, string>> = {
+const countedAs: Readonly<Record<DriftStatus, string>> = {
   'in step': 'in sync',
   'in part': 'compared in part',
   differs: 'differ',
@@ -230,13 +230,13 @@ const countedAs: Readonly<Record<DriftWord, string>> = {
 
 /** Returns e.g. "3 nodes: 1 in sync, 2 differ". */
 export function driftCountsText({ nodes }: DriftState, addresses: readonly string[]): string {
-  const words = addresses.map((address) => {
+  const labels = addresses.map((address) => {
     const comparison = nodes[address];
     const isOpen = comparison === undefined || comparison.kind === 'reading';
-    return isOpen ? 'being read' : countedAs[driftWord(comparison)];
+    return isOpen ? 'being read' : countedAs[getDriftStatus(comparison)];
   });
-  const counts = [...Map.groupBy(words, (word) => word)].map(([word, same]) =>
-    same.length === 1 && word === 'differ' ? '1 differs' : `${same.length} ${word}`,
+  const counts = [...Map.groupBy(labels, (label) => label)].map(([label, same]) =>
+    same.length === 1 && label === 'differ' ? '1 differs' : `${same.length} ${label}`,
   );
   return `${counted(addresses.length, 'node')}: ${counts.join(', ')}`;
 }

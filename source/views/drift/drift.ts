@@ -4,9 +4,9 @@ import { type Difference, type KeyStep, placeText } from '../../domain/drift/dif
 import {
   askedCommand,
   type DriftState,
-  driftWord,
   type FolderPlace,
   type FolderView,
+  getDriftStatus,
   placeIn,
   sharedDifferences,
 } from '../../domain/drift/drift-state.ts';
@@ -108,7 +108,7 @@ function waiting({ own, nodes: addresses, cluster }: DriftInput): readonly Detai
   if (done.length < addresses.length) {
     return [say(`… comparing: ${done.length} of ${count} done, no difference so far`, 'dim')];
   }
-  if (addresses.some((address) => driftWord(nodes[address]) === 'in part')) {
+  if (addresses.some((address) => getDriftStatus(nodes[address]) === 'in part')) {
     const text = '▲ No difference in what can be compared without the folder’s program.';
     return [say(text, 'warning')];
   }
@@ -296,7 +296,7 @@ function nodeJson(node: NodeRecord, { nodes }: DriftState): object {
   return {
     address: node.address,
     hostname: lastValue(node.facts.hostname) ?? node.announced.hostname,
-    state: driftWord(comparison),
+    state: getDriftStatus(comparison),
     files: comparison?.kind === 'ambiguous' ? comparison.files : isRead ? [comparison.file] : [],
     reason: comparison?.kind === 'unread' ? comparison.reason : null,
     differences: isRead
@@ -386,14 +386,14 @@ const clusterOf = (cluster: ClusterState): string => lastValue(cluster.clusterNa
 
 /** As with `diff`, a failure to compare takes precedence over a difference. */
 function exitCode({ own: { folder, nodes }, nodes: addresses }: DriftInput): number {
-  const words = addresses.map((address) => {
+  const statuses = addresses.map((address) => {
     const comparison = nodes[address];
     // The parts that only the folder's own program can generate were not compared.
-    return comparison?.kind === 'compared' && comparison.isPart ? 'in part' : driftWord(comparison);
+    return comparison?.kind === 'compared' && comparison.isPart ? 'in part' : getDriftStatus(comparison);
   });
-  const isCompared = words.every((word) => ['in step', 'differs', 'staged', 'on trial'].includes(word));
-  if (folder.kind !== 'read' || words.length === 0 || !isCompared) return exitCodes.nothingRead;
-  return words.every((word) => word === 'in step') ? exitCodes.healthy : exitCodes.notHealthy;
+  const isCompared = statuses.every((status) => ['in step', 'differs', 'staged', 'on trial'].includes(status));
+  if (folder.kind !== 'read' || statuses.length === 0 || !isCompared) return exitCodes.nothingRead;
+  return statuses.every((status) => status === 'in step') ? exitCodes.healthy : exitCodes.notHealthy;
 }
 
 /** This view shows where the nodes differ from the configuration folder. */

@@ -67,7 +67,7 @@ function markDetails(differences: readonly Difference[], talosVersion: string | 
 }
 
 /** Describes for the title how the configuration compares with the folder. The text may be empty. */
-function comparisonWords(comparison: NodeComparison | undefined): string {
+function comparisonSuffixText(comparison: NodeComparison | undefined): string {
   if (comparison?.kind !== 'compared') return '';
   const { pending, isThisCluster, differences } = comparison.drift;
   if (!isThisCluster) return '';
@@ -144,7 +144,7 @@ export const configurationTab: TabDefinition = {
       summary:
         configuration === null
           ? 'machine configuration'
-          : `machine configuration, ${lines.length} lines${comparisonWords(comparison)}`,
+          : `machine configuration, ${lines.length} lines${comparisonSuffixText(comparison)}`,
       sections: [
         {
           key: 'configuration',

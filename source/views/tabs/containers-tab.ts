@@ -8,9 +8,9 @@ import {
   type ContainerUse,
   containerShares,
   emptyPods,
+  formatContainerStatus,
   isRunning,
   type StaticPod,
-  statusWord,
 } from '../../domain/tabs/containers.ts';
 import {
   type ContainerReport,
@@ -84,10 +84,17 @@ function rowOf(container: Container, kind: 'pod' | 'talos', use: Figures, proble
   const share = use.cpuPercent == null ? unknown : `${use.cpuPercent.toFixed(1)} %`;
   const memory = use.memoryBytes === undefined ? unknown : bytesText(use.memoryBytes);
   const isWell = isRunning(container) && !problem;
-  const word = (isRunning(container) && problem) || statusWord(status);
+  const statusLabel = (isRunning(container) && problem) || formatContainerStatus(status);
   return {
     key: `${kind}:${id}`,
-    cells: [shortName(container), isWell ? word : `▲ ${word}`, share, memory, String(pid ?? unknown), image],
+    cells: [
+      shortName(container),
+      isWell ? statusLabel : `▲ ${statusLabel}`,
+      share,
+      memory,
+      String(pid ?? unknown),
+      image,
+    ],
     words: name,
     depth: isInPod ? 1 : 0,
     // An exited container is normal if another one has replaced it.
@@ -95,7 +102,7 @@ function rowOf(container: Container, kind: 'pod' | 'talos', use: Figures, proble
     details: () => [
       { label: isPod ? 'pod' : 'container', text: name },
       ...(image === '' ? [] : [{ label: 'image', text: image }]),
-      { label: 'status', text: `${word} (${status} in containerd’s namespace ${namespace})` },
+      { label: 'status', text: `${statusLabel} (${status} in containerd’s namespace ${namespace})` },
       { label: 'CPU', text: cpuUseText(use.cpuPercent, use.cpuSeconds) },
       { label: 'memory', text: memory },
     ],
@@ -177,14 +184,14 @@ function summaryOf(pods: readonly NodePod[] | null, own: readonly Container[] | 
   const inPods = (pods ?? []).flatMap(({ rows }) => rows.filter(({ isInPod }) => isInPod));
   const notRunning = [...inPods, ...(own ?? [])].filter((one) => !isRunning(one)).length;
   const pending = (pods ?? []).filter(({ rows }) => rows.length === 0).length;
-  const words = [
+  const phrases = [
     pods && `${counted(pods.length, 'pod')}, ${counted(inPods.length, 'container')}`,
     own && counted(own.length, 'Talos container'),
     notRunning > 0 && `${notRunning} not running`,
     pending > 0 && `${pending} never started`,
     sort !== 'name' && `by ${sort === 'cpu' ? 'CPU' : sort}`,
   ];
-  return words.filter(Boolean).join(', ') || 'containers';
+  return phrases.filter(Boolean).join(', ') || 'containers';
 }
 
 export const containersTab: TabDefinition = {

@@ -62,8 +62,8 @@ function typeText({ transport, rotational, isCdrom, isSystem, readOnly, madeOf }
   const medium = isCdrom ? 'cd-rom' : rotational === true ? 'hdd' : null;
   const own = [transport, medium].filter((word) => word !== null).join(' ');
   const kind = madeOf.length === 0 ? own : `of ${joinFirst(madeOf, 1)}`;
-  const words = [kind, isSystem ? 'system' : '', readOnly ? 'read-only' : ''].filter((word) => word !== '');
-  return words.join(', ') || unknown;
+  const labels = [kind, isSystem ? 'system' : '', readOnly ? 'read-only' : ''].filter((word) => word !== '');
+  return labels.join(', ') || unknown;
 }
 
 const told = (label: string, text: string | null): readonly Detail[] => (text === null ? [] : [{ label, text }]);

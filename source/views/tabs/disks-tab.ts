@@ -32,7 +32,7 @@ const mountColumns: readonly SheetColumn[] = [
   { title: 'FILESYSTEM', dropOrder: 1, max: 40 },
 ];
 
-const whyWords = {
+const unassessedReasonTexts = {
   image: 'Read-only images are always full.',
   overlay: 'An overlay shares the space of the file system below it.',
 } as const;
@@ -51,7 +51,7 @@ function rowOf(fileSystem: FileSystem): SheetRow {
       { label: 'mounted', text: places.join(' ') },
       { label: 'device', text: device },
       { label: 'used', text: `${usedText(fileSystem)}, ${roomText(fileSystem)}` },
-      ...(why === null ? [] : [{ label: null, text: whyWords[why] }]),
+      ...(why === null ? [] : [{ label: null, text: unassessedReasonTexts[why] }]),
     ],
   };
 }

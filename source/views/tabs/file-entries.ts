@@ -26,7 +26,7 @@ export function nameText({ name, kind, target }: FileEntry): string {
   return target === null ? name : `${name} → ${target}`;
 }
 
-export const kindWords: Readonly<Record<FileKind, string>> = {
+export const fileKindLabels: Readonly<Record<FileKind, string>> = {
   folder: 'directory',
   file: 'file',
   link: 'link',
@@ -45,14 +45,14 @@ export const keyOfName = (name: string): string => `/${name}`;
 export function whyNotOpened({ isWhole, kind }: FileEntry): string | null {
   if (!isWhole) return 'its name has characters that cannot be shown, so it cannot be opened';
   if (kind === 'folder' || kind === 'file' || kind === 'link') return null;
-  return `a ${kindWords[kind]} has no content to read`;
+  return `a ${fileKindLabels[kind]} has no content to read`;
 }
 
 /** Returns the path that Enter opens. Links are followed, so that users see their target. */
 export const pathOfEntry = (folder: string, { name, target }: FileEntry): string =>
   target === null ? pathIn(folder, name) : pathFrom(folder, target);
 
-const enterWords = (entry: FileEntry, path: string): string => {
+const enterKeyHint = (entry: FileEntry, path: string): string => {
   const why = whyNotOpened(entry);
   if (why !== null) return why;
   if (entry.kind === 'folder') return '↵ opens it';
@@ -74,14 +74,14 @@ export function entryDetails(
     { label: 'path', text: path },
     {
       label: 'kind',
-      text: `${kindWords[entry.kind]}, ${mode}, user ${userId}, group ${groupId}`,
+      text: `${fileKindLabels[entry.kind]}, ${mode}, user ${userId}, group ${groupId}`,
     },
     ...(target === null ? [] : [{ label: 'points to', text: target }]),
     ...(bytes === null ? [] : [{ label: 'size', text: `${bytesText(bytes)}${exact(bytes)}` }]),
     ...inside,
     { label: 'changed', text: modifiedText(modifiedAt) },
     ...(label === null ? [] : [{ label: 'label', text: label }]),
-    { label: null, text: enterWords(entry, path), tone: 'dim' },
+    { label: null, text: enterKeyHint(entry, path), tone: 'dim' },
   ];
 }
 

@@ -14,8 +14,8 @@ import { unknown } from '../words.ts';
 import { marksOfFullness } from './disk-rows.ts';
 import {
   entryDetails,
+  fileKindLabels,
   keyOfEntry,
-  kindWords,
   modifiedText,
   nameText,
   shownUsage,
@@ -49,7 +49,7 @@ const folderColumns: readonly SheetColumn[] = [
   { title: 'GID', align: 'right', dropOrder: 4 },
 ];
 
-const sortWords: Readonly<Record<FileSort, string>> = {
+const sortLabels: Readonly<Record<FileSort, string>> = {
   name: 'by name',
   size: 'largest first',
   time: 'newest first',
@@ -92,8 +92,8 @@ function folderSheet(input: TabInput): Sheet {
     folder === null
       ? [path]
       : folder.isFolder
-        ? [path, entries.length === 1 ? '1 entry' : `${entries.length} entries`, sortWords[sort]]
-        : [path, kindWords[entries[0]?.kind ?? 'other']];
+        ? [path, entries.length === 1 ? '1 entry' : `${entries.length} entries`, sortLabels[sort]]
+        : [path, fileKindLabels[entries[0]?.kind ?? 'other']];
   return {
     summary: words.join(', '),
     sections: [
@@ -197,7 +197,7 @@ function usageSheet(input: TabInput): Sheet {
   const usage = shownUsage(input);
   const mount = mountOf(path, lastValue(read('mounts').loaded) ?? []);
   const total = usage?.totalBytes ?? null;
-  const words = [path, ...(total === null ? [] : [`${bytesText(total)} total`]), sortWords[sort]];
+  const words = [path, ...(total === null ? [] : [`${bytesText(total)} total`]), sortLabels[sort]];
   return {
     summary: words.join(', '),
     sections: [

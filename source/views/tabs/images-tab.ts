@@ -20,7 +20,7 @@ const namespaces = {
   system: { of: 'Talos', containers: 'talosContainers' },
 } as const;
 
-const sortWords: Readonly<Record<ImageSort, string>> = { size: 'largest first', name: 'by name' };
+const sortLabels: Readonly<Record<ImageSort, string>> = { size: 'largest first', name: 'by name' };
 
 function detailsOf(image: Image): readonly Detail[] {
   const { names, digest, bytes, createdAt, labels, usedBy } = image;
@@ -58,9 +58,9 @@ function toldOf({ read, choices }: TabInput): readonly Image[] | null {
 
 function summaryOf(images: readonly Image[] | null, { namespace, sort }: TabChoices['images']): string {
   const { of } = namespaces[namespace];
-  if (images === null) return `images of ${of}, ${sortWords[sort]}`;
+  if (images === null) return `images of ${of}, ${sortLabels[sort]}`;
   const total = images.reduce((sum, { bytes }) => sum + (bytes ?? 0), 0);
-  return `${counted(images.length, 'image')} of ${of}, ${bytesText(total)}, ${sortWords[sort]}`;
+  return `${counted(images.length, 'image')} of ${of}, ${bytesText(total)}, ${sortLabels[sort]}`;
 }
 
 /** This tab shows the images pulled for Kubernetes or for Talos itself, and the containers that use them. */

@@ -184,7 +184,7 @@ function connectionRows(connections: readonly Connection[], naming: Naming): rea
 
 type Choice = TabChoices['network'];
 
-const netstatWords = ({ hasPrograms }: Choice): readonly string[] => (hasPrograms ? ['--programs'] : []);
+const getNetstatArgs = ({ hasPrograms }: Choice): readonly string[] => (hasPrograms ? ['--programs'] : []);
 
 /**
  * Reads connections with and without programs, because talosctl may crash if a node does not name a process
@@ -192,12 +192,12 @@ const netstatWords = ({ hasPrograms }: Choice): readonly string[] => (hasProgram
  */
 export const connectionParts = (choice: Choice): readonly WantedPart[] => [
   want('connections'),
-  ...(choice.hasPrograms ? [want('connections', ...netstatWords(choice))] : []),
+  ...(choice.hasPrograms ? [want('connections', ...getNetstatArgs(choice))] : []),
 ];
 
 /** Returns the connections without their programs until the programs are known. */
 export function connectionsOf({ read, choices }: TabInput): readonly Connection[] {
-  const told = lastValue(read('connections', netstatWords(choices.network)).loaded);
+  const told = lastValue(read('connections', getNetstatArgs(choices.network)).loaded);
   return told ?? lastValue(read('connections').loaded) ?? [];
 }
 

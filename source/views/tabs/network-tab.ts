@@ -77,14 +77,14 @@ function detailsOf(link: Link, all: readonly Link[], moved: Moved): readonly Det
   const parts = partsOf(link, all);
   const carrier = hasCarrier === null ? '' : `, ${hasCarrier ? 'carrier' : 'no carrier'}`;
   const speed = speedText(link);
-  const words = [speed && duplex ? `${speed} ${duplex}` : speed, mtu === null ? '' : `MTU ${mtu}`, mac ?? ''];
+  const phrases = [speed && duplex ? `${speed} ${duplex}` : speed, mtu === null ? '' : `MTU ${mtu}`, mac ?? ''];
   return [
     { label: 'kind', text: [kindOf(link), driver].filter(Boolean).join(', driver ') },
     {
       label: 'state',
       text: `${operationalState || 'unknown'}${carrier}`,
     },
-    { label: 'link', text: words.filter(Boolean).join(' · ') || unknown },
+    { label: 'link', text: phrases.filter(Boolean).join(' · ') || unknown },
     ...moved.neighbors.map((neighbor) => ({ label: 'switch', text: neighborText(neighbor) })),
     ...(master ? [{ label: 'part of', text: master.name }] : []),
     ...(parts.length === 0 ? [] : [{ label: 'made of', text: parts.join(', ') }]),
@@ -285,11 +285,11 @@ function notesOf({ read, node, choices }: TabInput, { hidden }: Shown): readonly
 function summaryOf(input: TabInput, { links }: Shown): string {
   const connections = connectionsOf(input);
   const up = links.filter((link) => isLinkUp(link) !== false).length;
-  const words = [
+  const phrases = [
     links.length === 0 ? 'network' : `${up} of ${counted(links.length, 'link')} up`,
     ...(connections.length === 0 ? [] : [`${counted(connections.length, 'socket')}: ${statesText(connections)}`]),
   ];
-  return words.join(', ');
+  return phrases.join(', ');
 }
 
 /** This tab shows links with their traffic, addresses, routes, DNS and time servers, and connections. */

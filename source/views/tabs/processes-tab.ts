@@ -30,7 +30,7 @@ const columnsOf = (hasLabels: boolean): readonly SheetColumn[] => [
 ];
 
 /** These are the state codes of /proc/PID/stat; see proc(5). */
-const stateWords: Readonly<Record<string, string>> = {
+const processStateLabels: Readonly<Record<string, string>> = {
   R: 'running',
   S: 'sleeping',
   D: 'waiting for I/O',
@@ -40,7 +40,7 @@ const stateWords: Readonly<Record<string, string>> = {
   I: 'idle kernel thread',
 };
 
-const sortWords: Readonly<Record<ProcessSort, string>> = {
+const sortLabels: Readonly<Record<ProcessSort, string>> = {
   cpu: 'by CPU',
   memory: 'by memory',
   pid: 'by PID',
@@ -65,11 +65,11 @@ function shareText(pid: number, { shares }: Rest): string {
 
 function detailsOf(process: Process, rest: Rest): readonly Detail[] {
   const { pid, state, threads, cpuSeconds, virtualBytes, residentBytes, label, command } = process;
-  const word = stateWords[state];
+  const stateLabel = processStateLabels[state];
   return [
     { label: 'command', text: command },
     { label: 'PID', text: `${pid} · ${counted(threads, 'thread')}` },
-    { label: 'state', text: word === undefined ? state : `${state}: ${word}` },
+    { label: 'state', text: stateLabel === undefined ? state : `${state}: ${stateLabel}` },
     { label: 'CPU', text: cpuUseText(rest.shares.get(pid), cpuSeconds) },
     {
       label: 'memory',
@@ -105,7 +105,7 @@ function rowOf({ process, depth }: Placed, rest: Rest): SheetRow {
 }
 
 /** Returns "tree" if all parents are known, and otherwise explains what is missing. */
-function treeWords({ read }: TabInput): string {
+function treeStatusText({ read }: TabInput): string {
   const { loaded } = read('processParents');
   if (errorOf(loaded)?.kind === 'permission') return 'the tree needs the role os:admin';
   const parents = lastValue(loaded);
@@ -147,11 +147,11 @@ export const processesTab: TabDefinition = {
       from: [wantedKey('processes')],
       none: 'no processes',
     };
-    const words = [
+    const phrases = [
       told === null ? 'processes' : `${told.length} process${told.length === 1 ? '' : 'es'}`,
-      sortWords[sort],
-      ...(isTree ? [treeWords(input)] : []),
+      sortLabels[sort],
+      ...(isTree ? [treeStatusText(input)] : []),
     ];
-    return { summary: words.join(', '), sections: [section], notes: [] };
+    return { summary: phrases.join(', '), sections: [section], notes: [] };
   },
 };

@@ -1,10 +1,10 @@
 import { lastValue } from '../../domain/loaded.ts';
 import { userKey } from '../../domain/own-keys.ts';
 import {
+  isSafeArgument,
   isSecretKey,
   isSecretText,
   isSensitiveName,
-  isWord,
   type ResourceTable,
   type ResourceType,
 } from '../../domain/tabs/resources.ts';
@@ -73,7 +73,7 @@ export const rowKey = (id: string): string => `id:${id}`;
 
 /** The key includes the resource's own key if possible, so that the row opens the changed resource. */
 export const changeKey = (number: number, id: string): string =>
-  isWord(id) ? `change:${number}:${rowKey(id)}` : `change:${number}`;
+  isSafeArgument(id) ? `change:${number}:${rowKey(id)}` : `change:${number}`;
 
 /** Returns the resource ID in a row's key, or null if the key has none. */
 export const idOfRow = (key: string): string | null => /^(?:change:\d+:)?id:(.*)$/s.exec(key)?.[1] ?? null;
@@ -82,7 +82,7 @@ export const idOfRow = (key: string): string | null => /^(?:change:\d+:)?id:(.*)
 export function rowKeys(ids: readonly string[]): readonly string[] {
   const seen = new Set<string>();
   return ids.map((id, at) => {
-    const isOwn = isWord(id) && !seen.has(id);
+    const isOwn = isSafeArgument(id) && !seen.has(id);
     seen.add(id);
     return isOwn ? rowKey(id) : `row:${at}`;
   });

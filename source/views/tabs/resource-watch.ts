@@ -31,7 +31,7 @@ const eventTones: Readonly<Record<ResourceChange['event'], SheetTone>> = {
   destroyed: 'bad',
 };
 
-const eventWords: Readonly<Record<ResourceChange['event'], string>> = {
+const eventLabels: Readonly<Record<ResourceChange['event'], string>> = {
   created: '+ created',
   updated: '▲ updated',
   destroyed: '- destroyed',
@@ -52,7 +52,7 @@ function changeRow(change: ResourceChange, show: Show, now: number): SheetRow {
   const { number, event, id, version, at, changes } = change;
   return {
     key: changeKey(number, id),
-    cells: [momentText(at, now), eventWords[event], id, whatOf(change, show)],
+    cells: [momentText(at, now), eventLabels[event], id, whatOf(change, show)],
     tone: eventTones[event],
     details: () => [
       { label: event, text: `${id}, version ${version}, ${momentText(at, now)} (node clock)` },
@@ -93,7 +93,7 @@ function resourceRows({ resources }: ResourceWatch, { own, show, changes }: Rows
       cells: [
         id,
         version,
-        change === undefined ? '' : eventWords[change.event],
+        change === undefined ? '' : eventLabels[change.event],
         ...(own.length === 0 ? [specText(resource, show)] : own.map((column) => cellOf(resource, column, show))),
       ],
       ...(change === undefined ? {} : { tone: eventTones[change.event] }),

@@ -3,11 +3,11 @@ import { lastValue } from '../../domain/loaded.ts';
 import { compareNames } from '../../domain/order.ts';
 import { userKey } from '../../domain/own-keys.ts';
 import {
+  isSafeArgument,
   isSecretFlag,
   isSecretKey,
   isSecretText,
   isSensitiveName,
-  isWord,
   type ResourceText,
   type ResourceType,
 } from '../../domain/tabs/resources.ts';
@@ -225,7 +225,7 @@ function resourceTextSheet(input: TabInput, type: string, id: string): Sheet {
 
 /** A name that talosctl could mistake for a flag is never requested. */
 const isRefused = ({ type, id }: TabChoices['resources']): boolean =>
-  [type, id].some((word) => word !== null && !isWord(word));
+  [type, id].some((word) => word !== null && !isSafeArgument(word));
 
 const refused: Sheet = {
   summary: 'resources',

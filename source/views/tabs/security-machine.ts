@@ -212,7 +212,7 @@ const contents: Readonly<Record<string, string>> = {
 };
 
 /** What each kind of key protects against is taken from "Disk Encryption" in the Talos documentation. */
-const keyWords: Readonly<Record<string, string>> = {
+const descriptionByKeyKind: Readonly<Record<string, string>> = {
   static: 'a passphrase in the machine configuration; the weakest kind',
   nodeid: 'derived from the machine’s UUID; protects a removed disk, but not a stolen machine',
   kms: 'sealed by a key server on the network; the machine cannot boot without it',
@@ -235,7 +235,7 @@ function volumeLine(volume: VolumeEncryption, from: string): SecurityLine {
     details: [
       means(contents[name] ?? 'a volume defined in the machine configuration'),
       ...keys.flatMap((key): readonly Detail[] => {
-        const words = keyWords[key.toLowerCase()];
+        const words = descriptionByKeyKind[key.toLowerCase()];
         return words === undefined ? [] : [{ label: key, text: words }];
       }),
       ...failedKeys.map((text): Detail => ({ label: 'key', text, tone: 'warning' })),

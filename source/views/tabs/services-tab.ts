@@ -19,7 +19,7 @@ const columns: readonly SheetColumn[] = [
   { title: 'LAST EVENT', grows: true, dropOrder: 2 },
 ];
 
-const healthWords = { OK: 'healthy', Fail: 'unhealthy', '?': 'not checked' } as const;
+const healthLabels = { OK: 'healthy', Fail: 'unhealthy', '?': 'not checked' } as const;
 
 /** A service is skipped if this node does not need it. */
 const isOver = ({ state }: Service): boolean => state === 'Finished' || state === 'Skipped';
@@ -62,11 +62,11 @@ function rowOf(service: Service, input: TabInput): SheetRow {
   const tone = toneOf(service, input.node);
   return {
     key: id,
-    cells: [id, stateText(service), state === 'Running' ? healthWords[health] : '–', since, message],
+    cells: [id, stateText(service), state === 'Running' ? healthLabels[health] : '–', since, message],
     tone,
     ...(tone === 'dim' && { isOld: true }),
     details: () => [
-      { label: 'state', text: `${stateText(service)}, ${healthWords[health]}, for ${since}`, tone },
+      { label: 'state', text: `${stateText(service)}, ${healthLabels[health]}, for ${since}`, tone },
       ...eventDetails(input, service),
     ],
   };

@@ -3,17 +3,17 @@ import { commandOf, type PartName, type WantedPart } from '../../talosctl/tabs/p
 
 export { commandOf, partOf, type WantedPart } from '../../talosctl/tabs/parts.ts';
 
-export function want(part: PartName, ...words: readonly string[]): WantedPart {
-  return { part, words };
+export function want(part: PartName, ...args: readonly string[]): WantedPart {
+  return { part, words: args };
 }
 
 /** Returns the key by which `Section.from` refers to a part. */
-export const wantedKey = (part: PartName, ...words: readonly string[]): string => partKey(want(part, ...words));
+export const wantedKey = (part: PartName, ...args: readonly string[]): string => partKey(want(part, ...args));
 
 /** Returns the talosctl command of the part with this key, e.g. "get links" or "read /proc/loadavg". */
 export function askedText(key: string): string {
-  const [part, ...words]: readonly [PartName, ...string[]] = JSON.parse(key);
-  return commandOf({ part, words })
+  const [part, ...args]: readonly [PartName, ...string[]] = JSON.parse(key);
+  return commandOf({ part, words: args })
     .join(' ')
     .replace(/ -o (json|yaml)\b/, '');
 }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { judge, lateWords } from '../../../source/domain/actions/judge.ts';
+import { describeStepTimeout, judge } from '../../../source/domain/actions/judge.ts';
 import { planAction } from '../../../source/domain/actions/plan-action.ts';
 import { blindSight, type Looked, type Sight } from '../../../source/domain/actions/sight.ts';
 import type { ActionRequest } from '../../../source/domain/actions/types.ts';
@@ -128,17 +128,17 @@ describe('a service', () => {
 
   it('a command says in its own way how to read the log', () => {
     const last = { is: 'not yet', words: 'Preparing' } as const;
-    expect(lateWords(serviceRequest('kubelet', 'restart', intel), last, 120_000, 'run: logs')).toMatch(
+    expect(describeStepTimeout(serviceRequest('kubelet', 'restart', intel), last, 120_000, 'run: logs')).toMatch(
       /Preparing; run: logs$/,
     );
   });
 
   it('not in time', () => {
     const last = { is: 'not yet', words: 'Preparing: Running pre state' } as const;
-    expect(lateWords(serviceRequest('kubelet', 'restart', intel), last, 120_000)).toBe(
+    expect(describeStepTimeout(serviceRequest('kubelet', 'restart', intel), last, 120_000)).toBe(
       'not done after 2 min: Preparing: Running pre state; press l for its log',
     );
-    expect(lateWords({ kind: 'disarm', address: ryzen }, last, 60_000)).toBe(
+    expect(describeStepTimeout({ kind: 'disarm', address: ryzen }, last, 60_000)).toBe(
       'not done after 1 min: Preparing: Running pre state',
     );
   });

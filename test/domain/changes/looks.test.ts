@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import {
+  describeHealthChanges,
   type HealthLook,
-  healthWords,
   isOfHealth,
   lookOfNode,
   type NoticedChange,
@@ -32,7 +32,9 @@ describe('changes of health', () => {
       change(well('b'), without('b')),
       change(well('c'), makeNode('10.0.0.9', { hostname: 'c', services: [failed] })),
     ];
-    expect(healthWords(changes)).toBe('unhealthy: b (not responding); degraded: c (kubelet failed); healthy again: a');
+    expect(describeHealthChanges(changes)).toBe(
+      'unhealthy: b (not responding); degraded: c (kubelet failed); healthy again: a',
+    );
   });
 
   it('are told apart by their causes, whatever the details say', () => {
@@ -46,7 +48,7 @@ describe('changes of health', () => {
 
   it('count many nodes', () => {
     const names = Array.from({ length: 12 }, (_, index) => `w${index + 1}`);
-    expect(healthWords(names.map((name) => change(well(name), without(name))))).toBe(
+    expect(describeHealthChanges(names.map((name) => change(well(name), without(name))))).toBe(
       '12 unhealthy: w1, w2, w3 and 9 more (not responding)',
     );
   });

@@ -2,9 +2,9 @@ import { describe, expect, it } from 'vitest';
 import {
   type ClusterChoices,
   defaultChoices,
+  describeFaultTolerance,
   endpointUrl,
   type JoinedCluster,
-  toleranceWords,
   withOtherRole,
 } from '../../../source/domain/deploy/choices.ts';
 import { controlPlanePatch, machinePatch } from '../../../source/domain/deploy/patches.ts';
@@ -207,7 +207,7 @@ describe('choices', () => {
   });
 
   it('say what control planes tolerate', () => {
-    expect([1, 2, 3, 4, 5].map(toleranceWords)).toEqual([
+    expect([1, 2, 3, 4, 5].map(describeFaultTolerance)).toEqual([
       '1 control plane: if it fails, the cluster stops',
       '2 control planes: if one fails, the cluster stops; use 1 or 3',
       '3 control planes: one may fail',

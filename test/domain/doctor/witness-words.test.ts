@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { cleanLine } from '../../../source/domain/doctor/witness-line.ts';
-import { lastWords } from '../../../source/domain/doctor/witness-words.ts';
+import { findKeyErrorLines } from '../../../source/domain/doctor/witness-words.ts';
 import { sanitizeMessage } from '../../../source/text/sanitize.ts';
 
 const now = Date.parse('2026-03-01T12:00:00Z');
@@ -89,7 +89,7 @@ describe('the last words of a program that has exited', () => {
       ['E0301 11:59:00.000001       1 run.go:72] "command failed" err=<', '    bad policy', ' >'].map(cri),
       'command failed: bad policy',
     ],
-  ])('are %s', (_, lines, words) => expect(lastWords(lines, { now, hasExited: true })).toEqual([words]));
+  ])('are %s', (_, lines, words) => expect(findKeyErrorLines(lines, { now, hasExited: true })).toEqual([words]));
 });
 
 describe('the last words of a running program', () => {
@@ -104,19 +104,19 @@ describe('the last words of a running program', () => {
       ...[3, 2, 1].map((ago) => kubelet(ago, 'Error getting the current node from lister', 'node "a" not found')),
       ...noise,
     ];
-    expect(lastWords(lines, { now })).toEqual(['Unable to register node with API server: Unauthorized']);
+    expect(findKeyErrorLines(lines, { now })).toEqual(['Unable to register node with API server: Unauthorized']);
   });
 
   it('are not noise, nor errors from before the problem began', () => {
     const lines = [kubelet(3600, 'PLEG is not healthy', 'timeout'), ...noise];
-    expect(lastWords(lines, { now })).toEqual([]);
-    expect(lastWords(lines, { now, since: now - 3_600_000 })).toEqual(['PLEG is not healthy: timeout']);
+    expect(findKeyErrorLines(lines, { now })).toEqual([]);
+    expect(findKeyErrorLines(lines, { now, since: now - 3_600_000 })).toEqual(['PLEG is not healthy: timeout']);
   });
 });
 
 it("quotes the kubelet's back-off only for the API server, and its wait for the runtime if nothing else is wrong", () => {
   const said = (err: string) =>
-    lastWords([JSON.stringify({ level: 'error', msg: 'Skipping', err })], { now: 0 }).length;
+    findKeyErrorLines([JSON.stringify({ level: 'error', msg: 'Skipping', err })], { now: 0 }).length;
   const backOff = (name: string) => said(`failed to "StartContainer" for "${name}" with CrashLoopBackOff`);
   expect([backOff('kube-apiserver'), backOff('web')]).toEqual([1, 0]);
   expect(said('container runtime status check may not have completed yet')).toBe(1);

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { lookAtWords } from '../../../source/domain/health/look-at.ts';
+import { findInspectTarget } from '../../../source/domain/health/look-at.ts';
 import { talosctlSteps } from '../../../source/domain/health/talosctl-steps.ts';
 import { homelabNodes } from '../../helpers/cluster.ts';
 import { recordedReport } from '../../helpers/health.ts';
@@ -154,7 +154,7 @@ describe('what to look at', () => {
     ['etcd to be healthy', '\u0000(([[]]\\', { kind: 'etcd' }],
     ['', '', null],
   ])('in "%s" for "%s"', (name, message, lookAt) => {
-    expect(lookAtWords(name, message, homelabNodes)).toEqual(lookAt);
+    expect(findInspectTarget(name, message, homelabNodes)).toEqual(lookAt);
   });
 
   it('tells how to look at pods, which Talos does not know', () => {

@@ -1,7 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { nameProblem, planKubeconfig } from '../../../source/domain/kubeconfig/plan-kubeconfig.ts';
 import type { FileSummary, Offered, Wishes } from '../../../source/domain/kubeconfig/types.ts';
-import { certificateWords, changeWords, serverWarning, sideEffects } from '../../../source/domain/kubeconfig/words.ts';
+import {
+  describeCertExpiry,
+  describeKubeconfigPlan,
+  serverWarning,
+  sideEffects,
+} from '../../../source/domain/kubeconfig/words.ts';
 import { homelabNode } from '../../helpers/nodes.ts';
 
 const offered: Offered = {
@@ -93,7 +98,7 @@ describe('a file with the same cluster', () => {
     expect(plan(same).blocked).toContain('already up to date; nothing to change');
     const current = plan(same, { makesCurrent: true });
     expect(current).toMatchObject({ blocked: null, replaces: false, currentAfter: 'admin@homelab' });
-    expect(changeWords(current).at(-1)).toBe('the current context becomes admin@homelab, instead of mine');
+    expect(describeKubeconfigPlan(current).at(-1)).toBe('the current context becomes admin@homelab, instead of mine');
   });
 });
 
@@ -107,9 +112,9 @@ describe('other files of KUBECONFIG', () => {
   it('say which context is the current one; it changes only on request', () => {
     const kept = beside({}, false, 'work');
     expect(kept).toMatchObject({ currentAfter: 'work', writesCurrent: false });
-    expect(changeWords(kept).at(-1)).toBe('the current context stays work');
+    expect(describeKubeconfigPlan(kept).at(-1)).toBe('the current context stays work');
     const moved = beside({ makesCurrent: true }, false, 'work');
-    expect(changeWords(moved).at(-1)).toBe('the current context becomes admin@homelab, instead of work');
+    expect(describeKubeconfigPlan(moved).at(-1)).toBe('the current context becomes admin@homelab, instead of work');
     expect(beside({ way: 'own' }, false, 'work').writesCurrent).toBe(false);
     expect(beside({}, false, null).writesCurrent).toBe(true);
   });
@@ -197,7 +202,7 @@ describe('the server', () => {
 it('says until when it can be used', () => {
   const now = Date.parse('2026-11-23T00:00:00Z');
   const certificateNotAfter = Date.parse('2026-11-24T12:00:00Z');
-  expect(certificateWords({ ...offered, certificateNotAfter }, now)).toContain('2026-11-24 (1 day)');
-  expect(certificateWords({ ...offered, certificateNotAfter: now - 1 }, now)).toContain('expired');
-  expect(certificateWords(offered, now)).toContain('token');
+  expect(describeCertExpiry({ ...offered, certificateNotAfter }, now)).toContain('2026-11-24 (1 day)');
+  expect(describeCertExpiry({ ...offered, certificateNotAfter: now - 1 }, now)).toContain('expired');
+  expect(describeCertExpiry(offered, now)).toContain('token');
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { choiceWords } from '../../../source/domain/run/choice-words.ts';
+import { describeRunChoice } from '../../../source/domain/run/choice-words.ts';
 import { choicesOf } from '../../../source/domain/run/choices.ts';
 import { advance } from '../../../source/domain/run/machine.ts';
 import { trialEndOf } from '../../../source/domain/run/trial.ts';
@@ -95,10 +95,10 @@ describe('the choices for a configuration that is not permanent', () => {
     endless.send({ type: 'trial over', address, ticket });
     endless.see(onTrial);
     expect(endless.state().nodes[0]).toMatchObject({ condition: 'on trial, without an end' });
-    expect(choiceWords('reboot', endless.state()).does).toBe(
+    expect(describeRunChoice('reboot', endless.state()).does).toBe(
       'Checks pi and asks for confirmation; then drains and reboots it. It has its previous configuration after that.',
     );
-    expect(choiceWords('abort', endless.state()).does).toMatch(
+    expect(describeRunChoice('abort', endless.state()).does).toMatch(
       / are configured\. pi has its new configuration on trial until its next reboot\.$/,
     );
   });

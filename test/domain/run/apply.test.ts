@@ -4,7 +4,7 @@ import type { Method } from '../../../source/domain/apply/change.ts';
 import { choicesOf } from '../../../source/domain/run/choices.ts';
 import { advance, begin } from '../../../source/domain/run/machine.ts';
 import type { Action, Before, Observation, RunEvent, RunState } from '../../../source/domain/run/types.ts';
-import { phaseWords } from '../../../source/domain/run/words.ts';
+import { describeRunPhase } from '../../../source/domain/run/words.ts';
 import { replayRun } from '../../helpers/replay-run.ts';
 import { applyPlan, beforeApply, bootedWith, has, replacement } from './apply-lab.ts';
 import { type Draw, draws, eventOf } from './random-events.ts';
@@ -59,7 +59,7 @@ describe('a configuration on trial', () => {
     expect(choicesOf(run.state())).toEqual(['revert', 'abort']);
     step(run, 0, configured);
     expect(run.state()).toMatchObject(ends('done', 'configured'));
-    expect(phaseWords(run.state())).toBe('complete: 1 node configured');
+    expect(describeRunPhase(run.state())).toBe('complete: 1 node configured');
     expect(started(run)).toEqual(['apply', 'keep']);
   });
 
@@ -252,7 +252,7 @@ function holdAll(previous: RunState, event: RunEvent, { state, effects }: Return
     hold(!isLeft || own.condition !== 'configured' || index === state.at, 'what is configured is done');
   });
   if (state.phase === 'failed') hold(choicesOf(state).length > 1, 'a way on');
-  hold(phaseWords(state) !== '', 'words for where it stands');
+  hold(describeRunPhase(state) !== '', 'words for where it stands');
 }
 
 it('no order of events leaves a node without a name for its state, or starts what was not confirmed', () => {

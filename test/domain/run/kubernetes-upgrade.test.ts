@@ -5,7 +5,7 @@ import { choicesOf, coveredAnswer } from '../../../source/domain/run/choices.ts'
 import { nextOf, reportOf } from '../../../source/domain/run/report.ts';
 import { reportMarkdown } from '../../../source/domain/run/report-text.ts';
 import type { RunTask } from '../../../source/domain/run/types.ts';
-import { confirmWords, phaseWords } from '../../../source/domain/run/words.ts';
+import { describeRunPhase, getRunConfirmationText } from '../../../source/domain/run/words.ts';
 import type { KubernetesPart } from '../../../source/domain/upgrade-k8s/pods.ts';
 import { ours, startedAt } from '../../commands/upgrade/plain/plain-lab.ts';
 import { applyPlan, beforeApply, has, replacement } from './apply-lab.ts';
@@ -129,10 +129,10 @@ describe('the confirmation of a part', () => {
   });
 
   it('names the nodes that follow without a question', () => {
-    expect(confirmWords(asked('kube-apiserver').state())?.why).toMatch(
+    expect(getRunConfirmationText(asked('kube-apiserver').state())?.why).toMatch(
       new RegExp(`After ${names[0]}, the same follows on ${names[1]}, unless`),
     );
-    expect(confirmWords(asked('kubelet').state())?.why).toMatch(`Only ${names[0]} will be configured`);
+    expect(getRunConfirmationText(asked('kubelet').state())?.why).toMatch(`Only ${names[0]} will be configured`);
   });
 
   it('does not cover what its check warns of', () => {
@@ -204,7 +204,7 @@ describe('a step that the user has stopped waiting for', () => {
   }
 
   it('is not finished, and has not failed', () => {
-    expect(phaseWords(stopped().state())).toBe(`${names[0]} is not finished; choose what to do next`);
+    expect(describeRunPhase(stopped().state())).toBe(`${names[0]} is not finished; choose what to do next`);
   });
 
   it('is reported without versions of Talos, and without advice about the manifests', () => {

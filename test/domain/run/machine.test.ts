@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { choicesOf, wordOf } from '../../../source/domain/run/choices.ts';
+import { choicesOf, getConfirmationWord } from '../../../source/domain/run/choices.ts';
 import { advance, begin } from '../../../source/domain/run/machine.ts';
 import type { RunEvent } from '../../../source/domain/run/types.ts';
 import { replayRun } from '../../helpers/replay-run.ts';
@@ -80,7 +80,7 @@ describe('the confirmation', () => {
     { role: null, confirmation: 'y', word: 'pi' },
     { role: 'controlplane', confirmation: 'cluster', word: 'homelab' },
   ] as const)('of $role with $confirmation is $word', ({ role, confirmation, word }) => {
-    expect(wordOf({ ...runNode('pi', '10.0.0.4', role), confirmation }, runPlan())).toBe(word);
+    expect(getConfirmationWord({ ...runNode('pi', '10.0.0.4', role), confirmation }, runPlan())).toBe(word);
   });
 
   it('answers the last question only, and starts once', () => {

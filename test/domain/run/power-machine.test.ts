@@ -2,14 +2,14 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { PowerTask } from '../../../source/domain/power/types.ts';
 import { choicesOf } from '../../../source/domain/run/choices.ts';
-import { conditionWords } from '../../../source/domain/run/condition-words.ts';
+import { describeCondition } from '../../../source/domain/run/condition-words.ts';
 import { kinds } from '../../../source/domain/run/kinds.ts';
 import { advance, begin } from '../../../source/domain/run/machine.ts';
 import { reportOf } from '../../../source/domain/run/report.ts';
 import { reportMarkdown } from '../../../source/domain/run/report-text.ts';
 import { taskAt } from '../../../source/domain/run/turn.ts';
 import type { RunEvent, RunState } from '../../../source/domain/run/types.ts';
-import { confirmWords, nodeWords, phaseWords } from '../../../source/domain/run/words.ts';
+import { describeRunNode, describeRunPhase, getRunConfirmationText } from '../../../source/domain/run/words.ts';
 import { replayRun } from '../../helpers/replay-run.ts';
 import { alternating, powerPlan, reboot, reset, resetVar, rollback, shutdown } from './power-lab.ts';
 import { draws, eventOf } from './random-events.ts';
@@ -62,7 +62,7 @@ it('no order of events starts two at once, or one that was not confirmed', () =>
       }
       expect(replayRun(plan, past)).toEqual(now.state);
       if (now.state.phase === 'failed') hold(choicesOf(now.state).length > 0, 'a way on');
-      hold(phaseWords(now.state) !== '', 'words for where it stands');
+      hold(describeRunPhase(now.state) !== '', 'words for where it stands');
     }),
     { numRuns: 2500 },
   );
@@ -74,14 +74,14 @@ describe('a reboot of three nodes', () => {
     expect(run.effects()).toEqual([expect.objectContaining({ type: 'check', action: 'reboot' })]);
     for (const name of ['m1mac', 'intel', 'pi']) {
       run.toQuestion();
-      expect(confirmWords(run.state())?.word).toBe(name === 'pi' ? 'y' : name);
+      expect(getRunConfirmationText(run.state())?.word).toBe(name === 'pi' ? 'y' : name);
       run.confirm();
       run.end(exit(0), 'not known');
       run.see(rolledBack);
     }
     expect(run.state()).toMatchObject({ phase: 'ended', outcome: 'complete' });
-    expect(phaseWords(run.state())).toBe('complete: 3 of 3 nodes rebooted');
-    expect(nodeWords(run.state(), 0)).toBe('verified: version, boot id, services, etcd in sync, Ready');
+    expect(describeRunPhase(run.state())).toBe('complete: 3 of 3 nodes rebooted');
+    expect(describeRunNode(run.state(), 0)).toBe('verified: version, boot id, services, etcd in sync, Ready');
   });
 
   it('has a verdict soon after talosctl was killed in the drain, also for a node that was ill before', () => {
@@ -148,7 +148,7 @@ describe('a reset', () => {
     if (!node) throw new Error('no node');
     const run = drive(powerPlan(reset, { nodes: [{ ...node, confirmation: 'cluster' }] }));
     run.toQuestion();
-    expect(confirmWords(run.state())).toMatchObject({
+    expect(getRunConfirmationText(run.state())).toMatchObject({
       word: 'homelab',
       prompt: 'Type homelab to wipe the whole system disk',
     });
@@ -169,7 +169,7 @@ describe('a reset', () => {
     expect(run.effects().map(({ type }) => type)).toContain('grace');
     run.timeIsUp();
     expect(run.state().nodes[0]).toMatchObject({ state: 'done', condition: 'reset', isTalosctlLeft: true });
-    expect(nodeWords(run.state(), 0)).toBe('reset, now offline; its talosctl was left running');
+    expect(describeRunNode(run.state(), 0)).toBe('reset, now offline; its talosctl was left running');
   });
 
   it('reports what was done, and what is left to do', () => {
@@ -227,7 +227,7 @@ it('says of each condition what it means for this task', () => {
   const [node] = powerPlan(reboot).nodes;
   if (!node) throw new Error('no node');
   const words = (condition: 'untouched' | 'not as planned' | 'rolled back', task: PowerTask['kind']) =>
-    conditionWords(condition, node, { action: task, task });
+    describeCondition(condition, node, { action: task, task });
   expect(words('untouched', 'shutdown').explanation).toBe('It has not rebooted: the shutdown did not take place.');
   expect(words('not as planned', 'reboot').heading).toContain('the reboot did not have the planned result');
   expect(words('rolled back', 'rollback').heading).toBe('Rolled back: it runs its other installation, verified.');

@@ -4,7 +4,7 @@ import { type AuditLine, changesIn } from '../../../source/domain/history.ts';
 import { choicesOf } from '../../../source/domain/run/choices.ts';
 import { leftRunningOf } from '../../../source/domain/run/left-running.ts';
 import type { RunEvent, RunPlan } from '../../../source/domain/run/types.ts';
-import { conditionOf, nodeWords, phaseWords } from '../../../source/domain/run/words.ts';
+import { conditionOf, describeRunNode, describeRunPhase } from '../../../source/domain/run/words.ts';
 import { timelineEntries } from '../../../source/domain/timeline/entries.ts';
 import type { TimelineNote } from '../../../source/domain/timeline/notes.ts';
 import { nodeRows } from '../../../source/ui/run/node-lines.ts';
@@ -51,8 +51,8 @@ describe('a real upgrade that did not boot', () => {
 
 it('a real second rollback says that it went forward', () => {
   const state = replayed('second-rollback.jsonl');
-  expect(nodeWords(state, 0)).toMatch(/^went forward to v1.13.4, verified/);
-  expect(phaseWords(state)).toBe('complete: 1 node rolled back (vm-2 went forward to v1.13.4)');
+  expect(describeRunNode(state, 0)).toMatch(/^went forward to v1.13.4, verified/);
+  expect(describeRunPhase(state)).toBe('complete: 1 node rolled back (vm-2 went forward to v1.13.4)');
   const [row] = nodeRows({ run: progressOf(state), now: 0, columns: 80 });
   expect(row?.map(({ text }) => text).join('')).toContain('v1.13.3 → v1.13.4');
 });

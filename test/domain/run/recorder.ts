@@ -1,4 +1,4 @@
-import { wordOf } from '../../../source/domain/run/choices.ts';
+import { getConfirmationWord } from '../../../source/domain/run/choices.ts';
 import { advance, begin } from '../../../source/domain/run/machine.ts';
 import type { TimedEvent } from '../../../source/domain/run/report-history.ts';
 import type {
@@ -56,7 +56,7 @@ export function record(plan: RunPlan): Recorder {
       const found: Asked = { before, command, does: [], meanwhile: [], warnings: [], ...patch };
       send({ type: 'checked', blocked: [], found, ...asked() });
     },
-    confirm: () => send({ type: 'confirmed', typed: wordOf(turn(), state.plan), ...asked() }),
+    confirm: () => send({ type: 'confirmed', typed: getConfirmationWord(turn(), state.plan), ...asked() }),
     started: () => send({ type: 'started', ...ofStep() }),
     end: (end, installed) => send({ type: 'step ended', end, installed, ...ofStep() }),
     see: (observation) => send({ type: 'observed', observation, ...ofStep() }),

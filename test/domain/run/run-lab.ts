@@ -1,6 +1,6 @@
 import type { Role } from '../../../source/domain/node.ts';
 import type { TalosStep } from '../../../source/domain/preflight/plan.ts';
-import { wordOf } from '../../../source/domain/run/choices.ts';
+import { getConfirmationWord } from '../../../source/domain/run/choices.ts';
 import { advance, begin } from '../../../source/domain/run/machine.ts';
 import type {
   Advance,
@@ -159,7 +159,7 @@ export function drive(plan: RunPlan = runPlan()): Drive {
       if (state().phase === 'between') send({ type: 'gate passed', ticket: state().ticket });
       send({ type: 'checked', blocked: [], found: foundAt(node().address, now), ...asked() });
     },
-    confirm: (typed = wordOf(node(), state().plan)) => send({ type: 'confirmed', typed, ...asked() }),
+    confirm: (typed = getConfirmationWord(node(), state().plan)) => send({ type: 'confirmed', typed, ...asked() }),
     end: (end, installed) => send({ type: 'step ended', end, installed, ...ofStep() }),
     see: (observation) => send({ type: 'observed', observation, ...ofStep() }),
     timeIsUp: () => send({ type: 'time is up', ...ofStep() }),

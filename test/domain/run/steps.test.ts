@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { choiceWords } from '../../../source/domain/run/choice-words.ts';
+import { describeRunChoice } from '../../../source/domain/run/choice-words.ts';
 import { choicesOf } from '../../../source/domain/run/choices.ts';
 import { leftRunningOf } from '../../../source/domain/run/left-running.ts';
 import { reportOf } from '../../../source/domain/run/report.ts';
 import { reportMarkdown } from '../../../source/domain/run/report-text.ts';
 import type { Observation } from '../../../source/domain/run/types.ts';
-import { nodeWords, phaseWords } from '../../../source/domain/run/words.ts';
+import { describeRunNode, describeRunPhase } from '../../../source/domain/run/words.ts';
 import { replayRun } from '../../helpers/replay-run.ts';
 import { alternating, reboot, rollback, shutdown, stepsPlan } from './power-lab.ts';
 import { type Recorder, record } from './recorder.ts';
@@ -38,11 +38,11 @@ describe('two nodes in turn, one with two different steps', () => {
     take(run, rolledBack);
     take(run, rolledBack);
     expect(run.state()).toMatchObject({ phase: 'between', at: 2, action: 'rollback' });
-    expect(phaseWords(run.state())).toBe('m1mac is next');
+    expect(describeRunPhase(run.state())).toBe('m1mac is next');
     take(run, upgraded);
     expect(run.state()).toMatchObject({ phase: 'ended', outcome: 'complete' });
     expect(run.state().nodes.map(({ condition }) => condition)).toEqual(['rebooted', 'rebooted', 'rolled back']);
-    expect(phaseWords(run.state())).toBe('complete: 3 of 3 steps done');
+    expect(describeRunPhase(run.state())).toBe('complete: 3 of 3 steps done');
   });
 
   it('go on from the journal, whenever that ends', () => {
@@ -88,7 +88,7 @@ describe('two nodes in turn, one with two different steps', () => {
 describe('a step that failed', () => {
   it('is what "skip" is about; a later one of its node waits until the user continues', () => {
     const run = failed();
-    expect(choiceWords('skip', run.state()).label).toBe('skip this step');
+    expect(describeRunChoice('skip', run.state()).label).toBe('skip this step');
     run.choose('skip');
     expect(run.state()).toMatchObject({ phase: 'between', at: 1 });
     take(run, rolledBack);
@@ -99,10 +99,10 @@ describe('a step that failed', () => {
       nodes: [{ state: 'skipped' }, { state: 'done' }, { state: 'waiting', starts: 0 }],
     });
     expect(choicesOf(run.state())).toEqual(['skip', 'abort']);
-    expect(nodeWords(run.state(), 0)).toBe('reboot: skipped: untouched');
+    expect(describeRunNode(run.state(), 0)).toBe('reboot: skipped: untouched');
     run.send({ type: 'continued' });
     take(run, upgraded);
-    expect(phaseWords(run.state())).toBe('ended: 2 of 3 steps done, 1 skipped');
+    expect(describeRunPhase(run.state())).toBe('ended: 2 of 3 steps done, 1 skipped');
   });
 
   it('does not let the next one of the same node start by itself', () => {
@@ -112,7 +112,7 @@ describe('a step that failed', () => {
     ]);
     const run = record(plan);
     run.check();
-    expect(choiceWords('skip', run.state()).does).toContain('its next step waits until you continue');
+    expect(describeRunChoice('skip', run.state()).does).toContain('its next step waits until you continue');
     run.choose('skip');
     expect(run.state()).toMatchObject({ phase: 'paused', at: 1 });
   });

@@ -1,5 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { isTrialChanged, trialEndOf, trialWords, whyOtherConfiguration } from '../../../source/domain/run/trial.ts';
+import {
+  describeTrialCountdown,
+  isTrialChanged,
+  trialEndOf,
+  whyOtherConfiguration,
+} from '../../../source/domain/run/trial.ts';
 import type { Action, Replacement } from '../../../source/domain/run/types.ts';
 import { replayTrack } from '../../../source/state/run/run-progress.ts';
 import { beforeApply } from './apply-lab.ts';
@@ -45,7 +50,7 @@ describe('the time that a trial has left', () => {
     expect(leftOf(run)).toBeNull();
     run.see(silent);
     expect(leftOf(run)).toBe(50);
-    expect(trialWords(run.state(), 50 * second)).toBe(
+    expect(describeTrialCountdown(run.state(), 50 * second)).toBe(
       'pi does not respond. Its configuration reverts automatically in 0:50.',
     );
   });

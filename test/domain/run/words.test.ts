@@ -1,20 +1,20 @@
 import { describe, expect, it } from 'vitest';
-import { durationText, lastSeenWords, usualTime } from '../../../source/domain/duration.ts';
-import { endTalosctlWords } from '../../../source/domain/run/choice-words.ts';
+import { describeLastSeen, durationText, usualTime } from '../../../source/domain/duration.ts';
+import { describeStoppingTalosctl } from '../../../source/domain/run/choice-words.ts';
 import { choicesOf } from '../../../source/domain/run/choices.ts';
-import { conditionWords } from '../../../source/domain/run/condition-words.ts';
+import { describeCondition } from '../../../source/domain/run/condition-words.ts';
 import { taskHeading } from '../../../source/domain/run/kinds.ts';
 import type { ToldProgress } from '../../../source/domain/run/progress.ts';
 import { historyOf } from '../../../source/domain/run/report-history.ts';
 import type { Choice, Condition, NodeState, Phase, RunState } from '../../../source/domain/run/types.ts';
 import {
-  choiceWords,
-  confirmWords,
-  drainWords,
+  describeDrainDelay,
+  describeRunChoice,
+  describeRunNode,
+  describeRunPhase,
+  describeVerifiedFacts,
+  getRunConfirmationText,
   lateEvictions,
-  nodeWords,
-  phaseWords,
-  verifiedWords,
 } from '../../../source/domain/run/words.ts';
 import { createUpgradeProgress } from '../../../source/talosctl/parse/upgrade-progress.ts';
 import { readRecordings } from '../../helpers/recordings.ts';
@@ -83,7 +83,7 @@ const m1mac = runNode('m1mac', '10.0.0.3');
 
 describe.each(namesOf(conditions))('the condition "%s"', (condition) => {
   it.each(['upgrade', 'reboot', 'rollback'] as const)('after an action %s has a heading', (action) => {
-    const { heading, explanation } = conditionWords(condition, m1mac, { action, isPostCheckPassed: true });
+    const { heading, explanation } = describeCondition(condition, m1mac, { action, isPostCheckPassed: true });
     expect(heading).toMatch(/\.$/);
     expect(`${heading} ${explanation}`).not.toMatch(bad);
   });
@@ -93,8 +93,8 @@ describe.each(namesOf(conditions))('the condition "%s"', (condition) => {
     const texts = states.flatMap((state) => {
       const own: NodeState = { ...base.nodes[0], state, condition } as NodeState;
       const at: RunState = { ...base, phase, nodes: [own, ...base.nodes.slice(1)] };
-      const said = choicesOf(at).map((choice) => choiceWords(choice, at).does);
-      return [phaseWords(at), ...nodesOfLab.map((_node, index) => nodeWords(at, index)), ...said];
+      const said = choicesOf(at).map((choice) => describeRunChoice(choice, at).does);
+      return [describeRunPhase(at), ...nodesOfLab.map((_node, index) => describeRunNode(at, index)), ...said];
     });
     expect(texts.filter((text) => text.trim() === '' || bad.test(text))).toEqual([]);
   });
@@ -102,7 +102,7 @@ describe.each(namesOf(conditions))('the condition "%s"', (condition) => {
 
 describe('conditions', () => {
   it('says what happened where the node came back old, and that talosctl is wrong', () => {
-    expect(conditionWords('rolled back', m1mac, { isPostCheckPassed: true })).toEqual({
+    expect(describeCondition('rolled back', m1mac, { isPostCheckPassed: true })).toEqual({
       heading: 'Rolled back to v1.13.1: the new system did not boot.',
       explanation: expect.stringMatching(
         /^It is unknown which version .* talosctl reported success, which is wrong\.$/,
@@ -111,13 +111,13 @@ describe('conditions', () => {
   });
 
   it('says that the installer failed, where the new system was never installed', () => {
-    expect(conditionWords('rolled back', m1mac, { installed: 'no' }).heading).toBe(
+    expect(describeCondition('rolled back', m1mac, { installed: 'no' }).heading).toBe(
       'Installer failed: nothing new was installed, and Talos booted v1.13.1 again.',
     );
   });
 
   it('does not call a chosen rollback a failure', () => {
-    const { heading, explanation } = conditionWords('rolled back', m1mac, {
+    const { heading, explanation } = describeCondition('rolled back', m1mac, {
       action: 'rollback',
       isPostCheckPassed: true,
     });
@@ -128,14 +128,14 @@ describe('conditions', () => {
 
 describe('choices', () => {
   it.each(namesOf(choices))('"%s" has a label and says what it does', (choice) => {
-    const { label, does } = choiceWords(choice, atWork().state());
+    const { label, does } = describeRunChoice(choice, atWork().state());
     expect(label).not.toBe('');
     expect(does).toMatch(/^[A-Z].*\.$/);
     expect(does).not.toMatch(bad);
   });
 
   it('says what stopping leaves', () => {
-    expect(choiceWords('abort', atWork().state()).does).toBe(
+    expect(describeRunChoice('abort', atWork().state()).does).toBe(
       'Ends the run permanently, without rolling back: 0 of 3 nodes run v1.13.3. talosctl upgrade of m1mac is running and continues on its own.',
     );
   });
@@ -144,14 +144,14 @@ describe('choices', () => {
     const run = atWork();
     run.end(exit(1), 'yes');
     run.see({ ...upgraded, cordoned: true });
-    expect(choiceWords('abort', run.state()).does).toContain(': 1 of 3 nodes run v1.13.3. ');
+    expect(describeRunChoice('abort', run.state()).does).toContain(': 1 of 3 nodes run v1.13.3. ');
   });
 
   it('says what skipping leaves, as aborting does, and does not call that complete', () => {
     const run = atWork();
     run.end(exit(1), 'yes');
     run.see({ ...unchanged, cordoned: true });
-    expect(choiceWords('skip', run.state()).does).toMatch(
+    expect(describeRunChoice('skip', run.state()).does).toMatch(
       /^Leaves m1mac "installed, not rebooted": m1mac boots .*; m1mac stays cordoned: kubectl uncordon m1mac; intel/,
     );
     for (const _ of nodesOfLab) {
@@ -159,14 +159,14 @@ describe('choices', () => {
       if (run.state().phase !== 'ended') run.check();
     }
     expect(run.state().outcome).toBe('complete');
-    expect(phaseWords(run.state())).toBe('ended: 0 of 3 nodes upgraded, 3 skipped');
+    expect(describeRunPhase(run.state())).toBe('ended: 0 of 3 nodes upgraded, 3 skipped');
   });
 
   it('says that talosctl has ended, and not that the node is being upgraded', () => {
     const run = atWork();
-    expect(phaseWords(run.state())).toBe('m1mac is being upgraded');
+    expect(describeRunPhase(run.state())).toBe('m1mac is being upgraded');
     run.end(exit(143), 'not known');
-    expect(phaseWords(run.state())).toBe('talosctl exited with code 143: checking the node');
+    expect(describeRunPhase(run.state())).toBe('talosctl exited with code 143: checking the node');
   });
 
   it('does not say that a node has failed that another one kept from starting, and names that one', () => {
@@ -176,7 +176,7 @@ describe('choices', () => {
     const { ticket } = run.state();
     const blocked = ['intel is not responding'];
     run.send({ type: 'checked', blocked, found: null, address: m1mac.address, ticket });
-    expect(phaseWords(run.state())).toBe('paused: intel is not responding');
+    expect(describeRunPhase(run.state())).toBe('paused: intel is not responding');
     expect(historyOf(plan, run.entries()).incidents).toEqual([
       expect.objectContaining({ words: 'm1mac was not started: intel is not responding' }),
     ]);
@@ -189,18 +189,18 @@ describe('choices', () => {
     run.confirm();
     const ticket = run.state().step?.ticket ?? -1;
     run.send({ type: 'not started', address: m1mac.address, ticket, reason: 'disk full' });
-    expect(phaseWords(run.state())).toBe('m1mac was not started; choose what to do next');
+    expect(describeRunPhase(run.state())).toBe('m1mac was not started; choose what to do next');
   });
 
   it('says who is next when a node is skipped, and that the last one ends the run', () => {
     const run = record(runPlan());
     run.prepare(null);
     run.check();
-    expect(choiceWords('skip', run.state()).does).toBe(
+    expect(describeRunChoice('skip', run.state()).does).toBe(
       'Leaves m1mac as it is; intel is checked next, and asks for confirmation.',
     );
-    expect(choiceWords('skip', { ...run.state(), phase: 'paused' }).does).toContain('the run stays paused');
-    expect(choiceWords('skip', { ...run.state(), at: 2 }).does).toContain('the last node');
+    expect(describeRunChoice('skip', { ...run.state(), phase: 'paused' }).does).toContain('the run stays paused');
+    expect(describeRunChoice('skip', { ...run.state(), at: 2 }).does).toContain('the last node');
   });
 });
 
@@ -223,45 +223,45 @@ describe('ending talosctl', () => {
     ['node drained', 'It stays cordoned, without its evicted pods.'],
     ['phase: cleanup action: START', 'continues on its own; it stays cordoned'],
   ])('before "%s"', (until, words) => {
-    expect(endTalosctlWords(atWork().state(), told('upgrade-ok', until))).toContain(words);
+    expect(describeStoppingTalosctl(atWork().state(), told('upgrade-ok', until))).toContain(words);
   });
 
   it('in the midst of the installation promises nothing', () => {
-    const words = endTalosctlWords(atWork().state(), told('upgrade-install-fails', 'upgrade failed'));
+    const words = describeStoppingTalosctl(atWork().state(), told('upgrade-install-fails', 'upgrade failed'));
     expect(words).not.toMatch(bad);
   });
 
   it('leaves an old Talos going on', () => {
-    const words = endTalosctlWords(atWork().state(), told('upgrade-ok', 'post check passed', 'v1.9.5'));
+    const words = describeStoppingTalosctl(atWork().state(), told('upgrade-ok', 'post check passed', 'v1.9.5'));
     expect(words).toBe('talosctl only watches: m1mac continues the upgrade on its own.');
   });
 
   it('says what is not known, and where there is nothing to end', () => {
-    expect(endTalosctlWords(atWork().state())).toContain('Its progress is unknown');
-    expect(endTalosctlWords(record(runPlan()).state())).toBe('No talosctl is running.');
+    expect(describeStoppingTalosctl(atWork().state())).toContain('Its progress is unknown');
+    expect(describeStoppingTalosctl(record(runPlan()).state())).toBe('No talosctl is running.');
   });
 
   it('leaves a node that is done as it is', () => {
     const run = atWork();
     run.see(upgraded);
-    expect(endTalosctlWords(run.state())).toBe('m1mac is already done; only talosctl hangs.');
+    expect(describeStoppingTalosctl(run.state())).toBe('m1mac is already done; only talosctl hangs.');
   });
 });
 
 describe('the confirmation', () => {
   it('asks for the name of a control plane, and y for a worker', () => {
     const run = record(runPlan({ nodes: [m1mac, runNode('pi', '10.0.0.4', 'worker')] }));
-    expect(confirmWords(run.state())).toBeNull();
+    expect(getRunConfirmationText(run.state())).toBeNull();
     run.prepare(null);
     run.check();
-    expect(confirmWords(run.state())).toMatchObject({ word: 'm1mac', prompt: 'Type m1mac to upgrade it' });
-    expect(phaseWords(run.state())).toBe('waiting for confirmation');
+    expect(getRunConfirmationText(run.state())).toMatchObject({ word: 'm1mac', prompt: 'Type m1mac to upgrade it' });
+    expect(describeRunPhase(run.state())).toBe('waiting for confirmation');
     run.confirm();
     run.started();
     run.end(exit(0), 'yes');
     run.see(upgraded);
     run.check();
-    expect(confirmWords(run.state())).toMatchObject({ word: 'y', prompt: 'Type y to upgrade it' });
+    expect(getRunConfirmationText(run.state())).toMatchObject({ word: 'y', prompt: 'Type y to upgrade it' });
   });
 
   it('says which action is confirmed', () => {
@@ -270,7 +270,7 @@ describe('the confirmation', () => {
     run.see(unchanged);
     run.choose('reboot');
     run.check();
-    expect(confirmWords(run.state())?.prompt).toBe('Type m1mac to reboot it into v1.13.3');
+    expect(getRunConfirmationText(run.state())?.prompt).toBe('Type m1mac to reboot it into v1.13.3');
   });
 });
 
@@ -279,19 +279,19 @@ describe('what stands behind a node', () => {
     const run = record(runPlan());
     run.prepare(null);
     upgradeNext(run, upgraded);
-    expect(nodeWords(run.state(), 0)).toBe(
+    expect(describeRunNode(run.state(), 0)).toBe(
       'verified: version, boot id, schematic, extensions, services, etcd in sync, Ready',
     );
-    expect(nodeWords(run.state(), 2)).toBe('waiting');
-    expect(nodeWords(run.state(), 7)).toBe('');
+    expect(describeRunNode(run.state(), 2)).toBe('waiting');
+    expect(describeRunNode(run.state(), 7)).toBe('');
   });
 
   it('names nothing that was not told', () => {
     const seen = { ...upgraded, bootId: null, member: null, kubernetesReady: null };
-    expect(verifiedWords({ ...m1mac, schematic: null, extensions: [] }, seen, before)).toBe(
+    expect(describeVerifiedFacts({ ...m1mac, schematic: null, extensions: [] }, seen, before)).toBe(
       'verified: version, new boot, services',
     );
-    expect(verifiedWords(m1mac, null)).toBe('verified');
+    expect(describeVerifiedFacts(m1mac, null)).toBe('verified');
   });
 });
 
@@ -299,7 +299,7 @@ describe('a blocked drain', () => {
   const eviction = { namespace: 'default', name: 'web-0', since: 0, reason: null };
 
   it('names pod, budget and time, and what can be done', () => {
-    const { pods, options } = drainWords(
+    const { pods, options } = describeDrainDelay(
       [{ ...eviction, name: 'db-0', since: 60_000 }, eviction],
       [{ node: 'm1mac', pod: 'default/web-0', budget: 'default/web' }],
       125_000,
@@ -318,16 +318,16 @@ describe('a blocked drain', () => {
       budget: 'default/a and default/b',
       isForGood: true,
     };
-    expect(drainWords([eviction], [blocked], 125_000).options[0]).toBe(
+    expect(describeDrainDelay([eviction], [blocked], 125_000).options[0]).toBe(
       'Waiting does not help: delete all but one of these budgets: Kubernetes never evicts a pod with several.',
     );
   });
 
   it('says why a pod was not evicted, and nothing where none is left', () => {
-    expect(drainWords([{ ...eviction, reason: 'not found' }], [], 1).pods).toEqual([
+    expect(describeDrainDelay([{ ...eviction, reason: 'not found' }], [], 1).pods).toEqual([
       'default/web-0 was not evicted: not found',
     ]);
-    expect(drainWords([], [], 1)).toEqual({ pods: [], options: [] });
+    expect(describeDrainDelay([], [], 1)).toEqual({ pods: [], options: [] });
   });
 });
 
@@ -373,8 +373,8 @@ describe('times', () => {
     [71_000, 'last seen 20 s ago'],
     [0, 'last seen 1 min ago'],
   ])('last seen at %s', (at, text) => {
-    expect(lastSeenWords(at, 100_000, true)).toBe(`${text} · usually back after 1–5 min`);
-    expect(lastSeenWords(at, 100_000, false)).toBe(text);
+    expect(describeLastSeen(at, 100_000, true)).toBe(`${text} · usually back after 1–5 min`);
+    expect(describeLastSeen(at, 100_000, false)).toBe(text);
   });
 });
 

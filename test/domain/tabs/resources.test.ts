@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import {
   changedFields,
+  isSafeArgument,
   isSecretKey,
   isSecretText,
   isSensitiveName,
-  isWord,
   newChanges,
   noWatch,
   type WatchEvent,
@@ -14,12 +14,12 @@ import {
 describe('a word of a command', () => {
   it.each(['members.cluster.talos.dev', 'eth0/192.168.1.101/24', '0', 'kube-system/kube-proxy', 'größe'])(
     'is %j',
-    (word) => expect(isWord(word)).toBe(true),
+    (word) => expect(isSafeArgument(word)).toBe(true),
   );
 
   it.each(['', '-n', '--nodes=10.0.0.1', 'two words', 'a\u0000b', 'a\u001b[2Jb', 'a\nb', '\u202ea', 'x'.repeat(254)])(
     'is not %j',
-    (word) => expect(isWord(word)).toBe(false),
+    (word) => expect(isSafeArgument(word)).toBe(false),
   );
 });
 

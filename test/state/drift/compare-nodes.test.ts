@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { createStore } from 'zustand/vanilla';
 import { reportText } from '../../../source/commands/views/run.ts';
-import { type DriftState, driftWord } from '../../../source/domain/drift/drift-state.ts';
+import { type DriftState, getDriftStatus } from '../../../source/domain/drift/drift-state.ts';
 import { factsOf } from '../../../source/domain/drift/facts-of.ts';
 import { loading } from '../../../source/domain/loaded.ts';
 import { compareNodes } from '../../../source/state/drift/compare-nodes.ts';
@@ -47,7 +47,7 @@ it('200 nodes are read with a few calls', async () => {
   const options = { cluster, client, channel: { askAll: askAll as never }, publicKeyOf: () => null };
   await compareNodes(forAll, options, store, new AbortController().signal);
   expect(calls).toEqual(Array(8).fill(25));
-  expect(Object.values(store.getState().nodes).map(driftWord)).toEqual(Array(200).fill('in step'));
+  expect(Object.values(store.getState().nodes).map(getDriftStatus)).toEqual(Array(200).fill('in step'));
 });
 
 it('a node that has never answered is not read, and its file is not called one for no node', async () => {
@@ -131,5 +131,5 @@ it('a new form that is staged is not in step yet, though all values are the same
   const options = { cluster, client, channel: { askAll: askAll as never }, publicKeyOf: () => null };
   const reading = { ...forAll, entries: [{ ...factsOf(documents), file: 'worker.yaml', documents }] };
   await compareNodes(reading, options, store, new AbortController().signal);
-  expect(Object.values(store.getState().nodes).map(driftWord)).toEqual(['staged']);
+  expect(Object.values(store.getState().nodes).map(getDriftStatus)).toEqual(['staged']);
 });

@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { vi } from 'vitest';
-import { choicesOf, wordOf } from '../../../source/domain/run/choices.ts';
+import { choicesOf, getConfirmationWord } from '../../../source/domain/run/choices.ts';
 import { turnOf } from '../../../source/domain/run/turn.ts';
 import type { RunNode, RunState } from '../../../source/domain/run/types.ts';
 import { openAudit } from '../../../source/state/audit.ts';
@@ -181,7 +181,7 @@ export function attend(runner: RunDriver): void {
   if (view.kind !== 'ours') return;
   const { state } = view.run;
   const turn = turnOf(state);
-  if (state.phase === 'confirming' && turn) runner.confirm(state.ticket, wordOf(turn.node, state.plan));
+  if (state.phase === 'confirming' && turn) runner.confirm(state.ticket, getConfirmationWord(turn.node, state.plan));
   if (state.phase === 'paused') runner.resume();
   if (state.phase !== 'failed') return;
   const [first] = choicesOf(state);

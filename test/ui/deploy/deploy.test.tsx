@@ -3,7 +3,7 @@ import { createStore } from 'zustand/vanilla';
 import type { OwnKeys } from '../../../source/domain/own-keys.ts';
 import { releases } from '../../../source/domain/releases.ts';
 import { type DeployState, deployStepOf } from '../../../source/state/deploy/deploy-state.ts';
-import { lastDeployWords } from '../../../source/ui/ask-deploy.tsx';
+import { deployExitMessage } from '../../../source/ui/ask-deploy.tsx';
 import type { DeploySource } from '../../../source/ui/core/screen.ts';
 import { focusOf } from '../../../source/ui/core/view-state.ts';
 import { renderApp } from '../../helpers/app.tsx';
@@ -349,6 +349,6 @@ describe('the run of a deployment', () => {
 
 it('says after the screen that an unfinished deployment can be continued', () => {
   const wordsFor = (isFinished: boolean): string | null =>
-    lastDeployWords(sourceOf({ record: { ...record, isFinished } }, { isPractice: false }, []));
+    deployExitMessage(sourceOf({ record: { ...record, isFinished } }, { isPractice: false }, []));
   expect([wordsFor(false), wordsFor(true)]).toEqual([expect.stringContaining('`talos-tui deploy`'), null]);
 });

@@ -172,7 +172,7 @@ function openPages(): Partial<EverydaySources> {
 }
 
 /** What users of talosctl, kubectl and k9s type, and the page where it is done. */
-const typedWords = [
+const typedText = [
   // talosctl
   ['apply-config', 'power'],
   ['containers', 'node-containers'],
@@ -220,13 +220,13 @@ const typedWords = [
 it('leads from the nodes to the page where it is done, by the words of talosctl and k9s', async () => {
   const { screen } = await renderApp(clusterOf(homelabNodes), { everyday: openPages() });
   const nodes = screen.view.getState();
-  const led = typedWords.map(([typed]) => {
+  const led = typedText.map(([typed]) => {
     screen.view.setState(nodes, true);
     lead(screen, typed);
     return [typed, focusOf(screen.view.getState())];
   });
   screen.view.setState(nodes, true);
-  expect(led).toEqual(typedWords);
+  expect(led).toEqual(typedText);
 });
 
 it('reaches every command by its name: its page, the action on the selected row, or its command line', async () => {

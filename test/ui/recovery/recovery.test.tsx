@@ -5,7 +5,7 @@ import type { ClusterState } from '../../../source/state/cluster.ts';
 import { createRecoveries } from '../../../source/state/recovery/recoveries.ts';
 import { focusOf } from '../../../source/ui/core/view-state.ts';
 import { handleKey, handlePaste } from '../../../source/ui/keys/handle-key.ts';
-import { wordsAfterQuit } from '../../../source/ui/run/quit.ts';
+import { formatExitMessage } from '../../../source/ui/run/quit.ts';
 import { type AppFrameOptions, renderApp } from '../../helpers/app.tsx';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { failingContact, homelabNode } from '../../helpers/nodes.ts';
@@ -181,7 +181,7 @@ describe('leaving', () => {
     await type('q');
     expect([focus(), asked]).toEqual(['quit', []]);
     expect(lastFrame()).toContain('its result is not checked');
-    expect(wordsAfterQuit(screen.upgrade.run, recovery)).toMatch(/not finished.* etcd restore backup\.db$/);
+    expect(formatExitMessage(screen.upgrade.run, recovery)).toMatch(/not finished.* etcd restore backup\.db$/);
     await type(escapeKey, 'V');
     await finish();
     await elapse(400);

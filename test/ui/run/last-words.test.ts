@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
 import type { RunView } from '../../../source/state/run/run-view.ts';
-import { partingWords } from '../../../source/ui/run/notices.ts';
+import { formatRunExitSummary } from '../../../source/ui/run/notices.ts';
 import { exit, unchanged, upgraded } from '../../domain/run/run-lab.ts';
 import { progressOf } from '../../helpers/runs.ts';
 import { ranTo, runViews, toQuestion } from './phases.ts';
 
-const said = (view: RunView): readonly string[] => partingWords(view)?.split('\n') ?? [];
+const said = (view: RunView): readonly string[] => formatRunExitSummary(view)?.split('\n') ?? [];
 
 it('says of a run that has ended what is left to be done, and where its report is', () => {
   const state = ranTo((run) => {
@@ -43,5 +43,5 @@ it('says of a run that is not over which nodes are left, and how it goes on', ()
 });
 
 it('says nothing where no run is ours', () => {
-  expect([runViews.none, runViews.theirs, runViews.looking].map(partingWords)).toEqual([null, null, null]);
+  expect([runViews.none, runViews.theirs, runViews.looking].map(formatRunExitSummary)).toEqual([null, null, null]);
 });

@@ -14,12 +14,12 @@ const maxReasonsPerLine = 3;
 const maxNamesPerLine = 30;
 
 /** `since` is a suffix such as " since 18:41". */
-function healthWords({ health, reasons, short }: HealthLook, since: string, isShort: boolean): string {
+function describeHealth({ health, reasons, short }: HealthLook, since: string, isShort: boolean): string {
   const why = isShort ? short : reasons.length === 0 ? null : someOf(reasons, maxReasonsPerLine);
   return `${health}${since}${why === null ? '' : `: ${why}`}`;
 }
 
-function cordonWords(before: HealthLook, now: HealthLook): string | null {
+function describeCordonChange(before: HealthLook, now: HealthLook): string | null {
   if (before.isCordoned === now.isCordoned || now.isCordoned === null) return null;
   return now.isCordoned ? 'cordoned' : 'no longer cordoned';
 }
@@ -29,14 +29,14 @@ function linesOf({ before, now, since }: NoticedChange, isShort: boolean): reado
   const start = ` since ${clockTime(since)}`;
   if (!now) return before ? [{ name: before.name, words: `no longer listed${start}` }] : [];
   const { name, version } = now;
-  if (!before) return [{ name, words: healthWords(now, start, isShort) }];
+  if (!before) return [{ name, words: describeHealth(now, start, isShort) }];
   const hasNewVersion = version !== null && before.version !== null && version !== before.version;
-  const cordon = cordonWords(before, now);
+  const cordon = describeCordonChange(before, now);
   const others = [
     ...(hasNewVersion ? [`Talos ${version}${start}, was ${before.version}`] : []),
     ...(cordon === null ? [] : [`${cordon}${start}`]),
   ];
-  const words = before.healthKey !== now.healthKey ? [healthWords(now, start, isShort), ...others] : others;
+  const words = before.healthKey !== now.healthKey ? [describeHealth(now, start, isShort), ...others] : others;
   return words.map((text) => ({ name, words: text }));
 }
 
@@ -61,5 +61,5 @@ export function changeLines(changes: readonly NoticedChange[]): readonly string[
 export function troubleLines(looks: readonly HealthLook[]): readonly string[] {
   const troubled = looks.filter(({ health }) => health !== 'healthy');
   const isShort = troubled.length > maxDetailedLines;
-  return joined(troubled.map((look) => ({ name: look.name, words: healthWords(look, '', isShort) })));
+  return joined(troubled.map((look) => ({ name: look.name, words: describeHealth(look, '', isShort) })));
 }

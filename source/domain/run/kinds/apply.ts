@@ -9,10 +9,10 @@ import {
   waiting,
 } from '../health.ts';
 import type { Action, Before, Observation, Replacement, RunTask, StepEnd, StepVerdict } from '../types.ts';
-import type { ActionWords, Kind, Turn } from './kind.ts';
+import type { ActionInfo, Kind, Turn } from './kind.ts';
 
 /** The `keep` action makes a trial configuration permanent. */
-export const keepWords: ActionWords = {
+export const keepActionInfo: ActionInfo = {
   noun: 'permanent configuration change',
   participle: 'configured',
   gerund: 'configuring nodes of',

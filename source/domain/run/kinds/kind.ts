@@ -20,7 +20,7 @@ export interface Turn {
 }
 
 /** This describes an action that is started on a node, mainly for use in messages. */
-export interface ActionWords {
+export interface ActionInfo {
   /** The noun is used as in "upgrade of intel". */
   readonly noun: string;
   /** The participle is used as in "intel is being upgraded". */
@@ -65,7 +65,7 @@ interface Repair {
  * This holds everything that is specific to one kind of step. To add a kind, define it, list it in
  * `stepDefinitionByKind`, and add it to the journal's schema.
  */
-export interface Kind<Task extends RunTask = RunTask> extends ActionWords {
+export interface Kind<Task extends RunTask = RunTask> extends ActionInfo {
   /** A node is done once it reaches this condition. */
   readonly wanted: Condition;
   /** Whether an etcd snapshot is taken before the first node. */

@@ -56,10 +56,10 @@ function refusalFindings({ name, address, image: choice }: NodePlan): readonly F
 /** Identical notices about several nodes are merged into one finding. */
 function noticeFindings(nodes: readonly NodePlan[], input: PlanInput): readonly Finding[] {
   const notices = nodes.map((node) => ({ node, words: noticeOf(node, input) }));
-  const distinct = [...new Set(notices.flatMap(({ words }) => words))];
+  const distinct = [...new Set(notices.flatMap(({ words: texts }) => texts))];
   return distinct.flatMap((text) =>
     forAll(
-      notices.filter(({ words }) => words.includes(text)).map(({ node }) => node),
+      notices.filter(({ words: texts }) => texts.includes(text)).map(({ node }) => node),
       (names) => finding('warning', `${names}: ${text}`, null),
     ),
   );

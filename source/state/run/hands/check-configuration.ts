@@ -51,7 +51,7 @@ export type ConfigurationCheck = (
   signal: AbortSignal,
 ) => Promise<CheckResult>;
 
-const changesWords = 'Effects on the node:';
+const effectsHeadingText = 'Effects on the node:';
 
 export function createConfigurationChecks(
   options: HandsOptions,
@@ -182,7 +182,7 @@ function typesFor(
 /** `changes` is null if the states could not be compared. */
 function doesOf(changes: readonly string[] | null): readonly string[] {
   if (changes === null) return ['Its effects could not be compared with the previous state.'];
-  return changes.length === 0 ? ['Talos reports no resulting change.'] : [changesWords, ...changes];
+  return changes.length === 0 ? ['Talos reports no resulting change.'] : [effectsHeadingText, ...changes];
 }
 
 /** Returns null if the resources cannot be read. */

@@ -54,11 +54,11 @@ async function waitFor(
   while (!signal.aborted) {
     const left = await leftNow().catch((error: unknown) => [whyFailed(error)]);
     if (left.length === 0 || signal.aborted) return;
-    const words = someOf(left, maxListedNames);
+    const names = someOf(left, maxListedNames);
     if (options.now() >= until) {
-      return proceedDespite(job, `gave up waiting for ${goal} after ${durationText(waitMs)}: ${words}`);
+      return proceedDespite(job, `gave up waiting for ${goal} after ${durationText(waitMs)}: ${names}`);
     }
-    tell(`waiting for ${goal}: ${words}`, until);
+    tell(`waiting for ${goal}: ${names}`, until);
     await pause(actionLimits.evict, signal);
   }
 }

@@ -11,14 +11,14 @@ const betweenTriesMs = 15_000;
 /** The command's last line of output is truncated to this many characters. */
 const maxOutputLength = 200;
 
-function lastWords(output: string): string {
+function formatLastOutputLine(output: string): string {
   const last =
     output
       .trimEnd()
       .split(/\r?\n|\r/)
       .at(-1) ?? '';
-  const words = [...sanitizeMessage(last)].slice(0, maxOutputLength).join('').trim();
-  return words === '' ? '' : `: ${words}`;
+  const text = [...sanitizeMessage(last)].slice(0, maxOutputLength).join('').trim();
+  return text === '' ? '' : `: ${text}`;
 }
 
 /** Returns null if the gate command passed. */
@@ -29,11 +29,11 @@ function reasonOf(end: GateEnd): string | null {
     case 'not started':
       return `cannot be started: ${whyTold(end.reason)}`;
     case 'too long':
-      return `not finished within ${timeLimitMs / 60_000} min${lastWords(end.lastOutput)}`;
+      return `not finished within ${timeLimitMs / 60_000} min${formatLastOutputLine(end.lastOutput)}`;
     case 'code': {
       if (end.code === 0) return null;
       const how = end.code === null ? `killed by ${end.signal}` : `exit code ${end.code}`;
-      return `${how}${lastWords(end.lastOutput)}`;
+      return `${how}${formatLastOutputLine(end.lastOutput)}`;
     }
   }
 }

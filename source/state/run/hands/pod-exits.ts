@@ -1,5 +1,5 @@
 import type { Container, StaticPod } from '../../../domain/tabs/containers.ts';
-import { exitWords, partOfPod, podName } from '../../../domain/upgrade-k8s/serving.ts';
+import { describeProcessExit, partOfPod, podName } from '../../../domain/upgrade-k8s/serving.ts';
 import type { WantedPart } from '../../../talosctl/tabs/parts.ts';
 import type { HandsOptions } from '../hands.ts';
 
@@ -51,14 +51,17 @@ export async function readExits(
 ): Promise<ReadonlyMap<string, { readonly words: string; readonly hasLog: boolean }>> {
   const failed = pods.filter(({ lastExit }) => lastExit && lastExit.code !== 0 && !before.has(lastExit.container));
   const exits = new Map(
-    failed.map((pod) => [pod.id, { words: exitWords(podName(pod), pod.lastExit?.code ?? null, null), hasLog: false }]),
+    failed.map((pod) => [
+      pod.id,
+      { words: describeProcessExit(podName(pod), pod.lastExit?.code ?? null, null), hasLog: false },
+    ]),
   );
   for (const { id, status } of await readContainers(options, address, signal)) {
     const pod = { id: id.split(':', 1)[0] ?? id };
     if (status !== 'CONTAINER_EXITED' || before.has(id) || !partOfPod(pod)) continue;
     const log = await readList<string>(options, { part: 'containerLogEnd', words: [id] }, address, signal);
     const code = failed.find((one) => one.id === pod.id)?.lastExit?.code ?? null;
-    exits.set(pod.id, { words: exitWords(podName(pod), code, log.at(-1) ?? null), hasLog: log.length > 0 });
+    exits.set(pod.id, { words: describeProcessExit(podName(pod), code, log.at(-1) ?? null), hasLog: log.length > 0 });
   }
   return exits;
 }
@@ -66,5 +69,5 @@ export async function readExits(
 /** Explains an unhealthy kubelet with the last line of its log. */
 export async function kubeletTrouble(options: Options, address: string, signal: AbortSignal): Promise<string | null> {
   const line = (await readList<string>(options, { part: 'kubeletLog', words: [] }, address, signal)).at(-1);
-  return line === undefined ? null : exitWords('kubelet', null, line);
+  return line === undefined ? null : describeProcessExit('kubelet', null, line);
 }

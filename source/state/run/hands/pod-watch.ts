@@ -102,8 +102,8 @@ async function findCauses(memory: StepMemory, { pods }: PodLook, watched: Watche
   if (options.now() - memory.causesAt < causesMs) return;
   memory.causesAt = options.now();
   const exits = await readExits(options, node.address, { pods, before: before?.containers ?? new Set() }, signal);
-  for (const [pod, { words, hasLog }] of exits) {
-    if (hasLog || !memory.causes.has(pod)) memory.causes.set(pod, words);
+  for (const [pod, { words: text, hasLog }] of exits) {
+    if (hasLog || !memory.causes.has(pod)) memory.causes.set(pod, text);
   }
   const isKubeletDown = seen.servicesDown?.includes('kubelet');
   const ofKubelet = isKubeletDown ? await kubeletTrouble(options, node.address, signal) : null;
