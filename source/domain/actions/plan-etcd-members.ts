@@ -37,7 +37,7 @@ function standingOf(input: PlanInput, memberId: string): Standing {
   };
 }
 
-function against({ leader, others }: Standing, memberId: string, name: string): readonly string[] {
+function findLeadershipBlockers({ leader, others }: Standing, memberId: string, name: string): readonly string[] {
   if (leader === null) return ['the etcd leader is unknown; wait until one is elected'];
   if (leader.id !== memberId) return [`the etcd leader is ${leader.name}, not ${name}`];
   if (others.length === 0) return [`${name} is the only etcd member, so no other can become leader`];
@@ -75,7 +75,7 @@ export function planLeadership(input: PlanInput, address: string): ActionStep {
     blocked: [
       ...forbidden(input, 'etcd forfeit leadership'),
       ...blocked,
-      ...(own && standing ? against(standing, own.member.id, name) : []),
+      ...(own && standing ? findLeadershipBlockers(standing, own.member.id, name) : []),
     ],
     warnings: standing ? warningsOfLeader(standing) : [],
     word: getStepConfirmationWord(input, node),
@@ -98,7 +98,7 @@ function isWithoutEtcd({ facts }: NodeRecord): boolean {
 }
 
 /** The remaining members need a quorum. So do the current ones, because they vote on the removal. */
-function againstQuorum({ voters, healthyVoters }: KnownEtcd, member: MemberCondition): readonly string[] {
+function findQuorumBlockers({ voters, healthyVoters }: KnownEtcd, member: MemberCondition): readonly string[] {
   const now = quorumOf(voters.length, healthyVoters);
   if (!now.held) {
     return [
@@ -116,7 +116,7 @@ function againstQuorum({ voters, healthyVoters }: KnownEtcd, member: MemberCondi
   ];
 }
 
-function againstLife(member: MemberCondition, node: NodeRecord | null): readonly string[] {
+function findLiveMemberBlockers(member: MemberCondition, node: NodeRecord | null): readonly string[] {
   const { name } = member;
   const instead = `reset its node instead, which also removes the member`;
   if (member.healthy) return [`${name} is healthy; ${instead}`];
@@ -195,7 +195,7 @@ export function planRemoveMember(input: PlanInput, memberId: string): ActionStep
     name: `etcd member ${member.name}`,
     command: asked && commandFor(input, asked, ['etcd', 'remove-member', memberId]),
     does: describeRemovalEffects(member, known),
-    blocked: [...denied, ...againstLife(member, node), ...againstQuorum(known, member), ...nobody],
+    blocked: [...denied, ...findLiveMemberBlockers(member, node), ...findQuorumBlockers(known, member), ...nobody],
     warnings: [
       ...shortSilence(node, input.now),
       ...warnings(member, node, known),

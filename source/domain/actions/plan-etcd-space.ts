@@ -56,7 +56,7 @@ function warningsFor(input: PlanInput, node: NodeRecord, status: EtcdStatus | nu
 }
 
 /** All other voters must be healthy while this one is unavailable. A learner fails with "rpc not supported for learner". */
-function againstIt(input: PlanInput, memberId: string | null, name: string): readonly string[] {
+function findDefragmentBlockers(input: PlanInput, memberId: string | null, name: string): readonly string[] {
   const known = knownEtcd(input);
   if ('reason' in known) return [];
   const own = known.members.filter(({ id, healthy }) => id === memberId && !healthy);
@@ -90,7 +90,11 @@ function planOne(input: PlanInput, address: string): ActionStep {
       describeSpaceToFree(status),
       'The member is unavailable for seconds, or for minutes if its database is large.',
     ],
-    blocked: [...forbidden(input, 'etcd defragment'), ...blocked, ...againstIt(input, own?.member.id ?? null, name)],
+    blocked: [
+      ...forbidden(input, 'etcd defragment'),
+      ...blocked,
+      ...findDefragmentBlockers(input, own?.member.id ?? null, name),
+    ],
     warnings: warningsFor(input, node, status),
     word: getStepConfirmationWord(input, node),
   });
@@ -125,7 +129,7 @@ function noSpaceWarning(input: PlanInput, { memberId }: EtcdAlarm): string {
     : `the database of ${name} is ${size}; ${first}, or the alarm comes back`;
 }
 
-function againstAlarms(etcd: EtcdSummary): readonly string[] {
+function findDisarmBlockers(etcd: EtcdSummary): readonly string[] {
   const { alarms } = etcd;
   if (alarms === null) return ['etcd alarms unknown; the status of every member is needed first'];
   if (alarms.length === 0) return ['etcd has no alarms'];
@@ -155,7 +159,7 @@ export function planDisarm(input: PlanInput, address: string): ActionStep {
       `Clears all etcd alarms${alarmTexts.length === 0 ? '' : `: ${alarmTexts.join(', ')}`}.`,
       'After that, etcd accepts writes again. This does not fix what caused the alarm.',
     ],
-    blocked: [...forbidden(input, 'etcd disarm'), ...ownMember(input, node).blocked, ...againstAlarms(etcd)],
+    blocked: [...forbidden(input, 'etcd disarm'), ...ownMember(input, node).blocked, ...findDisarmBlockers(etcd)],
     warnings: alarms.flatMap((one) => {
       if (one.alarm === 'NOSPACE') return [noSpaceWarning(input, one)];
       // This alarm remains after the damaged member has been replaced, so it only warns.

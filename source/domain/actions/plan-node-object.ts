@@ -17,7 +17,7 @@ import type { ActionStep } from './types.ts';
 /* Plans the actions on a Kubernetes Node object: cordon, drain, uncordon and delete. */
 
 /** Checks the nodes that Kubernetes reports immediately before the cordon. */
-export function againstCordon(name: string, nodes: KubernetesReport['nodes']): readonly string[] {
+export function findCordonBlockers(name: string, nodes: KubernetesReport['nodes']): readonly string[] {
   const found = nodes.find((node) => node.name === name);
   if (!found) return [`Kubernetes has no node ${name}`];
   return found.cordoned ? [`${name} is already cordoned`] : [];
@@ -49,7 +49,7 @@ export function planCordon(input: PlanInput, address: string): ActionStep {
 }
 
 /** Checks the nodes that Kubernetes reports immediately before the uncordon. */
-export function againstUncordon(name: string, nodes: KubernetesReport['nodes']): readonly string[] {
+export function findUncordonBlockers(name: string, nodes: KubernetesReport['nodes']): readonly string[] {
   const found = nodes.find((node) => node.name === name);
   if (!found) return [`Kubernetes has no node ${name}`];
   return found.cordoned ? [] : [`${name} is no longer cordoned`];
@@ -158,13 +158,13 @@ function machineOf({ nodes }: PlanInput, name: string): NodeRecord | null {
 }
 
 /** Immediately before the deletion, checks that the Node object exists and its kubelet is not alive. */
-export function againstNodeObject(name: string, nodes: KubernetesReport['nodes']): readonly string[] {
+export function findNodeDeletionBlockers(name: string, nodes: KubernetesReport['nodes']): readonly string[] {
   const found = nodes.find((node) => node.name === name);
   if (!found) return [`Kubernetes has no Node ${name}`];
   return found.ready ? [stillReady(name)] : [];
 }
 
-function againstMachine(name: string, machine: NodeRecord | null): readonly string[] {
+function findLiveMachineBlockers(name: string, machine: NodeRecord | null): readonly string[] {
   if (machine === null) return [];
   const { contact } = machine;
   if (contact.state === 'answering') {
@@ -193,7 +193,7 @@ export function planDeleteNode(input: PlanInput, name: string): ActionStep {
       'Its pods are deleted; their controllers (e.g. Deployments) start new ones elsewhere.',
       'The machine is not touched. If it comes back, it registers again.',
     ],
-    blocked: [...forbidden(input, 'delete node'), ...againstMachine(name, machine)],
+    blocked: [...forbidden(input, 'delete node'), ...findLiveMachineBlockers(name, machine)],
     warnings: [
       ...(isListed(machine, input)
         ? [

@@ -9,7 +9,7 @@ import type { ActionRequest, ActionStep } from './types.ts';
 
 type Of<Kind extends ActionRequest['kind']> = Extract<ActionRequest, { readonly kind: Kind }>;
 
-const againstLife = ({ nodes, etcd }: PlanInput): readonly string[] =>
+const findLiveEtcdBlockers = ({ nodes, etcd }: PlanInput): readonly string[] =>
   isEtcdAlive(nodes, etcd) ? ['etcd has a leader again, so nothing is lost'] : [];
 
 /** Plans wiping one control plane's etcd data, with which it would refuse the restore or form a second cluster. */
@@ -37,7 +37,7 @@ export function planWipeEtcd(input: PlanInput, { address, isApart, isCorrupt }: 
       ...inContainer,
       ...isEmpty,
       ...well,
-      ...(isCorrupt && corruptionOf(input.nodes) !== 'none' ? [] : againstLife(input)),
+      ...(isCorrupt && corruptionOf(input.nodes) !== 'none' ? [] : findLiveEtcdBlockers(input)),
     ],
     word: name,
   });
@@ -63,7 +63,7 @@ export function planRestoreEtcd(input: PlanInput, { address, ...snapshot }: Of<'
     blocked: [
       ...forbidden(input, 'bootstrap'),
       ...notReachable(input, node),
-      ...againstLife(input),
+      ...findLiveEtcdBlockers(input),
       ...(others.length === 0 ? [] : [`etcd still has data on ${nodeNames(others)}; wipe it first`]),
     ],
     warnings: [

@@ -21,7 +21,7 @@ const ended = ['Finished', 'Failed', 'Skipped'];
 const isRunning = ({ state }: Service): boolean => !ended.includes(state);
 
 /** Returns the reasons that the verb cannot be applied to the service in its current state. */
-function againstService(
+function findServiceBlockers(
   name: string,
   { service }: ServiceTarget,
   verb: ServiceVerb,
@@ -91,7 +91,7 @@ export function planService(input: PlanInput, target: ServiceTarget, verb: Servi
     blocked: [
       ...forbidden(input, 'service'),
       ...notReachable(input, node),
-      ...againstService(name, target, verb, node),
+      ...findServiceBlockers(name, target, verb, node),
     ],
     warnings: warningsAbout(name, service, node),
     word: getStepConfirmationWord(input, node),

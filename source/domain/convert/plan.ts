@@ -57,7 +57,7 @@ interface Cause {
 /** The last talhelper uses the Talos 1.14.0-alpha.2 library, which lacks most new documents or has early forms of them. */
 const newInTalhelper = ['SysctlConfig', 'SysfsConfig', 'ImageCacheConfig'];
 
-function againstProgram({ documents }: Attempt, users: readonly ConvertedMachine[]): string | null {
+function findTalhelperBlocker({ documents }: Attempt, users: readonly ConvertedMachine[]): string | null {
   if (!users.some(({ program }) => program === 'talhelper')) return null;
   const kinds = documents.map(({ kind }) => kind).filter((kind) => !newInTalhelper.includes(kind));
   const hasNewField = documents.some(({ kind, content }) => kind === 'ResolverConfig' && content.hostDNS);
@@ -66,7 +66,7 @@ function againstProgram({ documents }: Attempt, users: readonly ConvertedMachine
     : null;
 }
 
-function againstDoubts(one: Attempt, files: readonly PlannedFile[]): Cause | null {
+function findUncertaintyBlocker(one: Attempt, files: readonly PlannedFile[]): Cause | null {
   for (const { file, doubts } of files) {
     const doubt = doubts?.find((found) => isInDoubt(one, found));
     if (doubt) return { file, reason: doubt.reason };
@@ -86,7 +86,7 @@ function allBootWithUki(users: readonly ConvertedMachine[]): boolean | null {
 }
 
 /** Returns the reason why the machines that use the file cannot accept the new form, or null. */
-function againstUsers({ subsystem, documents }: Attempt, users: readonly ConvertedMachine[]): string | null {
+function findMachineBlocker({ subsystem, documents }: Attempt, users: readonly ConvertedMachine[]): string | null {
   if (users.length === 0) return 'no machine uses this file, so the Talos version is unknown';
   const unknown = users.find(({ version }) => version === null);
   if (unknown) return `the Talos version of ${unknown.name} is unknown: --offline VERSION sets it`;
@@ -105,7 +105,7 @@ function againstUsers({ subsystem, documents }: Attempt, users: readonly Convert
     : 'workers also use this file, and refuse its documents: move it to a file for control planes';
 }
 
-function againstWish({ subsystem }: Attempt, only: readonly string[] | null): string | null {
+function findOnlyFlagBlocker({ subsystem }: Attempt, only: readonly string[] | null): string | null {
   if (only?.includes(subsystem.name)) return null;
   if (only) return 'it is not in --only';
   const { onRequest, name } = subsystem;
@@ -115,7 +115,7 @@ function againstWish({ subsystem }: Attempt, only: readonly string[] | null): st
 const stays = ({ cause }: Part): boolean => cause !== null;
 
 /** The two forms conflict, so a subsystem that is blocked in one file is blocked in all merged files. */
-function againstOthers(part: Part, its: readonly Part[], { files }: ConvertedMachine): Cause | null {
+function findOtherFileBlocker(part: Part, its: readonly Part[], { files }: ConvertedMachine): Cause | null {
   const at = (one: Part): number => files.indexOf(one.file.file);
   const other = its.find(
     (one) =>
@@ -127,7 +127,7 @@ function againstOthers(part: Part, its: readonly Part[], { files }: ConvertedMac
   return other?.cause ?? null;
 }
 
-function againstOldForm({ documents }: Part, its: readonly Part[]): Cause | null {
+function findOldFormBlocker({ documents }: Part, its: readonly Part[]): Cause | null {
   for (const { kind } of documents) {
     const excluded = excludedBy[kind] ?? [];
     for (const one of its.filter(stays)) {
@@ -147,7 +147,11 @@ function has(content: unknown, [step, ...more]: readonly string[]): boolean {
 }
 
 /** Finds a required field or companion document that none of the machine's files provides. */
-function againstGaps({ documents, file }: Part, its: readonly Part[], all: readonly FolderFile[]): Cause | null {
+function findMissingValueBlocker(
+  { documents, file }: Part,
+  its: readonly Part[],
+  all: readonly FolderFile[],
+): Cause | null {
   const made = its.filter((one) => !stays(one)).flatMap((one) => one.documents);
   for (const { kind } of documents) {
     const alone = companionsOf[kind]?.find(
@@ -179,7 +183,10 @@ function settle(parts: readonly Part[], files: readonly FolderFile[], machines: 
       const all = files.filter(({ file }) => machine.files.includes(file));
       for (const part of its) {
         if (stays(part)) continue;
-        part.cause = againstOthers(part, its, machine) ?? againstOldForm(part, its) ?? againstGaps(part, its, all);
+        part.cause =
+          findOtherFileBlocker(part, its, machine) ??
+          findOldFormBlocker(part, its) ??
+          findMissingValueBlocker(part, its, all);
         if (stays(part)) isSettled = false;
       }
     }
@@ -208,9 +215,9 @@ export function planConversion(
     return attemptsFor(file, known, earlier, later).map((one) => {
       const own = (reason: string | null | undefined): Cause | null => (reason ? { file: file.file, reason } : null);
       const cause =
-        own(againstWish(one, only) ?? file.fixed ?? againstProgram(one, users)) ??
-        againstDoubts(one, [file, ...earlier, ...later]) ??
-        own(file.kept?.[one.subsystem.name] ?? againstUsers(one, users) ?? one.refusals[0]) ??
+        own(findOnlyFlagBlocker(one, only) ?? file.fixed ?? findTalhelperBlocker(one, users)) ??
+        findUncertaintyBlocker(one, [file, ...earlier, ...later]) ??
+        own(file.kept?.[one.subsystem.name] ?? findMachineBlocker(one, users) ?? one.refusals[0]) ??
         other;
       return { ...one, file, cause };
     });

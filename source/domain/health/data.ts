@@ -1,5 +1,5 @@
 import { errorOf, type Loaded, lastValue } from '../loaded.ts';
-import { storageProblem, unreadableObstacle } from '../storage/obstacles.ts';
+import { makeUnreadableBlocker, storageProblem } from '../storage/obstacles.ts';
 import type { Damage, StorageReading } from '../storage/types.ts';
 import { listed } from '../words.ts';
 import { concludeCheck, type HealthCheck, healthFinding } from './types.ts';
@@ -15,10 +15,10 @@ export const unavailableDamages = (storage: Storage): readonly Damage[] =>
 /** Returns a sentence for each system whose state is unknown, or a single one if the last reading failed. */
 export function unknownStorage(storage: Storage): readonly string[] {
   const error = errorOf(storage);
-  if (error) return [unreadableObstacle('storage', 'the storage', error.message).message];
+  if (error) return [makeUnreadableBlocker('storage', 'the storage', error.message).message];
   return (lastValue(storage) ?? []).flatMap((system) => {
     const problem = storageProblem(system);
-    return problem === null ? [] : [unreadableObstacle(system.id, system.title, problem).message];
+    return problem === null ? [] : [makeUnreadableBlocker(system.id, system.title, problem).message];
   });
 }
 

@@ -2,7 +2,7 @@ import type { Failure } from '../failure.ts';
 import { errorOf, lastValue } from '../loaded.ts';
 import { nodeName } from '../node.ts';
 import type { StoppingServer } from '../preflight/api-servers.ts';
-import { etcdAgainst } from '../preflight/etcd.ts';
+import { findEtcdBlockers } from '../preflight/etcd.ts';
 import { heldEvictions } from '../preflight/evictions.ts';
 import { finding } from '../preflight/finding.ts';
 import { foundOn, kubernetesName, stuckFindings } from '../preflight/kubernetes-state.ts';
@@ -37,7 +37,7 @@ export function stoppingServers(
 ): readonly StoppingServer[] {
   return going.flatMap((one, index) => {
     if (!stopsApiServer(input, task, one) || input.etcd.memberCount === 1) return [];
-    const { unknown, breaks } = etcdAgainst(input.etcd, one.loss);
+    const { unknown, breaks } = findEtcdBlockers(input.etcd, one.loss);
     if (unknown !== null || breaks !== null) return [];
     const earlier = losesMember(task) ? going.slice(0, index).map(({ record }) => record) : [];
     const addresses = [...gone, ...earlier].map(({ address }) => address);

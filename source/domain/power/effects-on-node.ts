@@ -2,7 +2,7 @@ import { kubernetesNameOf } from '../kubernetes-nodes.ts';
 import { lastValue } from '../loaded.ts';
 import { isFrom } from '../minors.ts';
 import { drainWaits } from '../preflight/drain-waits.ts';
-import { etcdAgainst } from '../preflight/etcd.ts';
+import { findEtcdBlockers } from '../preflight/etcd.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import { applyDoes } from './apply.ts';
 import { drainOf, type Going } from './going-down.ts';
@@ -112,7 +112,7 @@ function describeEtcdEffect({ etcd }: PlanInput, task: Reset, { loss, endsCluste
       ? ['Its dead etcd member stays in the list; remove it from another control plane.']
       : [];
   }
-  const { rest } = etcdAgainst(etcd, loss);
+  const { rest } = findEtcdBlockers(etcd, loss);
   const left = rest
     ? ` ${rest.voters} ${rest.voters === 1 ? 'member stays' : 'members stay'}; etcd can lose ${rest.tolerates} more.`
     : '';

@@ -7,7 +7,7 @@ import { talosVersionOf } from '../node-facts.ts';
 import type { NodeLabel } from '../preflight/answers.ts';
 import { checkClusterEndpoint, listClusterEndpoints } from '../preflight/check-endpoints.ts';
 import { checkStage } from '../preflight/check-nodes.ts';
-import { configurationAgainst } from '../preflight/documents.ts';
+import { findDowngradeConfigBlocker } from '../preflight/documents.ts';
 import { virtualHosts } from '../preflight/endpoint.ts';
 import { finding } from '../preflight/finding.ts';
 import { nextBootFindings, rollbackTarget } from '../preflight/next-boot.ts';
@@ -117,7 +117,7 @@ export function documentFindings(input: PlanInput, { record, name }: Going): rea
   const { configuration } = surveyOf(input.survey, record.address);
   // While the configuration loads, the check has the status `reading`.
   if (configuration.status === 'loading') return [];
-  const reason = configurationAgainst(name, configuration, version, `v${previous}.0`);
+  const reason = findDowngradeConfigBlocker(name, configuration, version, `v${previous}.0`);
   const minSafeMinor = minorAfter(previous);
   const known = minSafeMinor === minor ? minor : `${minSafeMinor} or ${minor}`;
   const remedy = `continue only if ${name} ran Talos ${known} before its last upgrade, too`;

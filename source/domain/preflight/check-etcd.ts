@@ -3,7 +3,7 @@ import { clusterEtcdCheck, etcdTroubles, etcdUnknown } from '../doctor/etcd.ts';
 import { remedyOf } from '../doctor/finding.ts';
 import type { EtcdSummary } from '../etcd.ts';
 import { forAll } from './answers.ts';
-import { etcdAgainst, etcdUnknownKey } from './etcd.ts';
+import { etcdUnknownKey, findEtcdBlockers } from './etcd.ts';
 import { finding } from './finding.ts';
 import type { DownNode, DownPolicy, RuleResult } from './policy.ts';
 import type { Finding } from './survey.ts';
@@ -39,7 +39,7 @@ function findOverridable(
   { address, loss, isLast }: DownNode,
 ): readonly Finding[] {
   if (member) {
-    const isAtRisk = etcdAgainst(etcd, loss).ill.some(({ id }) => id === member.id);
+    const isAtRisk = findEtcdBlockers(etcd, loss).ill.some(({ id }) => id === member.id);
     return isAtRisk ? [finding('blocked', reason, remedy, { address, key: `etcd-member/${member.id}` })] : [];
   }
   // Once the run has taken all the others down, no member is left to report, and there is no quorum to protect.
@@ -65,7 +65,7 @@ export function checkEtcdMembers(etcd: EtcdSummary, nodes: readonly DownNode[], 
 /** The remedy depends on why the other members have no quorum. */
 function chooseQuorumRemedy(etcd: EtcdSummary, { loss }: DownNode, policy: DownPolicy): string {
   const alternative = policy.canOverrideQuorum ? ', or confirm that etcd loses quorum' : '';
-  if (etcdAgainst(etcd, loss).ill.length > 0) return `bring the other members back first${alternative}`;
+  if (findEtcdBlockers(etcd, loss).ill.length > 0) return `bring the other members back first${alternative}`;
   if (loss.down.length > 0) return `leave more control planes running first${alternative}`;
   if (etcd.members?.some(({ healthy, learner }) => learner || !healthy)) {
     return `get every etcd member healthy and voting first${alternative}`;
@@ -80,14 +80,14 @@ function judgeLastMember(etcd: EtcdSummary, { address, name, loss, isLast, loses
     const reason = `${name} is the last control plane, so its member cannot leave etcd`;
     return finding('blocked', reason, 'turn off graceful; the cluster is lost then', { address });
   }
-  const { unknown, breaks } = etcdAgainst(etcd, loss);
+  const { unknown, breaks } = findEtcdBlockers(etcd, loss);
   if (!losesMember || (unknown ?? breaks) === null) return null;
   return finding('warning', 'no other etcd member is up, so there is no quorum to keep', null, { address });
 }
 
 function findQuorumRisk(etcd: EtcdSummary, node: DownNode, policy: DownPolicy): Finding | null {
   const { address, name, loss } = node;
-  const { unknown, breaks } = etcdAgainst(etcd, loss);
+  const { unknown, breaks } = findEtcdBlockers(etcd, loss);
   const isMember = loss.role !== 'worker';
   if (unknown !== null) {
     // The check of the members already asks for an override.
@@ -122,7 +122,7 @@ export function checkQuorum<N extends DownNode>(
   if (isReading(etcd)) return stillReading;
   const all = nodes.flatMap((node) => {
     const risk = judgeLastMember(etcd, node) ?? findQuorumRisk(etcd, node, policy);
-    const warnings = risk ? [] : etcdAgainst(etcd, node.loss).warnings.flatMap((one) => warn(node, one));
+    const warnings = risk ? [] : findEtcdBlockers(etcd, node.loss).warnings.flatMap((one) => warn(node, one));
     return (risk ? [risk] : warnings).map((found) => ({ node, found }));
   });
   // What blocks one worker blocks all, so it is said once, unless each needs its own override.

@@ -59,7 +59,7 @@ export function unknownDocuments(kinds: readonly string[], version: string | nul
 }
 
 /** Explains why a node with these document kinds cannot run the Talos version, or returns null if it can. */
-export function documentsAgainst(name: string, kinds: readonly string[], version: string): string | null {
+export function findDocumentBlocker(name: string, kinds: readonly string[], version: string): string | null {
   const unknown = unknownDocuments(kinds, version);
   if (unknown.length === 0) return null;
   const talos = `Talos ${minorOf(version) ?? version}`;
@@ -73,15 +73,15 @@ const firstWithDocuments = '1.12';
  * Explains why a node's configuration prevents going back from `running` to `previous`, or returns null. An unreadable
  * configuration also blocks, because it may contain any document.
  */
-export function configurationAgainst(
+export function findDowngradeConfigBlocker(
   name: string,
   configuration: Loaded<MachineConfiguration>,
   running: string | null,
   previous: string,
 ): string | null {
-  const against = documentsAgainst(name, lastValue(configuration)?.documents ?? [], previous);
+  const blocker = findDocumentBlocker(name, lastValue(configuration)?.documents ?? [], previous);
   const mayHaveOthers = isFrom(firstWithDocuments, running) === true && minorOf(previous) !== minorOf(running ?? '');
-  if (against !== null || !mayHaveOthers) return against;
+  if (blocker !== null || !mayHaveOthers) return blocker;
   const why = configuration.status === 'loading' ? 'it is not read yet' : errorOf(configuration)?.message;
   return why === undefined
     ? null

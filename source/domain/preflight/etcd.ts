@@ -29,7 +29,7 @@ export interface Rest {
 }
 
 /** These are the etcd-related reasons not to take a node down, one sentence each. */
-export interface EtcdAgainst {
+export interface EtcdBlockers {
   /** This explains why the state of etcd is unknown. It is null if the state is known. */
   readonly unknown: string | null;
   /** These are the unhealthy members other than the node's own. */
@@ -41,13 +41,13 @@ export interface EtcdAgainst {
   readonly rest: Rest | null;
 }
 
-const nothing: EtcdAgainst = { unknown: null, ill: [], breaks: null, warnings: [], rest: null };
+const nothing: EtcdBlockers = { unknown: null, ill: [], breaks: null, warnings: [], rest: null };
 
 /**
  * A node may be taken down only if the other members alone keep quorum, because its own member may be unhealthy or may
  * not come back (docs/dev/talos.md, "Quorum"). An unknown state never counts as safe.
  */
-export function etcdAgainst(etcd: EtcdSummary, loss: Loss): EtcdAgainst {
+export function findEtcdBlockers(etcd: EtcdSummary, loss: Loss): EtcdBlockers {
   const unknown = etcdUnknown(etcd);
   if (unknown !== null) return { ...nothing, unknown: unknown.message };
   const members = (etcd.members ?? []).filter(({ id }) => !loss.left.includes(id));
@@ -82,7 +82,7 @@ function isLostBefore(members: readonly MemberCondition[], { down }: Loss): bool
 }
 
 /** A worker has no vote. But if etcd has already lost quorum, its pods cannot start elsewhere. */
-function ofWorker(members: readonly MemberCondition[], { name, down }: Loss): EtcdAgainst {
+function ofWorker(members: readonly MemberCondition[], { name, down }: Loss): EtcdBlockers {
   const voters = members.filter(({ learner }) => !learner);
   const healthy = voters.filter((member) => member.healthy && !down.includes(member.id)).length;
   const rest = { voters: voters.length, healthy, ...quorumOf(voters.length, healthy) };

@@ -3,8 +3,8 @@ import { isContainer, type NodeRecord } from '../node.ts';
 import { afterRestore, missingMembers, withoutRestore } from './after-restore.ts';
 import { detailsOf, type EtcdOnPlane, etcdOn, isApartOn, isRestarting, waitsForClock } from './planes.ts';
 import {
+  type RestoreBlocker,
   type RestoreMemory,
-  type RestoreObstacle,
   type RestoreRisk,
   type RestoreSight,
   type RestoreStep,
@@ -48,7 +48,7 @@ const first = (...steps: readonly Extract<RestoreStep, { planes: unknown }>[]): 
   steps.find(({ planes }) => planes.length > 0) ?? null;
 
 const wait = (what: RestoreWait, planes: readonly NodeRecord[]) => ({ kind: 'wait', what, planes }) as const;
-const blocked = (obstacle: RestoreObstacle, planes: readonly NodeRecord[]) =>
+const blocked = (obstacle: RestoreBlocker, planes: readonly NodeRecord[]) =>
   ({ kind: 'blocked', obstacle, planes }) as const;
 
 /** A wiped machine that rejoins a corrupt etcd receives the corrupt data but raises no alarm of its own. */
@@ -73,7 +73,7 @@ function aboutSilent({ sight, away, responding }: Scene): RestoreStep | null {
 }
 
 /** A problem on any control plane stops the restore before the first one is wiped. */
-function obstacles({ sight, memory, responding, where, withData, hasLeader }: Scene): RestoreStep | null {
+function checkPreconditions({ sight, memory, responding, where, withData, hasLeader }: Scene): RestoreStep | null {
   const staying = responding.filter((node) => etcdOn(sight, node) !== 'leaving');
   const isUnread = (node: NodeRecord): boolean =>
     detailsOf(sight, node).isInit === null ||
@@ -196,7 +196,7 @@ export function nextRestore(sight: RestoreSight, memory: RestoreMemory): Restore
     whileRestarting(scene) ??
     whileRestoring(scene) ??
     aboutSilent(scene) ??
-    obstacles(scene) ??
+    checkPreconditions(scene) ??
     whileMute(scene) ??
     aboutRisks(scene) ??
     preparations(scene) ??

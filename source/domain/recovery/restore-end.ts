@@ -16,7 +16,7 @@ const tryAgain = (place: RecoveryPlace): string =>
 
 const replaceByKey = (): string => `select it in the node list and press ${keyOfTask('replace')}`;
 
-function obstacleLines({ obstacle, planes }: Of<'blocked'>, place: RecoveryPlace): readonly SaidLine[] {
+function restoreBlockerLines({ obstacle, planes }: Of<'blocked'>, place: RecoveryPlace): readonly SaidLine[] {
   const again = tryAgain(place);
   const names = nodeNames(planes);
   switch (obstacle) {
@@ -97,7 +97,7 @@ export function endLines(sight: RestoreSight, end: RestoreEnd, place: RecoveryPl
         `The state of etcd is unknown, because no control plane responds. Start ${isAlone ? 'it' : 'one of them'}, then ${tryAgain(place)}.`,
       ];
     case 'blocked':
-      return obstacleLines(end, place);
+      return restoreBlockerLines(end, place);
     case 'leaderless':
       if (isAlone) {
         return [

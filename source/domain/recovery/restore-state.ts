@@ -92,7 +92,7 @@ export const startMemory = (answers: RestoreAnswers = noAnswers): RestoreMemory 
 export type RestoreWait = 'restart' | 'start' | 'clock' | 'image' | 'status' | 'order' | 'leader' | 'join';
 
 /** `unread` means that a value needed for a check could not be read. */
-export type RestoreObstacle = 'init' | 'container' | 'healthy' | 'pull failed' | 'hangs' | 'unread';
+export type RestoreBlocker = 'init' | 'container' | 'healthy' | 'pull failed' | 'hangs' | 'unread';
 
 type OfPlane<Kind> = { readonly kind: Kind; readonly plane: NodeRecord };
 type OfPlanes<Kind> = { readonly kind: Kind; readonly planes: readonly NodeRecord[] };
@@ -103,7 +103,7 @@ export type RestoreEnd =
   | (OfPlanes<'quorum returned'> & { readonly missing: readonly NodeRecord[] })
   /** No control plane responds. */
   | { readonly kind: 'unreachable' }
-  | (OfPlanes<'blocked'> & { readonly obstacle: RestoreObstacle })
+  | (OfPlanes<'blocked'> & { readonly obstacle: RestoreBlocker })
   /** The restored etcd has lost its leader. */
   | OfPlanes<'leaderless'>
   /** `planes` lists the control planes that were given up. */

@@ -1,7 +1,7 @@
 import { coarseDuration } from '../duration.ts';
 import { evictionRemedy } from '../preflight/disruptions.ts';
 import type { BlockedEviction } from '../preflight/survey.ts';
-import { obstacleSummary } from '../storage/obstacles.ts';
+import { summarizeStorageBlockers } from '../storage/obstacles.ts';
 import { outOf } from '../words.ts';
 import { conditionLabel } from './condition-words.ts';
 import type { Turn } from './kinds/kind.ts';
@@ -182,7 +182,7 @@ const says: Readonly<Record<Choice, Say>> = {
   override: ({ node }, { storage, phase }) =>
     phase === 'failed'
       ? `Leaves the drain to Talos, which ignores disruption budgets and stops the pods that are left. ${node.name} is checked next, and asks for confirmation.`
-      : `Stops waiting, although the storage is not ready: ${obstacleSummary(storage?.awaited ?? [])}. If ${node.name} goes down now, data may become unavailable or be lost. ${node.name} is checked next, and asks for confirmation.`,
+      : `Stops waiting, although the storage is not ready: ${summarizeStorageBlockers(storage?.awaited ?? [])}. If ${node.name} goes down now, data may become unavailable or be lost. ${node.name} is checked next, and asks for confirmation.`,
   skip,
   abort: (_turn, state) => abort(state),
 };

@@ -117,7 +117,7 @@ export function checked(state: RunState, { blocked, found }: EventOf<'checked'>)
   if (!turn || blocked.length > 0) return halt(state, blocked);
   const { node } = turn;
   if (!found) return halt(state, [`${node.name} could not be checked, or there is no command for it`]);
-  const reason = reasonAgainst(state, node, found);
+  const reason = findConfirmationBlocker(state, node, found);
   if (reason !== null) return halt(state, [reason]);
   const ticket = state.ticket + 1;
   const ask: RunEffect = { type: 'ask', address: node.address, action: state.action, ticket };
@@ -139,7 +139,7 @@ function originalOf(state: RunState, turn: Turn, { before }: Asked): Partial<Bef
 }
 
 /** Explains why the step cannot be confirmed although no check blocks it, or returns null. */
-function reasonAgainst({ action }: RunState, node: RunNode, found: Asked): string | null {
+function findConfirmationBlocker({ action }: RunState, node: RunNode, found: Asked): string | null {
   const { name, address, toVersion } = node;
   if (found.command.node !== address && !found.isAimed) return `the command for ${name} targets ${found.command.node}`;
   const isThere = action !== 'rollback' && isDone(node, found.before);

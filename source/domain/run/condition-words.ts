@@ -96,7 +96,7 @@ const says: Readonly<Record<Condition, Say>> = {
 };
 
 /** In these conditions, talosctl's "post check passed" is wrong. */
-const talksAgainst: readonly Condition[] = ['rolled back', 'not as planned', 'not well', 'left cordoned'];
+const conditionsRefutingSuccess: readonly Condition[] = ['rolled back', 'not as planned', 'not well', 'left cordoned'];
 
 export function describeCondition(
   condition: Condition,
@@ -111,7 +111,8 @@ export function describeCondition(
 ): ConditionText {
   const say: Say = kinds[task].says?.[condition] ?? says[condition];
   const [heading, ...sentences] = say(node, { action, installed, seen }, actions[task].noun);
-  const isFalse = isPostCheckPassed && task === 'upgrade' && action === 'upgrade' && talksAgainst.includes(condition);
+  const isFalse =
+    isPostCheckPassed && task === 'upgrade' && action === 'upgrade' && conditionsRefutingSuccess.includes(condition);
   const told = isFalse ? ['talosctl reported success, which is wrong.'] : [];
   return { heading, explanation: [...sentences, ...told].join(' ') };
 }

@@ -2,7 +2,7 @@ import type { EtcdSummary } from '../etcd.ts';
 import { type Gone, goingNodes, losesMember } from '../power/going-down.ts';
 import type { PowerOverride, PowerTask } from '../power/types.ts';
 import { lastApiServerText } from '../preflight/api-servers.ts';
-import { etcdAgainst, etcdUnknownKey } from '../preflight/etcd.ts';
+import { etcdUnknownKey, findEtcdBlockers } from '../preflight/etcd.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import type { ApiServer } from '../preflight/survey.ts';
 import { actions, isPower } from './kinds.ts';
@@ -72,13 +72,13 @@ export function isListNeeded(run: RunState, { address }: RunNode, etcd: EtcdSumm
 }
 
 /** Explains why etcd would lose quorum without this node, or returns null. `input` must have fresh members. */
-export function quorumAgainst(run: RunState, { address, name }: RunNode, input: PlanInput): string | null {
+export function findQuorumBlocker(run: RunState, { address, name }: RunNode, input: PlanInput): string | null {
   const record = input.nodes.find((node) => node.address === address);
   if (!record) return `${name} is not a node of this cluster anymore`;
   const task = taskAt(run.plan, run.at);
   const [going] = goingNodes(input, powerOf(task), [record], goneOf(run, input.etcd));
   if (!going) return null;
-  const { unknown, breaks } = etcdAgainst(input.etcd, going.loss);
+  const { unknown, breaks } = findEtcdBlockers(input.etcd, going.loss);
   const silent = (input.etcd.members ?? []).filter((member) => !member.healthy && member.address !== address);
   const who = silent.map((member) => `${member.name} ${member.reason ?? 'is not healthy'}`).join(', ');
   if (breaks !== null && who !== '') return `${who}, so ${breaks}`;
@@ -93,7 +93,7 @@ export function stopsApiServerNow({ action, nodes, at }: RunState, { role }: Run
 }
 
 /** Explains why the Kubernetes API would stop with this node. Returns null if the user has accepted that. */
-export function apiServerAgainst(
+export function findApiServerBlocker(
   run: RunState,
   node: RunNode,
   etcd: EtcdSummary,

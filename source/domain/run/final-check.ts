@@ -5,7 +5,7 @@ import { apiServerProblemText } from '../preflight/api-servers.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import type { StatusMarks } from '../storage/obstacles.ts';
 import { staysAway } from './kinds.ts';
-import { finalObstacles, type StorageAnswer } from './storage-wait.ts';
+import { findFinalStorageBlockers, type StorageAnswer } from './storage-wait.ts';
 import { taskAt } from './turn.ts';
 import type { RunPlan, RunState } from './types.ts';
 
@@ -118,7 +118,7 @@ export function nextFinalRound(
 ): FinalRound {
   const before = last?.marks ?? new Map();
   const { obstacles, marks, isUnavailable } = storage
-    ? finalObstacles(run, storage, before)
+    ? findFinalStorageBlockers(run, storage, before)
     : { obstacles: [], marks: before, isUnavailable: false };
   const problems = [...failures, ...obstacles.map(({ message }) => message)];
   const kind = failures.length > 0 || isUnavailable ? 'failure' : 'recovery';

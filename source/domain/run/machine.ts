@@ -1,7 +1,7 @@
 import { checked, choicesOf, confirmed } from './choices.ts';
 import { kinds } from './kinds.ts';
 import { leftRunningOf } from './left-running.ts';
-import { withoutOverrides, withReducedObstacles } from './overrides.ts';
+import { withoutOverrides, withReducedStorageBlockers } from './overrides.ts';
 import { advanceStep, stopWaiting } from './step.ts';
 import {
   disturbancesOfStep,
@@ -125,7 +125,7 @@ export function advance(state: RunState, event: RunEvent): Advance {
     case 'storage whole':
       return storageRead(state, event);
     case 'storage improved':
-      return stay(withReducedObstacles(state, event.reduced));
+      return stay(withReducedStorageBlockers(state, event.reduced));
     case 'cluster checked':
       return clusterChecked(state, event);
     case 'checked':

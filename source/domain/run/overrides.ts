@@ -1,6 +1,6 @@
 import type { Tolerated } from '../storage/obstacles.ts';
 import { isPower } from './kinds.ts';
-import type { ReducedObstacle, RunOverride, RunPlan, RunState, RunTask } from './types.ts';
+import type { ReducedStorageBlocker, RunOverride, RunPlan, RunState, RunTask } from './types.ts';
 
 /** All steps of a run share the same overrides. */
 export const overridesIn = ({ task, choices }: RunPlan): readonly RunOverride[] =>
@@ -24,7 +24,7 @@ export function withoutOverrides(plan: RunPlan, ended: readonly RunOverride[]): 
 }
 
 /** A storage problem that has healed, wholly or partly, is no longer accepted at its earlier extent. */
-export function withReducedObstacles(state: RunState, reduced: readonly ReducedObstacle[]): RunState {
+export function withReducedStorageBlockers(state: RunState, reduced: readonly ReducedStorageBlocker[]): RunState {
   const extents = new Map(reduced.map(({ key, extent }) => [key, extent]));
   const kept = <T extends Tolerated>(all: readonly T[]): readonly T[] =>
     all.flatMap((one) => {

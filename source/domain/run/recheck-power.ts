@@ -8,8 +8,8 @@ import type { PowerCheck } from '../power/types.ts';
 import { meanwhile } from '../preflight/availability.ts';
 import { checkEndpoints } from '../preflight/check-endpoints.ts';
 import { checkStage } from '../preflight/check-nodes.ts';
-import { configurationAgainst } from '../preflight/documents.ts';
-import { type EtcdAgainst, etcdAgainst } from '../preflight/etcd.ts';
+import { findDowngradeConfigBlocker } from '../preflight/documents.ts';
+import { type EtcdBlockers, findEtcdBlockers } from '../preflight/etcd.ts';
 import { defaultVersionOf } from '../preflight/next-boot.ts';
 import { pendingOrUnknown } from '../preflight/pending.ts';
 import type { Check, Plan, PlanInput } from '../preflight/plan.ts';
@@ -18,7 +18,7 @@ import { repairPolicy } from '../preflight/policy.ts';
 import { type Finding, surveyOf } from '../preflight/survey.ts';
 import { defaultChanges, pinImages } from '../upgrade-k8s/talos-default.ts';
 import { beforeOf, cordonOf } from './cordons.ts';
-import { apiServerAgainst, goneOf } from './etcd.ts';
+import { findApiServerBlocker, goneOf } from './etcd.ts';
 import type { Turn } from './kinds/kind.ts';
 import { hasOldEtcd } from './kinds/upgrade.ts';
 import { staysAway } from './kinds.ts';
@@ -132,12 +132,12 @@ export function recheckRestart(question: RecheckQuestion, action: Restart): Rech
   }
   const restarted: Restarted = { ...question, record, role: roleOfNode(record) ?? node.role };
   const etcd = etcdOf(restarted);
-  const own = [...sessionAgainst(input), ...nodeAgainst(restarted, action)];
+  const own = [...findSessionBlockers(input), ...findNodeBlockers(restarted, action)];
   const blocked = [
     ...own,
     ...presentOf(etcd.unknown, etcd.breaks),
     ...apiServerBlockers(restarted),
-    ...(action === 'rollback' ? [...rollbackAgainst(restarted), ...downgradeAgainst(restarted)] : []),
+    ...(action === 'rollback' ? [...findRollbackBlockers(restarted), ...findKubeDowngradeBlockers(restarted)] : []),
   ];
   return {
     blocked,
@@ -148,13 +148,13 @@ export function recheckRestart(question: RecheckQuestion, action: Restart): Rech
 
 function apiServerBlockers({ run, node, input, role }: Restarted): readonly string[] {
   const servers = lastValue(input.survey.cluster.apiServers) ?? [];
-  return role === 'worker' ? [] : presentOf(apiServerAgainst(run, node, input.etcd, servers));
+  return role === 'worker' ? [] : presentOf(findApiServerBlocker(run, node, input.etcd, servers));
 }
 
 const presentOf = (...reasons: readonly (string | null)[]): readonly string[] =>
   reasons.filter((reason) => reason !== null);
 
-function sessionAgainst({ readOnly, trouble }: PlanInput): readonly string[] {
+function findSessionBlockers({ readOnly, trouble }: PlanInput): readonly string[] {
   return [...(readOnly ? ['this session is read-only'] : []), ...(trouble ? [trouble.message] : [])];
 }
 
@@ -164,7 +164,7 @@ const runNodeRules = ({ record, node, input }: Restarted): readonly Finding[] =>
 ];
 
 /** A rollback is allowed in stage `booting`, because a node stuck there needs one. */
-function nodeAgainst(restarted: Restarted, action: Restart): readonly string[] {
+function findNodeBlockers(restarted: Restarted, action: Restart): readonly string[] {
   const { record, node, input } = restarted;
   if (record.contact.state !== 'answering') return [`${node.name} is not responding`];
   const { reading } = checkEndpoints(input, [node], repairPolicy);
@@ -178,13 +178,13 @@ function nodeAgainst(restarted: Restarted, action: Restart): readonly string[] {
 }
 
 /** Only this one node goes down, so no earlier losses are counted. */
-function etcdOf({ input, record, node, role }: Restarted): EtcdAgainst {
+function etcdOf({ input, record, node, role }: Restarted): EtcdBlockers {
   const memberId = role === 'worker' ? null : memberOn(record, input.etcd);
-  return etcdAgainst(input.etcd, { name: node.name, role, memberId, leaves: false, down: [], left: [] });
+  return findEtcdBlockers(input.etcd, { name: node.name, role, memberId, leaves: false, down: [], left: [] });
 }
 
 /** On a control plane, a rollback also brings back the old etcd, which newer members may not accept. */
-function rollbackAgainst({ run, node, record, role, input }: Restarted): readonly string[] {
+function findRollbackBlockers({ run, node, record, role, input }: Restarted): readonly string[] {
   const { name, address, fromVersion, toVersion } = node;
   const version = talosVersionOf(record);
   // The node boots the version that it already runs, so its configuration and etcd are unaffected.
@@ -194,7 +194,7 @@ function rollbackAgainst({ run, node, record, role, input }: Restarted): readonl
       ? []
       : [`${name} runs ${version}, not ${toVersion}, so a rollback would not return it to ${fromVersion}`];
   const { configuration } = surveyOf(input.survey, address);
-  const unreadable = configurationAgainst(name, configuration, version, fromVersion);
+  const unreadable = findDowngradeConfigBlocker(name, configuration, version, fromVersion);
   if (unreadable !== null) return [...elsewhere, unreadable];
   const { etcdMinor, step } = run.plan;
   if (role === 'worker' || etcdMinor === 'same') return elsewhere;
@@ -217,7 +217,7 @@ const kubernetesAfterRollback = ({ input, node, record }: Restarted) =>
     : defaultChanges(input, [{ address: record.address, to: node.fromVersion }]);
 
 /** As with etcd, an API server may return to its old minor only while another control plane still runs that minor. */
-function downgradeAgainst(restarted: Restarted): readonly string[] {
+function findKubeDowngradeBlockers(restarted: Restarted): readonly string[] {
   const { input, node, record } = restarted;
   const isOldAround = input.nodes.some(
     (other) =>

@@ -159,7 +159,7 @@ function recheckUpgrade(question: RecheckQuestion): Rechecked {
   return {
     blocked: [
       ...(input.readOnly ? ['this session is read-only'] : []),
-      ...(planned ? againstPlan(question, planned) : [`${node.name} is no longer a node of this cluster`]),
+      ...(planned ? findPlanMismatches(question, planned) : [`${node.name} is no longer a node of this cluster`]),
       ...(isCordonKnown ? [] : [`unknown whether ${node.name} is cordoned`]),
       ...blockedOf(findings),
       ...reading.map(({ summary }) => `still ${summary}`),
@@ -199,7 +199,7 @@ function checksOfRepair({ run, node, plan }: RecheckQuestion): readonly Check[] 
 const planAnew = 'abort the run and make a new plan';
 
 /** Lists what differs from the plan that the run started with. */
-function againstPlan({ node, own }: RecheckQuestion, planned: NodePlan): readonly string[] {
+function findPlanMismatches({ node, own }: RecheckQuestion, planned: NodePlan): readonly string[] {
   const { name, fromVersion, toVersion } = node;
   const { part, from, to, image } = planned;
   if (part === 'at target') return [`${name} is already at the target`];

@@ -1,5 +1,5 @@
 import type { PlannedCommand } from '../preflight/plan.ts';
-import { obstacleSummary } from '../storage/obstacles.ts';
+import { summarizeStorageBlockers } from '../storage/obstacles.ts';
 import { describeRunChoice } from './choice-words.ts';
 import { actions } from './kinds.ts';
 import { advance, begin } from './machine.ts';
@@ -142,7 +142,7 @@ function describeIncident({ event, before, after }: Passage): string | null {
     case 'storage awaited':
       return before.storage?.awaited.length
         ? null
-        : `before ${name}: waited for the storage: ${obstacleSummary(event.awaited)}`;
+        : `before ${name}: waited for the storage: ${summarizeStorageBlockers(event.awaited)}`;
     case 'disturbed':
       return `paused because: ${event.reasons.join('; ')}`;
     case 'paused':

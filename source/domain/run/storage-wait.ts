@@ -1,23 +1,23 @@
 import type { PlanInput } from '../preflight/plan.ts';
 import {
-  damageObstacle,
-  hazardObstacle,
-  isKnownObstacle,
-  type Obstacle,
-  type ObstacleScope,
-  obstaclesIn,
+  damageToBlocker,
+  hazardToBlocker,
+  isBlockerAccepted,
+  listStorageBlockers,
+  makeUnreadableBlocker,
   outdatedStatuses,
   type StatusMarks,
+  type StorageBlocker,
+  type StorageBlockerScope,
   storageProblem,
   type Tolerated,
-  unreadableObstacle,
 } from '../storage/obstacles.ts';
 import { emptyStorageState } from '../storage/systems/system.ts';
 import type { Damage, StorageReading, StorageState } from '../storage/types.ts';
 import { mapped } from './cordons.ts';
 import { staysAway } from './kinds.ts';
 import { isAwaitingStorage, isStorageWatched, taskAt, turnOf } from './turn.ts';
-import type { ReducedObstacle, RunPlan, RunState } from './types.ts';
+import type { ReducedStorageBlocker, RunPlan, RunState } from './types.ts';
 
 /** `node` is the Kubernetes name of the next node. `problem` is set if the Kubernetes API cannot be reached. */
 export type StorageAnswer =
@@ -33,7 +33,7 @@ export function storageIn({ cluster: { kubernetes } }: PlanInput['survey']): rea
 export function plannedStorage({ survey }: Pick<PlanInput, 'survey'>): Pick<RunPlan, 'storage'> {
   const readings = storageIn(survey);
   if (readings.length === 0) return {};
-  const obstacles = obstaclesIn(readings, { hazards: () => true, damages: true, absentNodes: true });
+  const obstacles = listStorageBlockers(readings, { hazards: () => true, damages: true, absentNodes: true });
   return {
     storage: {
       systems: readings.map(({ id, title }) => ({ id, title })),
@@ -63,15 +63,19 @@ function withMissing({ plan }: RunState, readings: readonly StorageReading[]): r
   return [...readings, ...missing];
 }
 
-const unaccepted = (run: RunState, obstacles: readonly Obstacle[]): readonly Obstacle[] =>
-  obstacles.filter((one) => !isKnownObstacle(toleratedIn(run), one));
+const unaccepted = (run: RunState, obstacles: readonly StorageBlocker[]): readonly StorageBlocker[] =>
+  obstacles.filter((one) => !isBlockerAccepted(toleratedIn(run), one));
 
-function obstaclesWithin(run: RunState, answer: StorageAnswer, scope: ObstacleScope): readonly Obstacle[] {
+function findBlockersInScope(
+  run: RunState,
+  answer: StorageAnswer,
+  scope: StorageBlockerScope,
+): readonly StorageBlocker[] {
   return unaccepted(
     run,
     'problem' in answer
-      ? [unreadableObstacle('kubernetes', 'the storage', answer.problem)]
-      : obstaclesIn(withMissing(run, answer.readings), scope),
+      ? [makeUnreadableBlocker('kubernetes', 'the storage', answer.problem)]
+      : listStorageBlockers(withMissing(run, answer.readings), scope),
   );
 }
 
@@ -86,10 +90,10 @@ const isDegradedOnPurpose = ({ plan, at, nodes }: RunState): boolean =>
  * Lists the reasons why the current node must not go down yet. A failed node may itself be why data is degraded or the
  * API is down, so its repair waits for neither.
  */
-export function obstaclesFor(run: RunState, answer: StorageAnswer): readonly Obstacle[] {
+export function findNodeStorageBlockers(run: RunState, answer: StorageAnswer): readonly StorageBlocker[] {
   const isRepair = run.storage?.isRepair === true;
   if ('problem' in answer && isRepair) return [];
-  return obstaclesWithin(run, answer, {
+  return findBlockersInScope(run, answer, {
     hazards: ({ node, when }) => 'node' in answer && node === answer.node && (when === 'down' || willDrain(run)),
     damages: !isRepair && !isDegradedOnPurpose(run),
     absentNodes: !isRepair && !staysAway(taskAt(run.plan, run.at)),
@@ -109,7 +113,7 @@ export function onlyCopiesOn(answer: StorageAnswer): readonly string[] {
 const confirmedCopies = (run: RunState): readonly string[] => turnOf(run)?.own.before?.onlyCopies ?? [];
 
 /** Finds unaccepted data that would become unavailable or be wiped with the node. A drain never causes this. */
-export function lastCopyObstacles(run: RunState, answer: StorageAnswer): readonly Obstacle[] {
+export function findLastCopyBlockers(run: RunState, answer: StorageAnswer): readonly StorageBlocker[] {
   if ('problem' in answer) return [];
   const { node } = answer;
   const hazards = statesIn(answer)
@@ -124,12 +128,12 @@ export function lastCopyObstacles(run: RunState, answer: StorageAnswer): readonl
       message: `${node} now has the only copy of ${subject}`,
       remedy: null,
     }));
-  return [...unaccepted(run, hazards.map(hazardObstacle)), ...wiped];
+  return [...unaccepted(run, hazards.map(hazardToBlocker)), ...wiped];
 }
 
 const damagesIn = (answer: StorageAnswer): readonly Damage[] => statesIn(answer).flatMap(({ damages }) => damages);
 
-const nothing: ObstacleScope = { hazards: () => false, damages: false, absentNodes: false };
+const nothing: StorageBlockerScope = { hazards: () => false, damages: false, absentNodes: false };
 
 /** The drain itself degrades data and stops data that has no other copy. This returns the damage beyond that. */
 function beyondDrain(damage: Damage, node: string, onlyCopies: readonly string[]): readonly Damage[] {
@@ -143,29 +147,29 @@ function beyondDrain(damage: Damage, node: string, onlyCopies: readonly string[]
 }
 
 /** Finds the reasons to keep a drained node up, other than last copies. */
-export function obstaclesAfterDrain(run: RunState, answer: StorageAnswer): readonly Obstacle[] {
+export function findBlockersAfterDrain(run: RunState, answer: StorageAnswer): readonly StorageBlocker[] {
   if (run.storage?.isRepair) return [];
-  const unread = obstaclesWithin(run, answer, nothing);
+  const unread = findBlockersInScope(run, answer, nothing);
   if ('problem' in answer) return unread;
   const damages = damagesIn(answer)
     .filter(({ gravity }) => gravity === 'unavailable' || !isDegradedOnPurpose(run))
     .flatMap((damage) => beyondDrain(damage, answer.node, confirmedCopies(run)));
-  return [...unread, ...unaccepted(run, damages.map(damageObstacle))];
+  return [...unread, ...unaccepted(run, damages.map(damageToBlocker))];
 }
 
 /** Finds storage problems after the last node. If machines stay down, only unavailable data counts. */
-export function finalObstacles(run: RunState, answer: StorageAnswer, before: StatusMarks) {
+export function findFinalStorageBlockers(run: RunState, answer: StorageAnswer, before: StatusMarks) {
   const unavailable = unaccepted(
     run,
     damagesIn(answer)
       .filter(({ gravity }) => gravity === 'unavailable')
-      .map(damageObstacle),
+      .map(damageToBlocker),
   );
   if (staysAway(taskAt(run.plan, run.at))) {
     return { obstacles: unavailable, marks: before, isUnavailable: unavailable.length > 0 };
   }
   const outdated = outdatedStatuses('readings' in answer ? answer.readings : [], before);
-  const found = obstaclesWithin(run, answer, { ...nothing, damages: true, absentNodes: true });
+  const found = findBlockersInScope(run, answer, { ...nothing, damages: true, absentNodes: true });
   return {
     obstacles: [...found, ...outdated.obstacles],
     marks: outdated.marks,
@@ -175,11 +179,11 @@ export function finalObstacles(run: RunState, answer: StorageAnswer, before: Sta
 }
 
 /** Lists the accepted blockers that have gone or shrunk. Those of an unreadable system are left as they are. */
-export function reducedObstacles(run: RunState, answer: StorageAnswer): readonly ReducedObstacle[] {
+export function listReducedBlockers(run: RunState, answer: StorageAnswer): readonly ReducedStorageBlocker[] {
   if ('problem' in answer) return [];
   const readings = withMissing(run, answer.readings);
   const unread = readings.filter((one) => storageProblem(one) !== null).map(({ id }) => id);
-  const present = obstaclesIn(readings, { hazards: () => true, damages: true, absentNodes: true });
+  const present = listStorageBlockers(readings, { hazards: () => true, damages: true, absentNodes: true });
   const extents = new Map(present.map(({ key, extent }) => [key, extent]));
   return toleratedIn(run).flatMap(({ key, extent }) => {
     const now = extents.get(key) ?? null;
@@ -193,8 +197,8 @@ export function awaitedFor(
   run: RunState,
   answer: StorageAnswer,
   before: StatusMarks,
-): { readonly awaited: readonly Obstacle[]; readonly marks: StatusMarks } {
-  const awaited = obstaclesFor(run, answer);
+): { readonly awaited: readonly StorageBlocker[]; readonly marks: StatusMarks } {
+  const awaited = findNodeStorageBlockers(run, answer);
   if ('problem' in answer || !run.storage?.wasNodeDown || run.storage.isRepair) return { awaited, marks: before };
   const { obstacles, marks } = outdatedStatuses(answer.readings, before);
   return {
@@ -204,11 +208,11 @@ export function awaitedFor(
 }
 
 /** Returns nothing unless the run is waiting for the storage. */
-export const awaitedNow = (run: RunState): readonly Obstacle[] =>
+export const awaitedNow = (run: RunState): readonly StorageBlocker[] =>
   (isAwaitingStorage(run) && run.storage?.awaited) || [];
 
 /** Many volumes may share one remedy. */
-export const remediesOf = (obstacles: readonly Obstacle[]): readonly string[] => [
+export const remediesOf = (obstacles: readonly StorageBlocker[]): readonly string[] => [
   ...new Set(obstacles.flatMap(({ remedy }) => remedy ?? [])),
 ];
 
@@ -219,11 +223,11 @@ function asWarnings(state: StorageState, run: RunState): StorageState {
     ...state,
     damages: damages
       .filter(
-        (one) => one.gravity === 'notice' || isDegradedOnPurpose(run) || isKnownObstacle(known, damageObstacle(one)),
+        (one) => one.gravity === 'notice' || isDegradedOnPurpose(run) || isBlockerAccepted(known, damageToBlocker(one)),
       )
       .map((one) => ({ ...one, gravity: 'notice' })),
     hazards: hazards
-      .filter((one) => one.status === 'warning' || isKnownObstacle(known, hazardObstacle(one)))
+      .filter((one) => one.status === 'warning' || isBlockerAccepted(known, hazardToBlocker(one)))
       .map((one) => ({ ...one, status: 'warning' })),
     liftedBudgets: [...liftedBudgets, ...healingBudgets, ...hazards.flatMap(({ budget }) => budget ?? [])],
     healingBudgets: [],

@@ -3,7 +3,7 @@ import type { ChangedPods } from '../apply/derived.ts';
 import type { Role } from '../node.ts';
 import type { Afterwards, PowerCheckId, PowerOverride, PowerTask } from '../power/types.ts';
 import type { CheckId, Choices, OverrideOf, PlannedCommand, TalosStep } from '../preflight/plan.ts';
-import type { Obstacle, Tolerated } from '../storage/obstacles.ts';
+import type { StorageBlocker, Tolerated } from '../storage/obstacles.ts';
 
 /** This is a task planned by `domain/power`, with the user's overrides. */
 export type PowerStepTask = PowerTask & { readonly overrides: readonly PowerOverride[] };
@@ -85,9 +85,9 @@ interface PlannedStorage {
 /** Before a node goes down, the run waits until the storage is healthy. */
 export interface StorageWait {
   /** The run is currently waiting for these blockers to clear. */
-  readonly awaited: readonly Obstacle[];
+  readonly awaited: readonly StorageBlocker[];
   /** The user chose not to wait for these blockers. That applies to the current step only. */
-  readonly overridden: readonly Obstacle[];
+  readonly overridden: readonly StorageBlocker[];
   /** If true, a node went down since the last wait ended, so a status may be outdated. */
   readonly wasNodeDown: boolean;
   /** If true, the current node has failed and may itself be why data is degraded. */
@@ -95,7 +95,7 @@ export interface StorageWait {
 }
 
 /** This is an accepted blocker that has shrunk. `extent` is null if it is gone. */
-export interface ReducedObstacle {
+export interface ReducedStorageBlocker {
   readonly key: string;
   readonly extent: number | null;
 }
@@ -454,9 +454,9 @@ export type RunEvent =
   | ({ readonly type: 'gate passed' } & Answer)
   | ({ readonly type: 'gate failed'; readonly reason: string } & Answer)
   /** The set of storage blockers that the run waits for has changed. */
-  | ({ readonly type: 'storage awaited'; readonly awaited: readonly Obstacle[] } & Answer)
+  | ({ readonly type: 'storage awaited'; readonly awaited: readonly StorageBlocker[] } & Answer)
   | ({ readonly type: 'storage whole' } & Answer)
-  | { readonly type: 'storage improved'; readonly reduced: readonly ReducedObstacle[] }
+  | { readonly type: 'storage improved'; readonly reduced: readonly ReducedStorageBlocker[] }
   /** This is one round of the final check. Unless `isFinal` is set, it keeps waiting for the problems to clear. */
   | ({
       readonly type: 'cluster checked';

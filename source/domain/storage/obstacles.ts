@@ -2,7 +2,7 @@ import { limitLines } from '../words.ts';
 import type { Damage, Hazard, StorageReading } from './types.ts';
 
 /** This is a storage-related reason not to take a node down yet. */
-export interface Obstacle {
+export interface StorageBlocker {
   /** The key stays the same while the blocker lasts. */
   readonly key: string;
   /** This measures the size of the problem. A higher value is worse. */
@@ -11,21 +11,21 @@ export interface Obstacle {
   readonly remedy: string | null;
 }
 
-export type Tolerated = Pick<Obstacle, 'key' | 'extent'>;
+export type Tolerated = Pick<StorageBlocker, 'key' | 'extent'>;
 
 /** Accepting a blocker does not cover a larger extent of it. */
-export const isKnownObstacle = (known: readonly Tolerated[], { key, extent }: Tolerated): boolean =>
+export const isBlockerAccepted = (known: readonly Tolerated[], { key, extent }: Tolerated): boolean =>
   known.some((one) => one.key === key && one.extent >= extent);
 
-export function damageObstacle({ key, gravity, extent = 0, message, remedy }: Damage): Obstacle {
+export function damageToBlocker({ key, gravity, extent = 0, message, remedy }: Damage): StorageBlocker {
   return { key: `${key} ${gravity}`, extent, message, remedy };
 }
 
-export function hazardObstacle({ key, node, message, remedy }: Hazard): Obstacle {
+export function hazardToBlocker({ key, node, message, remedy }: Hazard): StorageBlocker {
   return { key: `${key} on ${node}`, extent: 0, message, remedy };
 }
 
-export function unreadableObstacle(id: string, title: string, problem: string): Obstacle {
+export function makeUnreadableBlocker(id: string, title: string, problem: string): StorageBlocker {
   const message = `the state of ${title} is unknown: ${problem}`;
   return { key: `${id} unreadable`, extent: 0, message, remedy: null };
 }
@@ -43,31 +43,34 @@ export function problemSummary(problems: readonly string[]): string {
   return limitLines(problems, maxListedProblems).join('; ');
 }
 
-export const obstacleSummary = (obstacles: readonly Obstacle[]): string =>
-  problemSummary(obstacles.map(({ message }) => message));
+export const summarizeStorageBlockers = (blockers: readonly StorageBlocker[]): string =>
+  problemSummary(blockers.map(({ message }) => message));
 
 /** This selects which blockers count. A system that cannot be read always counts. */
-export interface ObstacleScope {
+export interface StorageBlockerScope {
   readonly hazards: (hazard: Hazard) => boolean;
   readonly damages: boolean;
   readonly absentNodes: boolean;
 }
 
-export function obstaclesIn(readings: readonly StorageReading[], scope: ObstacleScope): readonly Obstacle[] {
+export function listStorageBlockers(
+  readings: readonly StorageReading[],
+  scope: StorageBlockerScope,
+): readonly StorageBlocker[] {
   return readings.flatMap((reading) => {
     const { id, title } = reading;
-    if ('problem' in reading) return [unreadableObstacle(id, title, reading.problem)];
+    if ('problem' in reading) return [makeUnreadableBlocker(id, title, reading.problem)];
     const { damages, hazards, absentNodes } = reading.state;
-    const absent = (node: string): Obstacle => ({
+    const absent = (node: string): StorageBlocker => ({
       key: `${id} absent ${node}`,
       extent: 0,
       message: `${title} does not report ${node} as ready yet`,
       remedy: null,
     });
     return [
-      ...damages.filter(({ gravity }) => scope.damages && gravity !== 'notice').map(damageObstacle),
+      ...damages.filter(({ gravity }) => scope.damages && gravity !== 'notice').map(damageToBlocker),
       ...(scope.absentNodes ? absentNodes.map(absent) : []),
-      ...hazards.filter((one) => one.status === 'blocked' && scope.hazards(one)).map(hazardObstacle),
+      ...hazards.filter((one) => one.status === 'blocked' && scope.hazards(one)).map(hazardToBlocker),
     ];
   });
 }
@@ -82,9 +85,9 @@ export type StatusMarks = ReadonlyMap<string, number>;
 export function outdatedStatuses(
   readings: readonly StorageReading[],
   before: StatusMarks,
-): { readonly obstacles: readonly Obstacle[]; readonly marks: StatusMarks } {
+): { readonly obstacles: readonly StorageBlocker[]; readonly marks: StatusMarks } {
   const marks = new Map(before);
-  const obstacles = readings.flatMap((reading) => {
+  const blockers = readings.flatMap((reading) => {
     const { id, title } = reading;
     const checkedAt = 'state' in reading ? reading.state.checkedAt : null;
     const times = typeof checkedAt === 'number' ? { '': checkedAt } : (checkedAt ?? {});
@@ -96,5 +99,5 @@ export function outdatedStatuses(
       return marks.get(status) === time ? [{ key: `${status} outdated`, extent: 0, message, remedy: null }] : [];
     });
   });
-  return { obstacles, marks };
+  return { obstacles: blockers, marks };
 }

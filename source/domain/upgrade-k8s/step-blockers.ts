@@ -28,7 +28,7 @@ const hasServer = ({ pods = [] }: ControlPlaneNow, version: string): boolean =>
   pods.some((pod) => isPodOf(pod, 'kube-apiserver') && pod.images.some((image) => hasVersion(image, version)));
 
 /** Checks the running images, because a configuration that names no image does not show the version. */
-function againstRunning({ to, part }: KubernetesUpgrade, { name, pods = [] }: ControlPlaneNow): readonly string[] {
+function findVersionBlockers({ to, part }: KubernetesUpgrade, { name, pods = [] }: ControlPlaneNow): readonly string[] {
   if (part === undefined) return [];
   const images = pods.filter((pod) => isPodOf(pod, part)).flatMap((pod) => pod.images);
   const versions = images.map((image) => parseImage(image)?.tag ?? '').filter(isVersion);
@@ -87,7 +87,7 @@ export function stepBlockers(
   const isRepair = part === 'kube-apiserver' && serversToRepair(to, all).length > 0;
   const restart = node && whyNoRestart(upgrade, all, node);
   return [
-    ...all.flatMap((plane) => againstRunning(upgrade, plane)),
+    ...all.flatMap((plane) => findVersionBlockers(upgrade, plane)),
     ...(isBack || isRepair ? (restart ? [restart] : []) : all.flatMap((plane) => ailmentsOn(upgrade, plane))),
   ];
 }

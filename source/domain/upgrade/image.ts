@@ -98,7 +98,7 @@ function stockImage(
  * @param version - the version after this step
  */
 function madeImage(running: RunningImage, version: string | null): ImageChoice {
-  const refusal = obstacle(running, version);
+  const refusal = findImageBlocker(running, version);
   const made = refusal === null && version !== null ? makeFor(running, version) : null;
   const ofMade = made && (made.image === null ? unnameable(running) : sourceRefusal(running, made.image));
   const refusals = [refusal ?? ofMade].filter((one) => one !== null);
@@ -140,7 +140,7 @@ function refusal(reason: string, remedy: string): ImageRefusal {
 }
 
 /** Explains why no image can be derived. The user cannot override this, as there is nothing to install. */
-function obstacle(running: RunningImage, version: string | null): ImageRefusal | null {
+function findImageBlocker(running: RunningImage, version: string | null): ImageRefusal | null {
   const { extensions, isOwnBuild, schematic, platform, secureBoot } = running;
   if (version === null) return refusal('the target version is unknown', 'set it with --to');
   if (platform === 'container')
@@ -163,11 +163,15 @@ function obstacle(running: RunningImage, version: string | null): ImageRefusal |
       `${giveImage}, signed with its keys`,
     );
   }
-  return boardObstacle(running, version) ?? platformObstacle(running, version) ?? ownBuildObstacle(running, version);
+  return (
+    findBoardBlocker(running, version) ??
+    findPlatformBlocker(running, version) ??
+    findCustomImageBlocker(running, version)
+  );
 }
 
 /** Since 1.7, images for boards need an overlay in their schematic (release notes of 1.7). */
-function boardObstacle({ board }: RunningImage, version: string): ImageRefusal | null {
+function findBoardBlocker({ board }: RunningImage, version: string): ImageRefusal | null {
   if (board === null || isFrom('1.7', version) === false) return null;
   const remedy = 'create a schematic with the overlay of the board at Image Factory, and set its image with --image';
   return board === unknownBoard
@@ -175,7 +179,7 @@ function boardObstacle({ board }: RunningImage, version: string): ImageRefusal |
     : refusal(`runs on the board ${board}, which needs an overlay since 1.7`, remedy);
 }
 
-function ownBuildObstacle(running: RunningImage, version: string): ImageRefusal | null {
+function findCustomImageBlocker(running: RunningImage, version: string): ImageRefusal | null {
   const text = ownBuildReplaced(running, version);
   if (text === null) return null;
   return refusal(
@@ -184,7 +188,7 @@ function ownBuildObstacle(running: RunningImage, version: string): ImageRefusal 
   );
 }
 
-function platformObstacle(running: RunningImage, version: string): ImageRefusal | null {
+function findPlatformBlocker(running: RunningImage, version: string): ImageRefusal | null {
   if (running.platform !== null || !isFrom('1.10', version)) return null;
   const isStock = running.schematic === null && !isFrom('1.14', version) && !running.mayBootUki;
   return isStock ? null : refusal('its platform is unknown, but is part of the image name since 1.10', giveImage);

@@ -110,7 +110,7 @@ async function ofControlPlanes(
 }
 
 /** Finds the blockers and warnings that concern the whole cluster or the user's folder, not a single node. */
-export async function findAgainstUpgrade(
+export async function surveyKubernetesUpgrade(
   engine: Engine,
   found: ClusterSetup,
   upgrade: KubernetesUpgrade,

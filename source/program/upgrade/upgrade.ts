@@ -56,7 +56,7 @@ export function openUpgrade(
     program,
     folder,
     findAgainst: async (wanted, signal) =>
-      (await import('../upgrade-k8s/checks.ts')).findAgainstUpgrade(engine, found, wanted, signal),
+      (await import('../upgrade-k8s/checks.ts')).surveyKubernetesUpgrade(engine, found, wanted, signal),
   });
   const upgrade: UpgradeSource = {
     run,

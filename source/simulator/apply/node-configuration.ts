@@ -150,15 +150,15 @@ function take(call: Call, state: NodeState, given: Given): Answer {
   const active = documentsOf(machineConfiguration(call.world, state, 'active'));
   // From 1.14 on, Talos does not check whether a change can take effect immediately.
   const isNew = minorOf(state.node.talosVersion) >= 14;
-  const obstacle = isNew ? null : needsReboot(active, given.documents);
+  const rebootDiff = isNew ? null : needsReboot(active, given.documents);
   if (isNew && mode === 'reboot') {
     const reason = 'the REBOOT mode is not supported, please use AUTO or NO_REBOOT modes instead';
     return rpcError('Unimplemented', reason);
   }
-  if (obstacle !== null && (mode === 'try' || mode === 'no-reboot')) {
-    return invalid(`this config change can't be applied in immediate mode\ndiff:\n${obstacle}`);
+  if (rebootDiff !== null && (mode === 'try' || mode === 'no-reboot')) {
+    return invalid(`this config change can't be applied in immediate mode\ndiff:\n${rebootDiff}`);
   }
-  const reboots = mode === 'reboot' || (mode === 'auto' && obstacle !== null);
+  const reboots = mode === 'reboot' || (mode === 'auto' && rebootDiff !== null);
   const details = detailsOf(mode, reboots);
   if (dryRun) return { told: dryRunSummary(details, active, given.documents) };
   record(call, state, given, reboots);

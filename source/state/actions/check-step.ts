@@ -1,5 +1,9 @@
 import { deathUnconfirmed, nodeObjectsOf, silentMachineOf, stillReady } from '../../domain/actions/dead-machine.ts';
-import { againstCordon, againstNodeObject, againstUncordon } from '../../domain/actions/plan-node-object.ts';
+import {
+  findCordonBlockers,
+  findNodeDeletionBlockers,
+  findUncordonBlockers,
+} from '../../domain/actions/plan-node-object.ts';
 import type { Sight } from '../../domain/actions/sight.ts';
 import type { ActionPlan, ActionRequest, ActionStep } from '../../domain/actions/types.ts';
 import { hostOf } from '../../domain/address.ts';
@@ -34,13 +38,13 @@ export interface StepCheck {
 function judgeNodes(request: ActionRequest, { word }: ActionStep, nodes: KubernetesReport['nodes']): readonly string[] {
   switch (request.kind) {
     case 'cordon':
-      return againstCordon(word, nodes);
+      return findCordonBlockers(word, nodes);
     case 'drain':
       return nodes.some(({ name }) => name === word) ? [] : [`Kubernetes has no node ${word}`];
     case 'uncordon':
-      return againstUncordon(word, nodes);
+      return findUncordonBlockers(word, nodes);
     default:
-      return againstNodeObject(word, nodes);
+      return findNodeDeletionBlockers(word, nodes);
   }
 }
 
@@ -66,7 +70,7 @@ async function readReplicas(options: ActionOptions, signal: AbortSignal): Promis
 }
 
 /** Reads the Node objects and returns the reasons why Kubernetes would refuse the change. */
-async function againstChange(
+async function checkNodeObjectChange(
   options: ActionOptions,
   request: ActionRequest,
   step: ActionStep,
@@ -84,7 +88,7 @@ async function againstChange(
 }
 
 /** The machine may have a new address that the live view lacks, so the addresses listed by etcd are probed. */
-async function againstRemoving(
+async function findLiveMemberBlockers(
   { cluster, feed, client, limits }: ActionOptions,
   memberId: string,
   signal: AbortSignal,
@@ -136,13 +140,13 @@ async function foundAnew(options: ActionOptions, { request, step, signal, tell }
     if (request.kind !== 'remove member') return blocking(unlisted);
     tell('checking the member and its Node object');
     const [alive, { blocked, warnings }] = await Promise.all([
-      againstRemoving(options, request.memberId, signal),
+      findLiveMemberBlockers(options, request.memberId, signal),
       findingsOfKubernetes(options, request.memberId, signal),
     ]);
     return { blocked: [...unlisted, ...alive, ...blocked], warnings };
   }
   tell('reading the Node objects');
-  return blocking(await againstChange(options, request, step, signal));
+  return blocking(await checkNodeObjectChange(options, request, step, signal));
 }
 
 /** Plans the step again, using only values that were read after this call started. */

@@ -46,7 +46,7 @@ function removedBy(
 }
 
 /** Returns a blocker if this Talos cannot run the Kubernetes version, null if it can, or undefined if unknown. */
-function againstTalos(
+function checkTalosCompatibility(
   talos: string,
   kubernetes: string | null,
   to: string,
@@ -74,8 +74,8 @@ export function textFromUpgrade(
   if (!documents) return notReady('its configuration cannot be read');
   const [role, running] = [roleOfNode(node), lastValue(node.facts.kubernetesVersion)];
   const talos = lastValue(node.facts.version)?.talosVersion ?? '';
-  const against = againstTalos(talos, running, upgrade.to, releases);
-  if (against) return against;
+  const blocker = checkTalosCompatibility(talos, running, upgrade.to, releases);
+  if (blocker) return blocker;
   const changes = imageChanges(documents, role, upgrade, running);
   if ('reason' in changes) return notReady(changes.reason, changes.remedy);
   if (changes.length === 0) return { text: there.kept, notes: [] };
@@ -87,6 +87,6 @@ export function textFromUpgrade(
   const unknown = `unknown whether Talos ${talos} works with Kubernetes ${upgrade.to}`;
   return {
     text: changedConfiguration(there.kept, changes),
-    notes: [...(against === undefined ? [unknown] : []), ...removed.notes],
+    notes: [...(blocker === undefined ? [unknown] : []), ...removed.notes],
   };
 }

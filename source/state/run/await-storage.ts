@@ -1,7 +1,7 @@
-import { awaitedFor, reducedObstacles, type StorageAnswer } from '../../domain/run/storage-wait.ts';
+import { awaitedFor, listReducedBlockers, type StorageAnswer } from '../../domain/run/storage-wait.ts';
 import { turnOf } from '../../domain/run/turn.ts';
 import type { RunEvent, RunState } from '../../domain/run/types.ts';
-import { type Obstacle, obstacleSummary, type StatusMarks } from '../../domain/storage/obstacles.ts';
+import { type StatusMarks, type StorageBlocker, summarizeStorageBlockers } from '../../domain/storage/obstacles.ts';
 import { whyFailed } from '../../text/file-words.ts';
 import { pause } from '../pause.ts';
 import { type EffectContext, nodeOf, type Of } from './effect-context.ts';
@@ -17,20 +17,20 @@ export async function readRunStorage(
 ): Promise<StorageAnswer> {
   const node = turnOf(state())?.node ?? nodeOf(state(), '');
   const read = await tools.hands.readStorage(node, signal).catch((error: unknown) => ({ problem: whyFailed(error) }));
-  const reduced = signal.aborted ? [] : reducedObstacles(state(), read);
+  const reduced = signal.aborted ? [] : listReducedBlockers(state(), read);
   if (reduced.length > 0) answer({ type: 'storage improved', reduced });
   return read;
 }
 
 /** Progress is left out, because it changes only the messages and is not worth a line in the journal. */
-const keysOf = (obstacles: readonly Obstacle[]): string =>
-  JSON.stringify(obstacles.map(({ key, extent }) => [key, extent]).toSorted());
+const keysOf = (blockers: readonly StorageBlocker[]): string =>
+  JSON.stringify(blockers.map(({ key, extent }) => [key, extent]).toSorted());
 
 /** Returns the event that ends the wait. The event is meaningless once the signal is aborted. */
 async function waitUntilWhole(context: EffectContext, ticket: number, signal: AbortSignal): Promise<RunEvent> {
   const { tell } = context.teller(signal);
   let marks: StatusMarks = new Map();
-  let last: readonly Obstacle[] = [];
+  let last: readonly StorageBlocker[] = [];
   // This adds up the pauses instead of using the clock, so that a suspended computer does not time out.
   let stalledMs = 0;
   tell('checking the storage');
@@ -39,7 +39,7 @@ async function waitUntilWhole(context: EffectContext, ticket: number, signal: Ab
     if (signal.aborted) break;
     const { awaited, marks: next } = awaitedFor(context.state(), told, marks);
     if (awaited.length === 0) return { type: 'storage whole', ticket };
-    tell(obstacleSummary(awaited));
+    tell(summarizeStorageBlockers(awaited));
     if (keysOf(awaited) !== keysOf(last)) context.answer({ type: 'storage awaited', ticket, awaited });
     stalledMs = JSON.stringify(awaited) === JSON.stringify(last) ? stalledMs + betweenReadsMs : 0;
     [marks, last] = [next, awaited];
@@ -48,7 +48,7 @@ async function waitUntilWhole(context: EffectContext, ticket: number, signal: Ab
   return {
     type: 'gate failed',
     ticket,
-    reason: `no progress for ${stallMinutes} min: ${obstacleSummary(last)}`,
+    reason: `no progress for ${stallMinutes} min: ${summarizeStorageBlockers(last)}`,
   };
 }
 

@@ -1,8 +1,12 @@
 import { stoppable } from '../../domain/run/etcd.ts';
-import { lastCopyObstacles, obstaclesAfterDrain, obstaclesFor } from '../../domain/run/storage-wait.ts';
+import {
+  findBlockersAfterDrain,
+  findLastCopyBlockers,
+  findNodeStorageBlockers,
+} from '../../domain/run/storage-wait.ts';
 import { needsWholeData, turnOf } from '../../domain/run/turn.ts';
 import type { RunState } from '../../domain/run/types.ts';
-import { type Obstacle, obstacleSummary } from '../../domain/storage/obstacles.ts';
+import { type StorageBlocker, summarizeStorageBlockers } from '../../domain/storage/obstacles.ts';
 import { whyFailed } from '../../text/file-words.ts';
 import { pause } from '../pause.ts';
 import { readRunStorage } from './await-storage.ts';
@@ -82,8 +86,8 @@ export interface OutageGuard {
   readonly watch: (of: StepOf, isDrained: boolean, signal: AbortSignal) => Promise<void>;
 }
 
-const storageChanged = (obstacles: readonly Obstacle[]): string =>
-  `the storage changed after the check: ${obstacleSummary(obstacles)}`;
+const storageChanged = (blockers: readonly StorageBlocker[]): string =>
+  `the storage changed after the check: ${summarizeStorageBlockers(blockers)}`;
 
 async function dataObjection(
   context: EffectContext,
@@ -92,9 +96,9 @@ async function dataObjection(
 ): Promise<Objection | null> {
   if (!needsWholeData(context.state())) return null;
   const answer = await readRunStorage(context, signal);
-  const last = lastCopyObstacles(context.state(), answer);
+  const last = findLastCopyBlockers(context.state(), answer);
   if (last.length > 0) return { reason: storageChanged(last), certainty: 'certain' };
-  const others = (isDrained ? obstaclesAfterDrain : obstaclesFor)(context.state(), answer);
+  const others = (isDrained ? findBlockersAfterDrain : findNodeStorageBlockers)(context.state(), answer);
   if (others.length === 0) return null;
   return { reason: storageChanged(others), certainty: 'problem' in answer ? 'blind' : 'likely' };
 }
@@ -105,13 +109,13 @@ async function objectionsTo(context: EffectContext, { node, step }: StepOf, isDr
   const run = context.state();
   const [members, server, data] = await Promise.all([
     hands.askMembers(run, node, signal).catch((error: unknown) => ({
-      against: `could not check the other etcd members: ${whyFailed(error)}`,
+      blocker: `could not check the other etcd members: ${whyFailed(error)}`,
       isHeard: false,
     })),
     hands.whyNoRestart(run, node, step.action, signal).catch(whyFailed),
     dataObjection(context, isDrained, signal),
   ]);
-  const reason = members.against ?? server;
+  const reason = members.blocker ?? server;
   const cluster: Objection | null =
     reason === null ? null : { reason, certainty: members.isHeard ? 'likely' : 'blind' };
   return { cluster, data };

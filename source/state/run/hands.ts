@@ -49,7 +49,7 @@ export interface CheckResult {
 
 export interface MembersAnswer {
   /** This explains why etcd would lose quorum without the node. It is null if the node may go down. */
-  readonly against: string | null;
+  readonly blocker: string | null;
   /** This is false if no other member responded, in which case the local network may be down. */
   readonly isHeard: boolean;
 }

@@ -105,7 +105,7 @@ const task = z.discriminatedUnion('kind', [
 const steps = z.array(node.extend({ task: task.optional() }));
 
 const tolerated = z.object({ key: text, extent: z.number() });
-const obstacle = tolerated.extend({ message: text, remedy: maybe.text });
+const blockerSchema = tolerated.extend({ message: text, remedy: maybe.text });
 
 const plan: z.ZodType<RunPlan> = z.object({
   clusterId: text,
@@ -262,7 +262,7 @@ const event: z.ZodType<RunEvent> = z.discriminatedUnion('type', [
   z.object({ type: z.literal('chosen'), address: text, choice }),
   z.object({ type: z.literal('gate passed'), ...answer }),
   z.object({ type: z.literal('gate failed'), reason: text, ...answer }),
-  z.object({ type: z.literal('storage awaited'), awaited: z.array(obstacle), ...answer }),
+  z.object({ type: z.literal('storage awaited'), awaited: z.array(blockerSchema), ...answer }),
   z.object({ type: z.literal('storage whole'), ...answer }),
   z.object({
     type: z.literal('storage improved'),

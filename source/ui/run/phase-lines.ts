@@ -14,7 +14,7 @@ import {
   getRunConfirmationText,
   lateEvictions,
 } from '../../domain/run/words.ts';
-import { obstacleSummary } from '../../domain/storage/obstacles.ts';
+import { summarizeStorageBlockers } from '../../domain/storage/obstacles.ts';
 import { someOf } from '../../domain/words.ts';
 import type { FollowedStep, RunProgress } from '../../state/run/run-view.ts';
 import { clockTime } from '../../views/words.ts';
@@ -199,7 +199,9 @@ function between(input: BodyInput): readonly Line[] {
   const awaited = awaitedNow(run.state);
   // A talos-tui that only watches the run reads its journal, which has no live progress.
   const summary =
-    awaited.length > 0 && !run.activity ? hanging(' … ', obstacleSummary(awaited), columns) : activityLines(input);
+    awaited.length > 0 && !run.activity
+      ? hanging(' … ', summarizeStorageBlockers(awaited), columns)
+      : activityLines(input);
   return [
     ...summary,
     ...items(remediesOf(awaited), columns, '→', 'plain'),

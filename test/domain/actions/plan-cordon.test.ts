@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { againstCordon } from '../../../source/domain/actions/plan-node-object.ts';
+import { findCordonBlockers } from '../../../source/domain/actions/plan-node-object.ts';
 import type { PlanInput } from '../../../source/domain/preflight/plan.ts';
 import type { KubernetesReport } from '../../../source/domain/preflight/survey.ts';
 import { homelabNode } from '../../helpers/nodes.ts';
@@ -32,7 +32,7 @@ describe('cordon', () => {
       { name: 'intel', cordoned: false, ready: true },
       { name: 'm1mac', cordoned: true, ready: true },
     ];
-    expect(['intel', 'm1mac', 'other'].map((name) => againstCordon(name, nodes))).toEqual([
+    expect(['intel', 'm1mac', 'other'].map((name) => findCordonBlockers(name, nodes))).toEqual([
       [],
       ['m1mac is already cordoned'],
       ['Kubernetes has no node other'],

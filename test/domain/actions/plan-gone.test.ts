@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { againstNodeObject } from '../../../source/domain/actions/plan-node-object.ts';
+import { findNodeDeletionBlockers } from '../../../source/domain/actions/plan-node-object.ts';
 import { summarizeEtcd } from '../../../source/domain/etcd.ts';
 import { type NodeRecord, newNode } from '../../../source/domain/node.ts';
 import { failingContact, homelabMembers, homelabNode, memberId, ok } from '../../helpers/nodes.ts';
@@ -170,11 +170,11 @@ describe('delete a Node object', () => {
 
   it('not where Kubernetes says otherwise', () => {
     const node = { name: 'm1mac', cordoned: false, ready: false };
-    expect(againstNodeObject('m1mac', [node])).toEqual([]);
-    expect(againstNodeObject('m1mac', [{ ...node, ready: true }])).toEqual([
+    expect(findNodeDeletionBlockers('m1mac', [node])).toEqual([]);
+    expect(findNodeDeletionBlockers('m1mac', [{ ...node, ready: true }])).toEqual([
       'm1mac is still Ready in Kubernetes, so it may be running; if it has just failed, try again in a minute',
     ]);
-    expect(againstNodeObject('m1mac', [])).toEqual(['Kubernetes has no Node m1mac']);
+    expect(findNodeDeletionBlockers('m1mac', [])).toEqual(['Kubernetes has no Node m1mac']);
   });
 
   it('an operator may not', () => {

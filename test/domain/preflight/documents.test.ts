@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { loading } from '../../../source/domain/loaded.ts';
 import {
-  configurationAgainst,
-  documentsAgainst,
+  findDocumentBlocker,
+  findDowngradeConfigBlocker,
   unknownDocuments,
 } from '../../../source/domain/preflight/documents.ts';
 import { nodeConfigurations } from '../../helpers/configurations.ts';
@@ -30,15 +30,15 @@ it('takes a kind that it has never heard of for a newer one', () => {
 });
 
 it('says what would happen', () => {
-  expect(documentsAgainst('ryzen', ['VolumeConfig'], 'v1.13.3')).toBeNull();
-  expect(documentsAgainst('ryzen', ['VolumeConfig', 'KubeletConfig'], 'v1.13.3')).toBe(
+  expect(findDocumentBlocker('ryzen', ['VolumeConfig'], 'v1.13.3')).toBeNull();
+  expect(findDocumentBlocker('ryzen', ['VolumeConfig', 'KubeletConfig'], 'v1.13.3')).toBe(
     'Talos 1.13 would never respond again on ryzen: it does not know KubeletConfig',
   );
 });
 
 it('counts on no configuration that was not read, if the node goes back to an older minor', () => {
   const against = (configuration: typeof loading, to: string) =>
-    configurationAgainst('ryzen', configuration, 'v1.14.1', to);
+    findDowngradeConfigBlocker('ryzen', configuration, 'v1.14.1', to);
   const unknown = 'unknown whether Talos 1.13 can read the configuration of ryzen';
   expect(against(loading, 'v1.13.3')).toBe(`${unknown}: it is not read yet`);
   expect(against(denied, 'v1.13.3')).toContain(`${unknown}: `);

@@ -4,7 +4,7 @@ import { baselineOf, type FinalRound, newProblems, nextFinalRound } from '../../
 import { begin } from '../../../source/domain/run/machine.ts';
 import { overridesIn } from '../../../source/domain/run/overrides.ts';
 import { areOverridesOver } from '../../../source/domain/run/recheck.ts';
-import { obstaclesAfterDrain } from '../../../source/domain/run/storage-wait.ts';
+import { findBlockersAfterDrain } from '../../../source/domain/run/storage-wait.ts';
 import { hasSucceeded, isComplete } from '../../../source/domain/run/turn.ts';
 import type { Damage } from '../../../source/domain/storage/types.ts';
 import { failingContact, ok } from '../../helpers/nodes.ts';
@@ -128,7 +128,7 @@ describe('after the drain', () => {
     run.send({ type: 'storage whole', ticket: run.state().ticket });
     run.toQuestion({ onlyCopies });
     run.confirm();
-    return obstaclesAfterDrain(run.state(), { readings: [vault({ damages: [damage] })], node: 'm1mac' }).length > 0;
+    return findBlockersAfterDrain(run.state(), { readings: [vault({ damages: [damage] })], node: 'm1mac' }).length > 0;
   }
 
   it('what the drain has caused does not count', () => {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { PowerTask } from '../../../source/domain/power/types.ts';
-import { obstaclesFor } from '../../../source/domain/run/storage-wait.ts';
+import { findNodeStorageBlockers } from '../../../source/domain/run/storage-wait.ts';
 import type { RunPlan } from '../../../source/domain/run/types.ts';
 import type { StorageReading } from '../../../source/domain/storage/types.ts';
 import { ok } from '../../helpers/nodes.ts';
@@ -67,7 +67,7 @@ describe('what waits for the storage', () => {
 
 describe('what it waits for', () => {
   const keys = (run: Drive, ...readings: StorageReading[]) =>
-    obstaclesFor(run.state(), { readings, node: 'm1mac' }).map(({ key }) => key);
+    findNodeStorageBlockers(run.state(), { readings, node: 'm1mac' }).map(({ key }) => key);
 
   it('a system that cannot be read, or is no longer listed', () => {
     const run = prepared(runPlan());
@@ -95,7 +95,7 @@ describe('what it waits for', () => {
     expect(keys(run, vault({ damages: [degraded('a')], absentNodes: ['m1mac'], hazards }))).toEqual([
       'vault/last/b on m1mac',
     ]);
-    expect(obstaclesFor(run.state(), { problem: 'connection refused' })).toEqual([]);
+    expect(findNodeStorageBlockers(run.state(), { problem: 'connection refused' })).toEqual([]);
   });
 });
 

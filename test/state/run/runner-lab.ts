@@ -72,7 +72,7 @@ export function createHands(world: World, watches: Set<(reasons: readonly string
     changedPlaces: () => [],
     async askMembers(_state, { address }) {
       calls.push(`askMembers ${address}`);
-      return { against: null, isHeard: true };
+      return { blocker: null, isHeard: true };
     },
     whyOtherMachine: async () => null,
     whyOtherConfiguration: async () => null,

@@ -35,16 +35,16 @@ const typesOf = () => lab.entries().map(({ event }) => event.type);
 const looks = () => lab.hands.calls.filter((call) => call.startsWith('observe')).length;
 
 describe('the quorum of etcd', () => {
-  const against = 'etcd would have no quorum without m1mac';
-  const lost = { against, isHeard: true };
+  const blocker = 'etcd would have no quorum without m1mac';
+  const lost = { blocker, isHeard: true };
 
   it('is asked for between the word and the start: without it nothing is started', async () => {
     lab.hands.askMembers = async () => lost;
     const runner = await confirmed();
     await pass(second);
     expect(lab.world.started).toEqual([]);
-    expect(stateOf(runner)).toMatchObject({ phase: 'failed', step: null, reasons: [against] });
-    lab.hands.askMembers = async () => ({ against: null, isHeard: true });
+    expect(stateOf(runner)).toMatchObject({ phase: 'failed', step: null, reasons: [blocker] });
+    lab.hands.askMembers = async () => ({ blocker: null, isHeard: true });
     runner.choose('retry');
     const { ticket } = await until(runner, 'confirming');
     runner.confirm(ticket, 'm1mac');
@@ -55,7 +55,7 @@ describe('the quorum of etcd', () => {
   it.each(['abort', 'end talosctl'] as const)('is no longer waited for after %s', async (choice) => {
     lab.hands.askMembers = (_state, _node, signal) =>
       new Promise((resolve) => {
-        const answer = () => resolve({ against: null, isHeard: true });
+        const answer = () => resolve({ blocker: null, isHeard: true });
         signal.addEventListener('abort', answer);
         setTimeout(answer, 5 * second);
       });
@@ -94,7 +94,7 @@ describe('the quorum of etcd', () => {
     expect(lab.world.ended).toHaveLength(1);
     expect(stateOf(runner)).toMatchObject({
       phase: 'failed',
-      reasons: [`talosctl was stopped before the reboot: ${against}`],
+      reasons: [`talosctl was stopped before the reboot: ${blocker}`],
       nodes: [{ condition: 'installed, not rebooted' }, {}, {}],
     });
   });
@@ -110,7 +110,7 @@ describe('the quorum of etcd', () => {
   });
 
   it('is not judged while nobody answers: that may be the network here', async () => {
-    await lostMeanwhile(installed, { against, isHeard: false });
+    await lostMeanwhile(installed, { blocker, isHeard: false });
     expect(lab.world.ended).toEqual([]);
   });
 });

@@ -37,7 +37,7 @@ function damageOf(database: Database): Damage | null {
   return restingPhases.includes(phase) ? damage('resting', 'notice', what) : damage('phase', 'degraded', what);
 }
 
-type Obstacle = readonly [kind: string, why: string, remedy: string];
+type DrainBlocker = readonly [kind: string, why: string, remedy: string];
 
 const noBudgets = 'set spec.enablePDB to false';
 const spreadOut = `move an instance to another node, or ${noBudgets}`;
@@ -46,7 +46,7 @@ const spreadOut = `move an instance to another node, or ${noBudgets}`;
  * Explains why the operator will not move the primary off this node after the cordon. This follows the operator's
  * `setPrimaryOnSchedulableNode`, which also applies to replica clusters and supervised updates.
  */
-function primaryObstacle(database: Database, node: string, cordoned: ReadonlySet<string>): Obstacle | null {
+function findPrimaryBlocker(database: Database, node: string, cordoned: ReadonlySet<string>): DrainBlocker | null {
   const { wanted, ready, instances, primary } = database;
   if (wanted === 1) return ['one-instance', 'has only one instance', `add a second instance, or ${noBudgets}`];
   if (database.isPaused) {
@@ -74,7 +74,7 @@ function primaryObstacle(database: Database, node: string, cordoned: ReadonlySet
 }
 
 /** The budget allows one replica to be evicted, but a replica with a local volume cannot start elsewhere. */
-function replicaObstacle({ instances, primary, recreatesInstances }: Database, node: string): Obstacle | null {
+function findReplicaBlocker({ instances, primary, recreatesInstances }: Database, node: string): DrainBlocker | null {
   const tied = instances.filter(({ name, dataOn }) => name !== primary && dataOn === node);
   if (tied.length < 2 || recreatesInstances) return null;
   return ['same-node', `has ${tied.length} replicas on local volumes of this node`, spreadOut];
@@ -83,10 +83,10 @@ function replicaObstacle({ instances, primary, recreatesInstances }: Database, n
 function drainHazard(database: Database, node: string, cordoned: ReadonlySet<string>): Hazard | null {
   const { id, instances, primary, guardsPrimary, guardsReplicas } = database;
   const hasPrimary = guardsPrimary && instances.some((one) => one.name === primary && one.node === node);
-  const ofPrimary = hasPrimary ? primaryObstacle(database, node, cordoned) : null;
-  const obstacle = ofPrimary ?? (guardsReplicas ? replicaObstacle(database, node) : null);
-  if (obstacle === null) return null;
-  const [kind, why, remedy] = obstacle;
+  const ofPrimary = hasPrimary ? findPrimaryBlocker(database, node, cordoned) : null;
+  const blocker = ofPrimary ?? (guardsReplicas ? findReplicaBlocker(database, node) : null);
+  if (blocker === null) return null;
+  const [kind, why, remedy] = blocker;
   return {
     key: `postgres/${kind}/${id}/${node}`,
     subject: id,

@@ -1,5 +1,5 @@
 import { withDrainFirst } from '../../../domain/run/drain-first.ts';
-import { apiServerAgainst, stopsApiServerNow } from '../../../domain/run/etcd.ts';
+import { findApiServerBlocker, stopsApiServerNow } from '../../../domain/run/etcd.ts';
 import { newProblems } from '../../../domain/run/final-check.ts';
 import { actions, staysAway } from '../../../domain/run/kinds.ts';
 import { overridesIn } from '../../../domain/run/overrides.ts';
@@ -94,7 +94,7 @@ export function createClusterJudge(
       }
       if (!stopsApiServerNow(run, node)) return null;
       const servers = await planes.readServers(signal);
-      return apiServerAgainst(now(run), at(node), selectEtcd(cluster.getState()), servers);
+      return findApiServerBlocker(now(run), at(node), selectEtcd(cluster.getState()), servers);
     },
     async findNewProblems(run, signal) {
       const [unread, regressions] = await Promise.all([

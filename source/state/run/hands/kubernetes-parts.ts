@@ -12,7 +12,7 @@ import type { HandsOptions, Tell } from '../hands.ts';
 const pullMs = 15 * 60_000;
 
 /** Reports an unhealthy kubelet, which could not start anything new. An unknown state does not block. */
-function againstKubelet(
+function findKubeletBlockers(
   { cluster }: HandsOptions,
   { address, name }: RunNode,
   { part, to }: KubernetesUpgrade,
@@ -39,8 +39,8 @@ export async function whyNoStep(
   const { address, name } = node;
   const part = upgrade?.part;
   if (!part) return [];
-  const against = [...againstKubelet(options, node, upgrade), ...stepBlockers(upgrade, all, node)];
-  if (against.length > 0) return against;
+  const blockers = [...findKubeletBlockers(options, node, upgrade), ...stepBlockers(upgrade, all, node)];
+  if (blockers.length > 0) return blockers;
   const read = readDocuments(configurations.textFor(address) ?? '');
   const image = 'documents' in read ? imageIn(read.documents, part) : null;
   if (image === null) return [`the new image of ${part} is unknown`];

@@ -2,7 +2,7 @@ import { hostOf } from '../../../domain/address.ts';
 import { type EtcdMember, memberIdOf, summarizeEtcd } from '../../../domain/etcd.ts';
 import type { Failure } from '../../../domain/failure.ts';
 import { type EtcdStatus, type NodeRecord, roleOfNode } from '../../../domain/node.ts';
-import { isListNeeded, quorumAgainst } from '../../../domain/run/etcd.ts';
+import { findQuorumBlocker, isListNeeded } from '../../../domain/run/etcd.ts';
 import type { Before, Observation, RunNode, RunState } from '../../../domain/run/types.ts';
 import type { Reading, Via } from '../../../talosctl/reading.ts';
 import type { ClusterState } from '../../cluster.ts';
@@ -75,7 +75,7 @@ export async function askMembers(
   const { members } = before.etcd;
   // A sole member has no others to check with. The plan has already warned that etcd goes down with it.
   const isAlone = members?.length === 1 && members[0]?.address === node.address;
-  if (isAlone || !isListNeeded(state, node, before.etcd)) return { against: null, isHeard: true };
+  if (isAlone || !isListNeeded(state, node, before.etcd)) return { blocker: null, isHeard: true };
   const others = (members ?? []).flatMap(({ address }) =>
     address === null || address === node.address ? [] : [address],
   );
@@ -86,7 +86,7 @@ export async function askMembers(
   feed.note('etcdStatus', statuses);
   const etcd = selectEtcd(withStatuses(cluster.getState(), statuses, [node.address]));
   return {
-    against: quorumAgainst(state, node, { ...before, etcd }),
+    blocker: findQuorumBlocker(state, node, { ...before, etcd }),
     isHeard: statuses.size > 0 && etcd.members !== null,
   };
 }

@@ -19,7 +19,7 @@ function ask(lab: HandsLab, task: RunTask = { kind: 'upgrade' }) {
 describe('the other etcd members', () => {
   it('are asked each on its own, through itself, and let a node go while they hold the quorum', async () => {
     const lab = await startHandsLab();
-    expect(await ask(lab)).toEqual({ against: null, isHeard: true });
+    expect(await ask(lab)).toEqual({ blocker: null, isHeard: true });
     expect(lab.calls.map(({ text }) => text).sort()).toEqual([
       'etcd status -n 192.168.1.101 -e 192.168.1.101',
       `etcd status -n ${m1mac} -e ${m1mac}`,
@@ -32,7 +32,7 @@ describe('the other etcd members', () => {
     expect(lab.node(m1mac).contact.state).toBe('answering');
     const startedAt = Date.now();
     expect(await ask(lab)).toEqual({
-      against: 'm1mac is not responding, so etcd would have no quorum without intel: 1 of 3 members healthy, 2 needed',
+      blocker: 'm1mac is not responding, so etcd would have no quorum without intel: 1 of 3 members healthy, 2 needed',
       isHeard: true,
     });
     expect(Date.now() - startedAt).toBeLessThan(20_000);
@@ -46,7 +46,7 @@ describe('the other etcd members', () => {
       return { ...state, etcdMembers: ok(own) };
     });
     const answer = await passUntil(lab.hands.askMembers(run, nodeNamed(run, 'intel'), never));
-    expect(answer).toEqual({ against: null, isHeard: true });
+    expect(answer).toEqual({ blocker: null, isHeard: true });
     expect(lab.calls).toEqual([]);
   });
 
@@ -54,7 +54,7 @@ describe('the other etcd members', () => {
     const lab = await startHandsLab();
     const overrides = [{ check: 'quorum' as const, address: '192.168.1.102' }];
     lab.runner.fault({ name: 'node-down', node: m1mac });
-    expect(await ask(lab, { kind: 'rollback', overrides })).toMatchObject({ against: null });
+    expect(await ask(lab, { kind: 'rollback', overrides })).toMatchObject({ blocker: null });
     expect(lab.calls).toEqual([]);
   });
 });
