@@ -34,9 +34,9 @@ async function obeyed(places: Places, file: ConfigFile): Promise<{ value: Config
   const trust = await trustIn(places, file.folder, file.text);
   const { allowed, needTrust } = splitByTrust(file.value);
   if (trust === 'trusted' || needTrust.length === 0) return { value: file.value, warnings: [] };
-  const why = trust === 'changed' ? 'has changed since it was trusted' : 'is not trusted';
+  const reason = trust === 'changed' ? 'has changed since it was trusted' : 'is not trusted';
   const warning =
-    `${sanitizeLine(file.path)} ${why}, so these keys are ignored: ${needTrust.join(', ')}. ` +
+    `${sanitizeLine(file.path)} ${reason}, so these keys are ignored: ${needTrust.join(', ')}. ` +
     'Read the file, then run `talos-tui trust` in its directory.';
   return { value: allowed, warnings: [warning] };
 }

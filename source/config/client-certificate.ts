@@ -75,8 +75,8 @@ const encoded = (pem: string): string => Buffer.from(pem).toString('base64');
 
 /** @throws AppError `configuration`, whose message never contains any part of the key */
 function openAuthority({ crt, key }: TalosKeyPair) {
-  const refused = (why: string): AppError =>
-    new AppError('configuration', `the Talos CA in these secrets ${why}`, 'Use an intact copy of the secrets.');
+  const refused = (reason: string): AppError =>
+    new AppError('configuration', `the Talos CA in these secrets ${reason}`, 'Use an intact copy of the secrets.');
   let certificate: X509Certificate;
   let privateKey: KeyObject;
   try {

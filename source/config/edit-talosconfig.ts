@@ -59,10 +59,10 @@ interface TalosconfigEntry {
  * @throws AppError `configuration` for any other kind of file
  */
 export function openTalosconfig(text: string, name = 'the file'): Document {
-  const refused = (why: string): AppError =>
+  const refused = (reason: string): AppError =>
     new AppError(
       'configuration',
-      `${sanitizeLine(name)} ${why}, so it was not changed`,
+      `${sanitizeLine(name)} ${reason}, so it was not changed`,
       'Repair it, or set another one with --talosconfig.',
     );
   const file = parseDocument(text, { logLevel: 'silent' });

@@ -48,10 +48,10 @@ export function keyMistakes(own: OwnKeys): readonly (readonly [string, string])[
     if (leaving.includes(key ?? '')) return [[name, `${found} always quits or goes back; choose another key`]];
     const taken = others.get(name);
     if (!taken) return [];
-    const why = taken.has(null)
+    const reason = taken.has(null)
       ? 'is reserved on one of the screens with this action; choose another key'
       : `is also bound to ${[...taken].join(', ')}; give one of them another key`;
-    return [[name, `${found} ${why}`]];
+    return [[name, `${found} ${reason}`]];
   });
 }
 

@@ -2,7 +2,7 @@ import { constants } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { decodeText } from '../text/decode.ts';
 import { AppError } from '../text/errors.ts';
-import { whyFailed } from '../text/file-words.ts';
+import { explainError } from '../text/file-words.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 
 const mebibyte = 1024 * 1024;
@@ -69,6 +69,6 @@ function reasons(error: NodeJS.ErrnoException, maxMebibytes: number): [string, s
     case 'EPERM':
       return ['permission denied', 'Check its owner and permissions with ls -l.'];
     default:
-      return [whyFailed(error), 'Check the path.'];
+      return [explainError(error), 'Check the path.'];
   }
 }

@@ -174,10 +174,10 @@ function checked<T>(path: string, read: () => T): T {
   }
 }
 
-function notReadable(path: string, why: string): AppError {
+function notReadable(path: string, reason: string): AppError {
   return new AppError(
     'configuration',
-    `The talosconfig ${sanitizeLine(path)} ${why}.`,
+    `The talosconfig ${sanitizeLine(path)} ${reason}.`,
     'Check that it is the right file; `talosctl config contexts` reads the same one.',
   );
 }

@@ -3,7 +3,7 @@ import { realpath } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as z from 'zod';
 import { AppError } from '../text/errors.ts';
-import { whyFailed } from '../text/file-words.ts';
+import { explainError } from '../text/file-words.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import { type Places, stateFolder } from './paths.ts';
 import { makePrivateFolder, replaceFile } from './private-file.ts';
@@ -68,7 +68,7 @@ async function trustTexts(places: Places, list: TrustList, folder: string, texts
   } catch (error) {
     throw new AppError(
       'configuration',
-      `The ${list.what} ${sanitizeLine(path)} cannot be written: ${whyFailed(error)}.`,
+      `The ${list.what} ${sanitizeLine(path)} cannot be written: ${explainError(error)}.`,
       'Check the permissions and free space of its directory.',
     );
   }

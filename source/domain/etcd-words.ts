@@ -13,7 +13,7 @@ export function describeEtcd(etcd: EtcdSummary): EtcdStatusText {
   if (etcd.notAllowed) return { text: 'not allowed to read its status', gravity: 'not known' };
   if (members === null || quorum === null) {
     return {
-      text: etcd.isPending ? 'waiting for the control planes' : whyUnknown(etcd),
+      text: etcd.isPending ? 'waiting for the control planes' : explainMissingStatus(etcd),
       gravity: 'not known',
     };
   }
@@ -39,7 +39,7 @@ function lostQuorum({ members, healthyVoters, list }: EtcdSummary, voters: numbe
   return `${leaderless} of ${voters} running, ${leaderless < needed ? `${needed} needed` : 'but no leader'}`;
 }
 
-function whyUnknown({ error, memberCount }: EtcdSummary): string {
+function explainMissingStatus({ error, memberCount }: EtcdSummary): string {
   if (error) return `no member reports its status: ${error.message}`;
   return memberCount === null ? 'unknown' : 'the status of some members is unknown';
 }
@@ -92,8 +92,8 @@ export function unknownEtcd(etcd: EtcdSummary): string {
   if (notAllowed) return 'this talosconfig is not allowed to read the etcd status';
   if (isPending) return 'still reading the etcd status';
   const partly = isPartlyAsked(etcd) ? 'not every member is on a known node' : null;
-  const why = error?.message ?? partly;
-  return `the etcd status is unknown${why === null ? '' : `: ${why}`}`;
+  const reason = error?.message ?? partly;
+  return `the etcd status is unknown${reason === null ? '' : `: ${reason}`}`;
 }
 
 export const unlisted = 'the etcd member list is unknown, so there may be more voting members';

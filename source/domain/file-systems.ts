@@ -31,7 +31,7 @@ const limits = { filling: 85, full: 95 } as const;
  * Returns why fullness does not apply, or null if the file system can fill up. An `image` is read-only and always full,
  * and an `overlay` shows the numbers of the file system below it, which is also listed.
  */
-export function whyNotJudged({
+export function getFullnessExemption({
   device,
   usedPercent,
 }: Pick<Mount, 'device' | 'usedPercent'>): 'image' | 'overlay' | null {
@@ -41,7 +41,7 @@ export function whyNotJudged({
 
 /** The disks tab, the doctor and upgrades all use this rule. */
 export function fullnessOf(mount: Pick<Mount, 'device' | 'usedPercent'>): Fullness {
-  if (mount.usedPercent === null || whyNotJudged(mount) !== null) return null;
+  if (mount.usedPercent === null || getFullnessExemption(mount) !== null) return null;
   if (mount.usedPercent >= limits.full) return 'full';
   return mount.usedPercent >= limits.filling ? 'filling' : null;
 }
@@ -66,10 +66,10 @@ export function fileSystemsOf(mounts: readonly Mount[]): readonly FileSystem[] {
     const places = knownFirst(group.map(({ place }) => place));
     return [{ ...rest, places, fullness: fullnessOf(first) }];
   });
-  const weight = (one: FileSystem): number => (whyNotJudged(one) === null ? (one.usedPercent ?? 0) : -1);
+  const weight = (one: FileSystem): number => (getFullnessExemption(one) === null ? (one.usedPercent ?? 0) : -1);
   const rank = (one: FileSystem): number => {
     if (one.fullness !== null) return 2;
-    return whyNotJudged(one) === null && one.device.startsWith('/dev/') ? 1 : 0;
+    return getFullnessExemption(one) === null && one.device.startsWith('/dev/') ? 1 : 0;
   };
   return all.toSorted((a, b) => rank(b) - rank(a) || weight(b) - weight(a));
 }

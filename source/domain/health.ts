@@ -93,9 +93,9 @@ function reasonOfService(service: Service): HealthReason {
   const key = `service ${id} ${state}`;
   const short = `${id} ${state === 'Running' ? 'not healthy' : formatServiceState(service)}`;
   // Talos repeats the state in the message: "Waiting for file …", "Failed to run pre stage: …".
-  const why = lastEventOf(service);
-  if (why.startsWith(`${state} `)) return { key, short, text: `${short}${why.slice(state.length)}` };
-  return healthReason(key, short, why || null);
+  const lastEvent = lastEventOf(service);
+  if (lastEvent.startsWith(`${state} `)) return { key, short, text: `${short}${lastEvent.slice(state.length)}` };
+  return healthReason(key, short, lastEvent || null);
 }
 
 /** Returns e.g. "kubelet failed: exit code 1" for a service that is not up. */

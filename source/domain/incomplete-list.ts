@@ -22,7 +22,7 @@ function missingIn(nodes: readonly NodeRecord[], machines: readonly KubernetesMa
  * Explains why nodes may be missing, as Talos discovery may be partial and Kubernetes unreadable. Returns null if
  * nothing suggests that, or if the user chose the nodes.
  */
-export function whyIncomplete(
+export function explainIncompleteList(
   nodes: readonly NodeRecord[],
   list: Loaded<readonly Member[]>,
   kubernetes: Loaded<readonly KubernetesMachine[]>,
@@ -45,7 +45,7 @@ export function whyIncomplete(
  * Explains why workers may be missing unnoticed: discovery is off or lists only control planes, and Kubernetes is
  * unreadable. This can be normal, so it interrupts no screen. A lack of workers is ignored if no node responds.
  */
-export function whyUncertain(
+export function explainUncertainList(
   nodes: readonly NodeRecord[],
   list: Loaded<readonly Member[]>,
   kubernetes: Loaded<unknown>,

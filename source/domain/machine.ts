@@ -14,7 +14,7 @@ export function identityOf(node: NodeRecord): string | null {
 }
 
 /** Returns a message if a different machine now responds at the address, or null if it is the expected one. */
-export function whyAnotherMachine(
+export function explainMachineMismatch(
   address: string,
   meant: Machine,
   answering: string,

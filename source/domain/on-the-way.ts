@@ -42,6 +42,6 @@ export function stuckOf(node: NodeRecord, now: number): string | null {
   const down = (lastValue(node.facts.services) ?? []).filter(isDown);
   const cause = down.find((service) => !waitsForOthers(service)) ?? down[0];
   const conditions = status.unmetConditions.map(({ reason }) => reason).join(', ');
-  const why = cause ? serviceReason(cause) : conditions;
-  return `booting for ${timeSince(since, now)}${why === '' ? '' : `: ${why}`}`;
+  const detail = cause ? serviceReason(cause) : conditions;
+  return `booting for ${timeSince(since, now)}${detail === '' ? '' : `: ${detail}`}`;
 }

@@ -79,7 +79,7 @@ export const roleRules: Readonly<Record<GuardedCommand, RoleRule>> = {
 };
 
 /** Returns e.g. "the talosconfig has os:reader, a reboot needs os:operator or os:admin", or null if allowed. */
-export function whyNotAllowed({ readOnly, roles }: Allowed, what: GuardedCommand): string | null {
+export function findPermissionBlocker({ readOnly, roles }: Allowed, what: GuardedCommand): string | null {
   const rule = roleRules[what];
   if (readOnly && rule.changes) return 'this context is read-only';
   if (roles === null || roles.some((role) => rule.roles.includes(role))) return null;

@@ -17,7 +17,7 @@ const rules: readonly ServiceRule[] = [
 ];
 
 /** Says why Talos refuses the verb for this service and what to do instead. Returns null if it is supported. */
-export function whyTalosDoesNot(service: string, verb: ServiceVerb): string | null {
+export function explainUnsupportedVerb(service: string, verb: ServiceVerb): string | null {
   const verbs = rules.find(({ matches }) => matches(service))?.verbs ?? [];
   if (verbs.includes(verb)) return null;
   const refusal = `Talos does not let you ${verb} ${service} through its API`;

@@ -32,8 +32,8 @@ async function saveLines(places: Places, typed: string, lines: ExportedLines): P
     return { sentence: `saved ${countLines(count)} to ${shown}` };
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'EEXIST') return isTaken;
-    const { why, next } = describeFileError(error);
-    return { problem: `not saved, ${why}. ${next} (${shown})` };
+    const { why: reason, next } = describeFileError(error);
+    return { problem: `not saved, ${reason}. ${next} (${shown})` };
   }
 }
 
@@ -68,9 +68,9 @@ async function copyText(
     await makePrivateFolder(stateFolder(places));
     await replaceFile(path, (file) => file.writeFile(ended));
   } catch (error) {
-    const { why } = describeFileError(error);
-    if (sequence === null) return `${count} not copied: ${note}; not written to ${shown} either: ${why}`;
-    return `copied ${count} ${note}, but not written to ${shown}: ${why}`;
+    const { why: reason } = describeFileError(error);
+    if (sequence === null) return `${count} not copied: ${note}; not written to ${shown} either: ${reason}`;
+    return `copied ${count} ${note}, but not written to ${shown}: ${reason}`;
   }
   if (sequence === null) return `copied ${count} to ${shown} only: ${note}`;
   return `copied ${count} ${note}; also in ${shown}`;

@@ -5,7 +5,7 @@ import { quoteForShell } from '../domain/shell-quote.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import { listFiles } from './list-files.ts';
 import { fileStampOf } from './read-files.ts';
-import { type Renderer, whyAnswerIncomplete } from './renderer.ts';
+import { getPipelineError, type Renderer } from './renderer.ts';
 import type { RunningCluster, RunningNode } from './running.ts';
 import { type Entries, withoutDocuments } from './whole.ts';
 
@@ -45,7 +45,10 @@ export function createCommandFolder(command: readonly string[], renderer: Render
     const fail = (problem: string): FolderConfiguration => withoutDocuments({ ...its, problem });
     if (name === '' || name.startsWith('-')) return fail('the command needs the host name of the node');
     const program = { file, arguments: args, folder, timeoutMs };
-    const rendered = await renderer.render({ program, state: String(edition), whyFailed: whyAnswerIncomplete }, signal);
+    const rendered = await renderer.render(
+      { program, state: String(edition), getFailureReason: getPipelineError },
+      signal,
+    );
     if (!('documents' in rendered)) return fail(rendered.reason);
     const { documents } = rendered;
     const facts = factsOf(documents);

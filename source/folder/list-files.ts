@@ -4,7 +4,7 @@ import path from 'node:path';
 import type { ConfigurationDocument } from '../domain/drift/difference.ts';
 import type { FolderMistake } from '../domain/drift/drift-state.ts';
 import type { LineFinder } from '../talosctl/parse/configuration-documents.ts';
-import { whyFailed } from '../text/file-words.ts';
+import { explainError } from '../text/file-words.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 
 /** These limits are far above any real configuration folder. They keep a wrong path from being read for minutes. */
@@ -65,7 +65,7 @@ export async function listFiles(
     return null;
   }
 
-  function whyNotEntered(real: string, level: number): string | null {
+  function findSkipReason(real: string, level: number): string | null {
     if (!isBelow(top, real)) return 'a link to a folder elsewhere is not followed';
     return level === levels ? `more than ${levels} folders deep` : null;
   }
@@ -83,16 +83,16 @@ export async function listFiles(
       files.push({ file: sanitizeLine(below), path: at });
       return null;
     }
-    const why = whyNotEntered(real, level);
-    if (why === null) return at;
-    refuse(below, why);
+    const reason = findSkipReason(real, level);
+    if (reason === null) return at;
+    refuse(below, reason);
     return null;
   }
 
   async function walk(folder: string, level: number): Promise<void> {
     const found = await readdir(folder, { withFileTypes: true }).catch((error: NodeJS.ErrnoException) => {
       if (folder === top) throw error;
-      refuse(path.relative(top, folder), `cannot be read: ${whyFailed(error)}`);
+      refuse(path.relative(top, folder), `cannot be read: ${explainError(error)}`);
       return [];
     });
     entries += found.length;

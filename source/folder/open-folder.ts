@@ -6,7 +6,7 @@ import { counted } from '../domain/words.ts';
 import type { RunProgram } from '../talosctl/child.ts';
 import type { Program } from '../talosctl/commands.ts';
 import { AppError } from '../text/errors.ts';
-import { whyFailed } from '../text/file-words.ts';
+import { explainError } from '../text/file-words.ts';
 import { type CommandFolder, createCommandFolder } from './by-command.ts';
 import { findFolder, findUsualFolder } from './find-folder.ts';
 import { isFormFolder, readFormFolder } from './forms/read-form.ts';
@@ -19,7 +19,7 @@ import { createFileReader, type FileReader, isGood } from './read-files.ts';
 import { type PlainEntries, renderPlain } from './render-plain.ts';
 import { createRenderer } from './renderer.ts';
 import type { RunningCluster, WrittenValues } from './running.ts';
-import { type Entries, wholeConfigurations, whyNone } from './whole.ts';
+import { type Entries, explainNoConfigs, wholeConfigurations } from './whole.ts';
 import { type PlainFolder, type WrittenIn, writeValues, writtenInFiles } from './written-values.ts';
 
 export interface CommandTrust {
@@ -93,7 +93,7 @@ async function hasTemplates(folder: string, signal: AbortSignal): Promise<boolea
 
 function reasonOf(error: NodeJS.ErrnoException): string {
   if (error.code === 'ENOENT') return 'there is no such folder';
-  return error.code === 'ENOTDIR' ? 'it is not a folder' : whyFailed(error);
+  return error.code === 'ENOTDIR' ? 'it is not a folder' : explainError(error);
 }
 
 const failed = (path: string, message: string, hint: string | null = null): FolderReading => ({
@@ -196,7 +196,7 @@ export function openFolder(options: FolderOptions): OpenFolder {
     values = rendered?.values ?? null;
     const { entries, mistakes, given } =
       rendered ?? (await readBeside(path, whole, files, list.mistakes, known, signal));
-    if (entries.length === 0 && !plain?.assignments) return failed(path, ...whyNone(files));
+    if (entries.length === 0 && !plain?.assignments) return failed(path, ...explainNoConfigs(files));
     written = writtenInFiles(path, plain, entries, cluster.nodes);
     const notes = rendered ? [...rendered.notes, ...oldOutput(whole)] : [];
     return {

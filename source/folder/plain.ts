@@ -130,11 +130,11 @@ export function decryptCommand({ secrets, patches }: PlainFolder): readonly stri
   return files.length === 0 ? [] : ['sops', '--decrypt', ...new Set(files.map(({ file }) => file))];
 }
 
-function closedBy(file: string, why: string, next?: string): Closed {
+function closedBy(file: string, reason: string, next?: string): Closed {
   const advice = next ?? `Check that \`sops --decrypt ${file}\` works in this folder, then ${thenAgain()}`;
   return {
-    note: { file, line: null, reason: `${why}: its values are not compared`, next: advice },
-    missing: { reason: `${file}: ${why}`, next: advice, reportedAt: file },
+    note: { file, line: null, reason: `${reason}: its values are not compared`, next: advice },
+    missing: { reason: `${file}: ${reason}`, next: advice, reportedAt: file },
   };
 }
 

@@ -12,7 +12,7 @@ import { listFiles } from './list-files.ts';
 import { type PatchFile, patchesFor } from './patches.ts';
 import { generateCommand, missingPatch, plainFolder } from './plain.ts';
 import { createFileReader } from './read-files.ts';
-import { whyRendererFailed, withTexts } from './renderer.ts';
+import { getRendererError, withTexts } from './renderer.ts';
 import type { Given, RunningNode } from './running.ts';
 import { decrypted, hasSignature } from './sops.ts';
 import type { PlainFolder } from './written-values.ts';
@@ -44,10 +44,10 @@ async function runTalosctl(
     timeoutMs,
     signal,
   });
-  const why = whyRendererFailed(answer);
-  if (why === null) return answer.stdout;
+  const failure = getRendererError(answer);
+  if (failure === null) return answer.stdout;
   const hint = 'This talosctl does not know that document yet: use one that is as new as the cluster.';
-  throw new AppError('other', `${what}: ${why}`, namesUnknownKind(answer.stderr) ? hint : null);
+  throw new AppError('other', `${what}: ${failure}`, namesUnknownKind(answer.stderr) ? hint : null);
 }
 
 /**

@@ -21,7 +21,7 @@ import { acceptedBundle, bundleIn, withBundleSecrets } from './joining-secrets.t
 import { findRefused, forNobody, type PatchFile, patchesFor, refusedPatch } from './patches.ts';
 import { generateCommand, missingPatch, openPatches, openSecrets, type Secrets, type SecretTools } from './plain.ts';
 import { generateSecrets } from './render-machine.ts';
-import { type Rendered, whyRendererFailed } from './renderer.ts';
+import { getRendererError, type Rendered } from './renderer.ts';
 import type { Given, NodeAnswer, RunningCluster, RunningNode, WrittenValues } from './running.ts';
 import { withoutSignature } from './sops.ts';
 import { correctIt, type Entries, missingBy, placeInPatches, withoutDocuments } from './whole.ts';
@@ -164,7 +164,7 @@ function createRender(
           timeoutMs,
         },
         state: [state, ...own.map((patch) => patch.state)].join(),
-        whyFailed: (answer) => whyRendererFailed(answer, hidden),
+        getFailureReason: (answer) => getRendererError(answer, hidden),
         decrypted: [{ path, text: accepted ?? secrets.text }, ...own].flatMap(({ path: file, text }) =>
           typeof text === 'string' ? [{ path: file, text }] : [],
         ),
@@ -231,8 +231,8 @@ export async function renderPlain(
   /** If talosctl refuses a patch, the others are compared without it. */
   async function makeWhole({ own, its, role, inPart }: Job): Promise<Made> {
     const fail = (problem: string): Made => {
-      const why = folder.secrets.isAbsent && render ? { reason: problem, next: correctIt } : closed;
-      const entry = why ? inPart(own, why) : withoutDocuments({ ...its, problem });
+      const reason = folder.secrets.isAbsent && render ? { reason: problem, next: correctIt } : closed;
+      const entry = reason ? inPart(own, reason) : withoutDocuments({ ...its, problem });
       return { entry, refused: null };
     };
     if (!render) return fail('missing' in given ? given.missing : '');

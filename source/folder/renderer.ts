@@ -50,7 +50,7 @@ interface Rendering {
   /** This identifies the state of all inputs. The program is not run again while it stays the same. */
   readonly state: string;
   /** Returns the reason why the program failed, or null if it succeeded. */
-  readonly whyFailed: (answer: Answer) => string | null;
+  readonly getFailureReason: (answer: Answer) => string | null;
   /** The program reads these texts from a private folder instead of the encrypted files in its arguments. */
   readonly decrypted?: readonly DecryptedFile[];
 }
@@ -97,7 +97,7 @@ export function createRenderer(run: RunProgram): Renderer {
 
   async function start(rendering: Rendering, signal: AbortSignal): Promise<Rendered> {
     const answer = await answerOf(rendering, signal);
-    const reason = rendering.whyFailed(answer);
+    const reason = rendering.getFailureReason(answer);
     if (reason !== null) {
       return {
         reason,
@@ -205,7 +205,7 @@ export const passphraseNeeded =
   'it asks for a passphrase, which it cannot read here: unlock the key first, e.g. with an agent';
 
 /** Returns the reason why a program printed no configuration, or null if it succeeded. */
-export function whyRendererFailed(answer: Answer, secrets?: readonly string[]): string | null {
+export function getRendererError(answer: Answer, secrets?: readonly string[]): string | null {
   const { failure, exitCode, stderr } = answer;
   if (failure) return failure.message;
   if (exitCode === 0) return null;
@@ -214,5 +214,5 @@ export function whyRendererFailed(answer: Answer, secrets?: readonly string[]): 
 }
 
 /** Also checks stderr, because part of a pipeline may have failed even though its last program succeeded. */
-export const whyAnswerIncomplete = (answer: Answer): string | null =>
-  whyRendererFailed(answer) ?? (/^error:/im.test(answer.stderr) ? extractSafeErrorLine(answer.stderr) : null);
+export const getPipelineError = (answer: Answer): string | null =>
+  getRendererError(answer) ?? (/^error:/im.test(answer.stderr) ? extractSafeErrorLine(answer.stderr) : null);

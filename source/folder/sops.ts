@@ -4,7 +4,7 @@ import type { ConfigurationDocument } from '../domain/drift/difference.ts';
 import type { RunProgram } from '../talosctl/child.ts';
 import { AppError } from '../text/errors.ts';
 import { upwards } from './find-folder.ts';
-import { wantsPassphrase, whyRendererFailed } from './renderer.ts';
+import { getRendererError, wantsPassphrase } from './renderer.ts';
 
 type Documents = readonly ConfigurationDocument[];
 
@@ -33,7 +33,7 @@ const sops = (file: string, flags: readonly string[], tools: SopsTools) => {
 export async function encryptIfSetUp(file: string, tools: SopsTools): Promise<boolean> {
   const folders = await upwards(path.dirname(file));
   if (!folders.some((one) => existsSync(path.join(one, '.sops.yaml')))) return false;
-  return whyRendererFailed(await sops(file, ['--encrypt', '--in-place'], tools)) === null;
+  return getRendererError(await sops(file, ['--encrypt', '--in-place'], tools)) === null;
 }
 
 export const keyMissing = {
@@ -51,10 +51,10 @@ export async function decrypt(
   tools: SopsTools,
 ): Promise<{ readonly text: string } | { readonly reason: string; readonly next?: string }> {
   const answer = await sops(file, ['--decrypt'], tools);
-  const why = whyRendererFailed(answer);
-  if (why === null) return { text: answer.stdout };
+  const failure = getRendererError(answer);
+  if (failure === null) return { text: answer.stdout };
   const isKeyMissing = !wantsPassphrase(answer) && lacksKey(answer.stderr);
-  return isKeyMissing ? keyMissing : { reason: `cannot be decrypted: ${why}` };
+  return isKeyMissing ? keyMissing : { reason: `cannot be decrypted: ${failure}` };
 }
 
 /** @throws AppError with the reason that SOPS gave */

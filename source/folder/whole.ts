@@ -138,7 +138,7 @@ function withType(file: ReadFile): ReadFile {
 }
 
 /** Explains why a folder has no configuration and what to do, naming an empty file if there is one. */
-export function whyNone(files: readonly ReadFile[]): readonly [message: string, hint: string] {
+export function explainNoConfigs(files: readonly ReadFile[]): readonly [message: string, hint: string] {
   const good = files.filter(isGood);
   const empty = good.find(({ file, documents }) => !/[\\/]/.test(file) && documents.length === 0);
   if (empty) return [`${empty.file} is empty`, 'Restore it, e.g. from the history of the repository.'];

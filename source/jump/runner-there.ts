@@ -57,7 +57,7 @@ export function createRunnerThere(
   async function own(
     call: Pick<Call, 'command' | 'endpoint' | 'nodes' | 'signal'>,
     timeoutMs: number,
-    start: (worker: Worker, args: readonly string[], end: (why: Ending) => void) => Promise<number | null>,
+    start: (worker: Worker, args: readonly string[], end: (reason: Ending) => void) => Promise<number | null>,
   ): Promise<StreamEnd> {
     const args = argumentsOf(call);
     const wanted = AbortSignal.any([stopping.signal, ...(call.signal ? [call.signal] : [])]);
@@ -67,9 +67,9 @@ export function createRunnerThere(
     const startedAt = performance.now();
     let ending: Ending | null = null;
     const timers: NodeJS.Timeout[] = [];
-    const end = (why: Ending): void => {
+    const end = (reason: Ending): void => {
       if (ending !== null) return;
-      ending = why;
+      ending = reason;
       worker.interrupt();
       timers.push(setTimeout(worker.kill, endMs));
     };
@@ -80,12 +80,12 @@ export function createRunnerThere(
     wanted.removeEventListener('abort', cancel);
     for (const timer of timers) clearTimeout(timer);
     workers.giveBack(worker);
-    const why = ending as Ending | null;
+    const reason = ending as Ending | null;
     return {
       stderr: '',
-      exitCode: why === null ? (exitCode ?? sshFailed) : null,
+      exitCode: reason === null ? (exitCode ?? sshFailed) : null,
       durationMs: performance.now() - startedAt,
-      failure: why === null ? null : failureOfEnding(why, timeoutMs),
+      failure: reason === null ? null : failureOfEnding(reason, timeoutMs),
     };
   }
 

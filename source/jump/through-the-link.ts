@@ -42,8 +42,8 @@ export const missingThere: Failure = {
 };
 const neverRun = { stderr: '', exitCode: null, durationMs: 0 } as const;
 
-const notFetched = (why: string): Failure => {
-  const reason = sanitizeLine(why.trim().split('\n').at(-1) ?? '');
+const notFetched = (stderr: string): Failure => {
+  const reason = sanitizeLine(stderr.trim().split('\n').at(-1) ?? '');
   const message = `the file could not be copied from the jump host${reason === '' ? '' : `: ${reason}`}`;
   return { ...lost, message };
 };

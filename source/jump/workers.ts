@@ -100,10 +100,10 @@ function openWorker(session: ChildProcessWithoutNullStreams, { onReady, onEnd }:
   // stdin breaks when the connection is lost, which the `close` handler reports.
   stdin.on('error', () => {});
   let isOver = false;
-  const end = (why: string): void => {
+  const end = (reason: string): void => {
     if (isOver) return;
     isOver = true;
-    onEnd(why);
+    onEnd(reason);
     finish?.(null);
   };
   session.on('error', ({ message }) => end(message));

@@ -43,10 +43,10 @@ const fileSchema = z
 /** The limit is in characters, and is enough for hundreds of clusters. */
 const maxKubeconfigLength = 4 * 1024 * 1024;
 
-export function unusableFile(why: string): AppError {
+export function unusableFile(problem: string): AppError {
   return new AppError(
     'configuration',
-    `the existing file ${why}`,
+    `the existing file ${problem}`,
     'the file was not changed: fix it (`kubectl config view` shows whether it is readable), or choose another one',
   );
 }

@@ -78,10 +78,10 @@ export function readKubeconfig(text: string): ApiConnection {
   };
 }
 
-function unusable(why: string): AppError {
+function unusable(problem: string): AppError {
   return new AppError(
     'configuration',
-    `the kubeconfig ${why}`,
+    `the kubeconfig ${problem}`,
     'compare it with what `talosctl kubeconfig --merge=false FILE` writes, and keep that file private',
   );
 }

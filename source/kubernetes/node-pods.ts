@@ -28,10 +28,10 @@ const quantity = z
     return number === undefined ? null : Number(number) * (units[unit ?? ''] ?? 1);
   });
 
-const why = z
+const stateReasonSchema = z
   .object({ reason: lineSchema.nullish(), message: z.string().transform(sanitizeMessage).nullish() })
   .nullish();
-const state = z.object({ waiting: why, terminated: why }).nullish();
+const state = z.object({ waiting: stateReasonSchema, terminated: stateReasonSchema }).nullish();
 const statuses = list(z.object({ name: lineSchema, restartCount: z.number().default(0), state, lastState: state }));
 const limits = z.object({ cpu: quantity, memory: quantity }).nullish();
 

@@ -133,12 +133,12 @@ function openFiles(
   };
   return {
     files,
-    recovery: openRecoveries(engine, found, (address) => whyBusy(opened, address), newest.look),
+    recovery: openRecoveries(engine, found, (address) => getNodeBusyReason(opened, address), newest.look),
   };
 }
 
 /** A node is busy while a run is working on it. */
-function whyBusy({ upgrade }: OpenUpgrade, address: string): string | null {
+function getNodeBusyReason({ upgrade }: OpenUpgrade, address: string): string | null {
   const view = upgrade.run.getState();
   if (view.kind !== 'ours' || view.run.state.phase !== 'working') return null;
   const { plan, at } = view.run.state;
@@ -163,7 +163,7 @@ export function openEveryday(
   timeline.keepUp();
   const doctor = openDoctor(engine, found, timeline);
   return {
-    actions: openActions(engine, found, (address) => whyBusy(opened, address)),
+    actions: openActions(engine, found, (address) => getNodeBusyReason(opened, address)),
     power: opened.power,
     doctor: {
       getState: doctor.store.getState,

@@ -63,14 +63,14 @@ function whenEnded(child: ChildProcess): Promise<{ code: number | null; signal: 
 
 /** `end` stops the child and all its descendants, and records the first reason given. */
 function createEnding(child: ChildProcess): {
-  readonly end: (why: 'too long' | 'aborted') => void;
+  readonly end: (stopReason: 'too long' | 'aborted') => void;
   readonly reason: () => 'too long' | 'aborted' | null;
 } {
   let reason: 'too long' | 'aborted' | null = null;
   return {
     reason: () => reason,
-    end(why) {
-      reason ??= why;
+    end(stopReason) {
+      reason ??= stopReason;
       signalGroup(child, 'SIGTERM');
       const kill = setTimeout(() => signalGroup(child, 'SIGKILL'), killDelayMs);
       child.once('exit', () => {
@@ -105,9 +105,9 @@ export async function runGate(command: readonly string[], options: GateOptions):
   clearTimeout(timer);
   signal.removeEventListener('abort', abort);
   process.off('exit', endWithUs);
-  const why = ending.reason();
-  if (why === 'aborted') return { kind: 'aborted' };
-  if (why === 'too long') return { kind: 'too long', lastOutput: lastOutput() };
+  const stopReason = ending.reason();
+  if (stopReason === 'aborted') return { kind: 'aborted' };
+  if (stopReason === 'too long') return { kind: 'too long', lastOutput: lastOutput() };
   return { kind: 'code', ...end, lastOutput: lastOutput() };
 }
 

@@ -138,7 +138,7 @@ async function pull(call: Call, namespace: ImageNamespace, reference: string): P
   const isNewCall = isModern(call) && ('error' in state || minorOf(state.node.talosVersion) >= 13);
   const because = isNewCall ? `error from node ${target}` : 'error pulling image';
   if ('error' in state) return fail(call, `${because}: ${state.error}`);
-  const problem = whyNot(call, state, reference, isNewCall);
+  const problem = findPullRpcError(call, state, reference, isNewCall);
   if (problem !== null) return fail(call, `${because}: ${problem}`);
   const { address } = state.node;
   if (call.world.scenario.life) await call.wait(takes.min + (seeded(address, reference) % takes.spread));
@@ -150,7 +150,7 @@ async function pull(call: Call, namespace: ImageNamespace, reference: string): P
 /** A pull takes this long only with `life` on. */
 const takes = { min: 1500, spread: 2500 } as const;
 
-function whyNot({ world }: Call, state: NodeState, reference: string, isNewCall: boolean): string | null {
+function findPullRpcError({ world }: Call, state: NodeState, reference: string, isNewCall: boolean): string | null {
   if (roleOf(world) !== 'os:admin') return notAuthorized.error;
   const problem = pullProblem(world, state, reference);
   if (problem === null) return null;

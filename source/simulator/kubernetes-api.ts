@@ -196,8 +196,8 @@ function customList({ pathname, searchParams }: URL, world: World): Answer {
   const api = `${group}/${version}`;
   if (!storageApis(world).includes(api)) return refusal(404, 'the server could not find the requested resource');
   if (world.faults.some(({ name }) => name === 'storage-forbidden')) {
-    const why = `User "admin" cannot list resource "${resource}" in API group "${group}" at the cluster scope`;
-    return refusal(403, `${resource}.${group} is forbidden: ${why}`);
+    const reason = `User "admin" cannot list resource "${resource}" in API group "${group}" at the cluster scope`;
+    return refusal(403, `${resource}.${group} is forbidden: ${reason}`);
   }
   return { code: 200, value: page(customObjects(world, api, resource), searchParams) };
 }

@@ -2,7 +2,7 @@ import type { RebootAction } from './actions.ts';
 import type { CommandLine, PowerFlags } from './arguments.ts';
 import { rebootAction } from './await-reboot.ts';
 import { type Call, lookedAgain } from './call.ts';
-import { whyNotRemoved } from './commands/etcd-changes.ts';
+import { findRemovalBlocker } from './commands/etcd-changes.ts';
 import { partitionsOf } from './disks.ts';
 import type { ResetCourse } from './down-lines.ts';
 import { drainInNode, takes as drainTakes } from './drain.ts';
@@ -66,7 +66,7 @@ export function planReset(world: World, state: NodeState, flags: PowerFlags): Re
   const wipesDisk = wipeMode !== 'user-disks' && systemLabels.length === 0;
   const system = wipesDisk ? 'disk' : systemLabels.length > 0 ? 'partitions' : null;
   const member = leaves && !state.etcdLost ? node.etcdMemberId : null;
-  const refusal = member === null ? null : whyNotRemoved(world, member);
+  const refusal = member === null ? null : findRemovalBlocker(world, member);
   const wipeTask = system === 'partitions' ? 'resetSystemDiskSpec' : 'resetSystemDisk';
   const isBusy = has('reset-fails') && system !== null;
   return {

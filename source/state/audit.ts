@@ -6,7 +6,7 @@ import { lastValue } from '../domain/loaded.ts';
 import { identityOf } from '../domain/machine.ts';
 import { makePrivateFolderSync, writeAll } from '../run-step/durable.ts';
 import { AppError } from '../text/errors.ts';
-import { whyFailed } from '../text/file-words.ts';
+import { explainError } from '../text/file-words.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import type { ClusterState } from './cluster.ts';
 import { selectNodes } from './selectors.ts';
@@ -54,7 +54,7 @@ export function openAudit(stateFolder: string, now: () => number = Date.now): Au
       try {
         append(stateFolder, file, line);
       } catch (error) {
-        const text = `the audit log ${file} cannot be written: ${whyFailed(error)}`;
+        const text = `the audit log ${file} cannot be written: ${explainError(error)}`;
         throw new AppError('other', text, 'Nothing is changed without it. Free some space, then try again.', error);
       }
     },

@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { hostOf } from '../domain/address.ts';
 import { lastValue } from '../domain/loaded.ts';
-import { identityOf, type Machine, whyAnotherMachine } from '../domain/machine.ts';
+import { explainMachineMismatch, identityOf, type Machine } from '../domain/machine.ts';
 import type { NodeRecord } from '../domain/node.ts';
 import { addressBook, keptAddresses } from '../domain/other-addresses.ts';
 import { endpointsInstead } from '../domain/own-endpoint.ts';
@@ -43,10 +43,10 @@ export async function findMachine(
   });
   const identity = values.get(node);
   if (identity === undefined) {
-    const why = errors.get(node)?.message ?? 'no response';
-    return { problem: `cannot check that ${node} is ${meant.name}: ${why}` };
+    const reason = errors.get(node)?.message ?? 'no response';
+    return { problem: `cannot check that ${node} is ${meant.name}: ${reason}` };
   }
-  const problem = whyAnotherMachine(node, meant, identity, selectNodes(cluster.getState().nodes));
+  const problem = explainMachineMismatch(node, meant, identity, selectNodes(cluster.getState().nodes));
   // From now on, the live view shows the machine that responded.
   feed.note('identity', values);
   return problem === null ? { identity } : { problem };

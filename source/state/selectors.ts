@@ -7,7 +7,7 @@ import { type MemberView, memberViews } from '../domain/etcd-members.ts';
 import { assessCluster } from '../domain/health/cluster.ts';
 import type { HealthVerdict } from '../domain/health.ts';
 import { assessNode } from '../domain/health.ts';
-import { whyIncomplete, whyUncertain } from '../domain/incomplete-list.ts';
+import { explainIncompleteList, explainUncertainList } from '../domain/incomplete-list.ts';
 import { errorOf, type Loaded, lastValue, loading, withError } from '../domain/loaded.ts';
 import { type NodeRecord, nodeName } from '../domain/node.ts';
 import { isForeignEndpoint } from '../domain/own-endpoint.ts';
@@ -120,13 +120,13 @@ export function selectLateness({ answeredAt, clock }: ClusterState): string | nu
 }
 
 /** Returns the reason the node list may be incomplete, or null if nothing suggests that. */
-export const selectWhyIncomplete: (state: ClusterState) => string | null = memoize(
-  ({ nodes, members, kubernetesNodes }) => whyIncomplete(selectNodes(nodes), members, kubernetesNodes),
+export const selectIncompleteReason: (state: ClusterState) => string | null = memoize(
+  ({ nodes, members, kubernetesNodes }) => explainIncompleteList(selectNodes(nodes), members, kubernetesNodes),
 );
 
 /** This is the stricter variant for a one-off snapshot, which also reports possibly unknown workers. */
-export const selectWhyUncertain = (state: ClusterState): string | null =>
-  selectWhyIncomplete(state) ?? whyUncertain(selectNodes(state.nodes), state.members, state.kubernetesNodes);
+export const selectUncertainReason = (state: ClusterState): string | null =>
+  selectIncompleteReason(state) ?? explainUncertainList(selectNodes(state.nodes), state.members, state.kubernetesNodes);
 
 /** An endpoint IP address that belongs to none of the cluster's machines is presumably a virtual IP. */
 export const selectIsVirtual: (state: ClusterState) => boolean = memoize(({ endpoint, members, nodes }) => {

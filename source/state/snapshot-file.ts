@@ -6,7 +6,7 @@ import type { RunSnapshot } from '../domain/run/types.ts';
 import { isThereSync, syncFolder } from '../run-step/durable.ts';
 import type { Reading, Via } from '../talosctl/reading.ts';
 import type { SavedSnapshot, SnapshotInfo } from '../talosctl/run-client.ts';
-import { whyFailed } from '../text/file-words.ts';
+import { explainError } from '../text/file-words.ts';
 import { type DatabaseState, inspectDatabase } from './etcd-database.ts';
 
 const timeLimitMs = 10 * 60_000;
@@ -42,7 +42,7 @@ export interface NotTaken {
 }
 
 /** Creates the folder if needed, private to the user. Returns the reason the path is unusable, or null. */
-async function whyNoFile(file: string, unverified: string): Promise<string | null> {
+async function prepareSnapshotPath(file: string, unverified: string): Promise<string | null> {
   try {
     mkdirSync(path.dirname(file), { recursive: true, mode: 0o700 });
     if (isThereSync(file)) return alreadyThere(file);
@@ -60,7 +60,7 @@ export function alreadyThere(file: string): string {
 }
 
 export function cannotBeKept(file: string, error: unknown): string {
-  return `the etcd snapshot ${file} cannot be saved: ${whyFailed(error)}`;
+  return `the etcd snapshot ${file} cannot be saved: ${explainError(error)}`;
 }
 
 /** Makes the file private and flushes it to disk. Returns its size, or null if it does not exist. */
@@ -132,7 +132,7 @@ export interface UnrestorableFile {
   readonly problem: string;
 }
 
-function whyNoDatabase(state: Exclude<DatabaseState, { kind: 'complete' }>, name: string, bytes: number): string {
+function describeBadDatabase(state: Exclude<DatabaseState, { kind: 'complete' }>, name: string, bytes: number): string {
   switch (state.kind) {
     case 'other':
       return `${name} is not an etcd snapshot`;
@@ -157,7 +157,7 @@ export async function checkRestorable(
   const { size } = await stat(file);
   const isCopy = size % pageBytes === 0;
   const state = await inspectDatabase(file, isCopy);
-  if (state.kind !== 'complete') return { kind: state.kind, problem: whyNoDatabase(state, name, size) };
+  if (state.kind !== 'complete') return { kind: state.kind, problem: describeBadDatabase(state, name, size) };
   const found = isCopy ? null : await soundness(name, file, size, signal);
   if (found && 'problem' in found) {
     return { kind: size % pageBytes === checksumBytes ? 'damaged' : 'truncated', problem: found.problem };
@@ -209,9 +209,9 @@ async function taken(job: SnapshotJob, unverified: string): Promise<VerifiedSnap
   const { values, errors } = await job.take(unverified, { timeoutMs: timeLimitMs, signal });
   const saved = values.get(node);
   if (saved === undefined) {
-    const why = errors.get(node)?.message ?? 'talosctl gave no reason';
-    const local = ofOwnFile.exec(why)?.[1];
-    const problem = `could not take an etcd snapshot from ${node}: ${why}`;
+    const reason = errors.get(node)?.message ?? 'talosctl gave no reason';
+    const local = ofOwnFile.exec(reason)?.[1];
+    const problem = `could not take an etcd snapshot from ${node}: ${reason}`;
     return local === undefined ? { problem } : { problem, writeError: new Error(local) };
   }
   const found = await verified(job, unverified, saved);
@@ -224,7 +224,7 @@ async function taken(job: SnapshotJob, unverified: string): Promise<VerifiedSnap
  */
 export async function takeSnapshot(job: SnapshotJob): Promise<VerifiedSnapshot | NotTaken> {
   const unverified = `${job.path}.unverified`;
-  const refused = await whyNoFile(job.path, unverified);
+  const refused = await prepareSnapshotPath(job.path, unverified);
   if (refused !== null) return { problem: refused, isRefused: true };
   try {
     return await taken(job, unverified);

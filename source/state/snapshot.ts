@@ -15,8 +15,8 @@ import {
   selectKubernetesVersions,
   selectNodes,
   selectTalosVersions,
+  selectUncertainReason,
   selectVerdict,
-  selectWhyUncertain,
 } from './selectors.ts';
 
 /** This is the output of `--json`, documented in docs/dev/json.md. Unknown values are null, never guessed. */
@@ -206,7 +206,7 @@ function clusterSnapshot(state: ClusterState): ClusterSnapshot {
     talosVersions: selectTalosVersions(state.nodes),
     kubernetesVersions: selectKubernetesVersions(state.nodes),
     ...selectClusterVerdict(state),
-    incomplete: selectWhyUncertain(state),
+    incomplete: selectUncertainReason(state),
     releases: selectReleaseNotices(state),
     storage: storageSnapshot(state),
     etcd: {

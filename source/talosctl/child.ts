@@ -189,8 +189,8 @@ export const runProgram: RunProgram = async (program) => {
   const ending = owned.ending();
   if (ending !== null) return { ...answer, exitCode: null, failure: failureOfEnding(ending, timeoutMs) };
   if (exitCode !== null) return { ...answer, exitCode, failure: null };
-  const why = killedBy ? `killed by ${killedBy}` : `cannot be started: ${code ?? 'unknown reason'}`;
-  const message = sanitizeLine(`${file} ${why}`);
+  const reason = killedBy ? `killed by ${killedBy}` : `cannot be started: ${code ?? 'unknown reason'}`;
+  const message = sanitizeLine(`${file} ${reason}`);
   return {
     ...answer,
     exitCode: null,

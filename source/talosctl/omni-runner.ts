@@ -74,7 +74,7 @@ export function omniRunner(runner: Runner, settleMs = 2000): Runner {
     return promise;
   }
 
-  async function whyNot(call: Limited): Promise<Failure | null> {
+  async function findAccessBlocker(call: Limited): Promise<Failure | null> {
     const { endpoint, timeoutMs, signal } = call;
     if (endpoint === null) return null;
     access ??= signIn(call);
@@ -85,13 +85,13 @@ export function omniRunner(runner: Runner, settleMs = 2000): Runner {
 
   /** Runs a call once signed in. If the key turns out to have expired, one talosctl signs in again. */
   async function guarded<T extends StreamEnd>(call: Limited, start: () => Promise<T>): Promise<T | Failure> {
-    const why = await whyNot(call);
-    if (why !== null) return why;
+    const blocker = await findAccessBlocker(call);
+    if (blocker !== null) return blocker;
     const used = access;
     const end = await start();
     if (!link.test(end.stderr) || confirmed.test(end.stderr)) return end;
     if (access === used) access = delay(settleMs, null, { ref: false }).then(() => signIn(call));
-    return (await whyNot(call)) ?? end;
+    return (await findAccessBlocker(call)) ?? end;
   }
 
   return {

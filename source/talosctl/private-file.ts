@@ -103,16 +103,16 @@ export function openPrivateFile(): PrivateFile | null {
 }
 
 async function makeFolder(): Promise<string> {
-  let why: unknown;
+  let lastError: unknown;
   for (const place of privatePlaces()) {
     try {
       // Only the current user can access a folder that mkdtemp creates.
       return await mkdtemp(path.join(place, 'talos-tui-'));
     } catch (error) {
-      why = error;
+      lastError = error;
     }
   }
-  throw why;
+  throw lastError;
 }
 
 /**

@@ -47,8 +47,8 @@ function failureOf(outcome: Outcome, ending: Ending | null, program: Program, ti
   if (ending !== null) return failureOfEnding(ending, timeoutMs);
   if (notStartable.includes(outcome.code ?? '')) return missingFailure(program);
   if (outcome.exitCode === null) {
-    const why = outcome.signal ? `killed by ${outcome.signal}` : (outcome.code ?? 'did not start');
-    return { kind: 'other', message: `talosctl ${why}`, hint: null };
+    const reason = outcome.signal ? `killed by ${outcome.signal}` : (outcome.code ?? 'did not start');
+    return { kind: 'other', message: `talosctl ${reason}`, hint: null };
   }
   return null;
 }

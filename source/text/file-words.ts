@@ -40,11 +40,11 @@ const codeOf = ({ code, syscall }: NodeJS.ErrnoException): unknown =>
 export function describeFileError(error: unknown): FileErrorText {
   const code = codeOf(error as NodeJS.ErrnoException);
   if (typeof code !== 'string') throw error;
-  return errorTextByCode[code] ?? { why: whyFailed(error), next: 'Choose another path.' };
+  return errorTextByCode[code] ?? { why: explainError(error), next: 'Choose another path.' };
 }
 
 /** Returns a short reason for any thrown value, without the system error code or the path. */
-export function whyFailed(error: unknown): string {
+export function explainError(error: unknown): string {
   if (!(error instanceof Error)) return 'unknown reason';
   const code = codeOf(error);
   if (code === 'ENOENT') return 'no such file or directory';
@@ -54,12 +54,12 @@ export function whyFailed(error: unknown): string {
 }
 
 /** Like `explainError`, for a message from another talos-tui process, such as "spawn make ENOENT". */
-export function whyTold(words: string): string {
+export function explainErrorMessage(words: string): string {
   const [, program, ofProgram, ofFile] = /^(?:spawn (?:(.+) )?(E[A-Z\d]+)|(E[A-Z\d]+): .*)$/s.exec(words) ?? [];
   const code = ofProgram ?? ofFile;
   if (code === undefined) return sanitizeLine(words);
-  const why = whyFailed(Object.assign(new Error(words), { code }));
-  return program === undefined ? why : sanitizeLine(`${program}: ${why}`);
+  const reason = explainError(Object.assign(new Error(words), { code }));
+  return program === undefined ? reason : sanitizeLine(`${program}: ${reason}`);
 }
 
 /** Abbreviates the home folder to `~` and removes control characters. */

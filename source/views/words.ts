@@ -152,7 +152,7 @@ export function factRow(
 }
 
 /** For an unresponsive node the cause is left out, because it is shown once above all values. */
-export function whyNot(loaded: Loaded<unknown>, { contact }: NodeRecord): TonedText {
+export function explainMissingValue(loaded: Loaded<unknown>, { contact }: NodeRecord): TonedText {
   const error = errorOf(loaded);
   if (error?.kind === 'permission') return { text: `– not allowed: ${error.message}`, tone: 'dim' };
   if (error?.kind === 'unimplemented') return { text: `– ${error.message}`, tone: 'dim' };
@@ -169,7 +169,7 @@ export function toldOf<T>(
   describe: (value: NonNullable<T>) => TonedText,
 ): TonedText {
   const value = lastValue(loaded);
-  return value === null || value === undefined ? whyNot(loaded, node) : describe(value);
+  return value === null || value === undefined ? explainMissingValue(loaded, node) : describe(value);
 }
 
 /** Removes the layers that gRPC wraps around an error message. */

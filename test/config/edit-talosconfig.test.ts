@@ -95,7 +95,7 @@ describe('the talosconfig', () => {
     ['contexts: [a]\n', 'is not a talosconfig'],
     ['apiVersion: v1\nkind: Config\nclusters: []\ncontexts:\n  - name: a\n', 'is a kubeconfig'],
     ['apiVersion: v1\nkind: Config\nclusters: null\ncontexts: null\n', 'is a kubeconfig'],
-  ])('%j is left alone: it %s', (text, why) => {
-    expect(() => mergeTalosconfig(text, made, entry)).toThrow(why);
+  ])('%j is left alone: it %s', (text, reason) => {
+    expect(() => mergeTalosconfig(text, made, entry)).toThrow(reason);
   });
 });

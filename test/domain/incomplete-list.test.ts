@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { whyIncomplete, whyUncertain } from '../../source/domain/incomplete-list.ts';
+import { explainIncompleteList, explainUncertainList } from '../../source/domain/incomplete-list.ts';
 import { loading } from '../../source/domain/loaded.ts';
 import { failingContact, homelabNode, makeNode, ok } from '../helpers/nodes.ts';
 
@@ -13,21 +13,21 @@ const listed = {
 } as const;
 
 it('interrupts no screen if discovery is off, but does if it lacks a node that responds', () => {
-  expect(whyIncomplete([ryzen], ok([]), loading)).toBeNull();
-  expect(whyUncertain([ryzen], ok([]), loading)).toBe('Talos discovery lists no members');
-  expect(whyIncomplete([ryzen, worker], ok([listed]), loading)).toBe('Talos discovery does not list worker-1');
+  expect(explainIncompleteList([ryzen], ok([]), loading)).toBeNull();
+  expect(explainUncertainList([ryzen], ok([]), loading)).toBe('Talos discovery lists no members');
+  expect(explainIncompleteList([ryzen, worker], ok([listed]), loading)).toBe('Talos discovery does not list worker-1');
 });
 
 it('is silent where all are listed, before the list was read, and for nodes that the user chose', () => {
-  expect(whyIncomplete([ryzen], ok([listed]), loading)).toBeNull();
-  expect(whyIncomplete([homelabNode('ryzen')], loading, loading)).toBeNull();
-  expect(whyIncomplete([{ ...ryzen, sources: ['configuration'] }], ok([]), loading)).toBeNull();
+  expect(explainIncompleteList([ryzen], ok([listed]), loading)).toBeNull();
+  expect(explainIncompleteList([homelabNode('ryzen')], loading, loading)).toBeNull();
+  expect(explainIncompleteList([{ ...ryzen, sources: ['configuration'] }], ok([]), loading)).toBeNull();
 });
 
 it('goes by the Kubernetes nodes where they were read', () => {
   const machine = { name: 'worker-1', role: 'worker', ready: true, addresses: ['192.168.1.110'] } as const;
-  expect(whyIncomplete([ryzen, worker], ok([]), ok([machine]))).toBeNull();
-  expect(whyIncomplete([ryzen], ok([listed]), ok([{ ...machine, ready: false }]))).toBe(
+  expect(explainIncompleteList([ryzen, worker], ok([]), ok([machine]))).toBeNull();
+  expect(explainIncompleteList([ryzen], ok([listed]), ok([{ ...machine, ready: false }]))).toBe(
     'Kubernetes also lists worker-1, which is not ready',
   );
 });
@@ -35,13 +35,13 @@ it('goes by the Kubernetes nodes where they were read', () => {
 it('cannot exclude workers where none is listed and Kubernetes cannot be asked', () => {
   const error = { kind: 'permission', message: 'not allowed', hint: null } as const;
   const failed = { status: 'failed', at: 0, error } as const;
-  const why = 'Talos discovery lists no workers, and the Kubernetes nodes cannot be read';
-  expect(whyIncomplete([ryzen], ok([listed]), failed)).toBeNull();
-  expect(whyUncertain([ryzen], ok([listed]), failed)).toBe(why);
-  expect(whyUncertain([ryzen], failed, failed)).toMatch(/^neither the Talos members nor/);
-  expect(whyUncertain([ryzen], ok([listed]), loading)).toBeNull();
+  const reason = 'Talos discovery lists no workers, and the Kubernetes nodes cannot be read';
+  expect(explainIncompleteList([ryzen], ok([listed]), failed)).toBeNull();
+  expect(explainUncertainList([ryzen], ok([listed]), failed)).toBe(reason);
+  expect(explainUncertainList([ryzen], failed, failed)).toMatch(/^neither the Talos members nor/);
+  expect(explainUncertainList([ryzen], ok([listed]), loading)).toBeNull();
   // A wrong endpoint or an expired certificate is news enough.
-  expect(whyUncertain([{ ...ryzen, contact: failingContact(3) }], failed, failed)).toBeNull();
+  expect(explainUncertainList([{ ...ryzen, contact: failingContact(3) }], failed, failed)).toBeNull();
   const known = makeNode('192.168.1.110', { identity: 'identity-worker', machineType: 'worker' });
-  expect(whyUncertain([ryzen, known], ok([listed]), failed)).toBeNull();
+  expect(explainUncertainList([ryzen, known], ok([listed]), failed)).toBeNull();
 });

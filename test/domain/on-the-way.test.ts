@@ -33,10 +33,10 @@ const stuck = (machineStatus: MachineStatus, own: readonly Service[] = services)
   stuckOf(homelabNode('m1mac', { machineStatus, services: own }), readAt);
 
 it('names the service that keeps a machine from running, and why', () => {
-  const why = 'ext-qemu-guest-agent waiting for file /dev/virtio-ports/agent to exist';
-  expect(stuck(booting())).toBe(`booting for 1 h: ${why}`);
+  const reason = 'ext-qemu-guest-agent waiting for file /dev/virtio-ports/agent to exist';
+  expect(stuck(booting())).toBe(`booting for 1 h: ${reason}`);
   // Without a boot time, the oldest service tells it.
-  expect(stuck(booting({ bootMarker: null }))).toBe(`booting for 1 h: ${why}`);
+  expect(stuck(booting({ bootMarker: null }))).toBe(`booting for 1 h: ${reason}`);
   expect(stuck(booting(), [])).toBe('booting for 1 h: ext-qemu-guest-agent not running');
 });
 

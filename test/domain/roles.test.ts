@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { type GuardedCommand, whyNotAllowed } from '../../source/domain/roles.ts';
+import { findPermissionBlocker, type GuardedCommand } from '../../source/domain/roles.ts';
 
 const all: readonly GuardedCommand[] = [
   'service',
@@ -21,7 +21,7 @@ const all: readonly GuardedCommand[] = [
 ];
 
 const allowed = (roles: readonly string[] | null, readOnly = false) =>
-  all.filter((what) => whyNotAllowed({ readOnly, roles }, what) === null);
+  all.filter((what) => findPermissionBlocker({ readOnly, roles }, what) === null);
 
 describe('what a role may', () => {
   it('an administrator, and whoever cannot be told, may all', () => {
@@ -55,10 +55,12 @@ it('read-only leaves what changes nothing', () => {
 
 it('says what is missing', () => {
   const reader = { readOnly: false, roles: ['os:reader'] };
-  expect(whyNotAllowed(reader, 'reboot')).toBe('the talosconfig has os:reader, a reboot needs os:operator or os:admin');
-  expect(whyNotAllowed(reader, 'reset')).toBe('the talosconfig has os:reader, a reset needs os:admin');
-  expect(whyNotAllowed({ readOnly: false, roles: [] }, 'etcd snapshot')).toBe(
+  expect(findPermissionBlocker(reader, 'reboot')).toBe(
+    'the talosconfig has os:reader, a reboot needs os:operator or os:admin',
+  );
+  expect(findPermissionBlocker(reader, 'reset')).toBe('the talosconfig has os:reader, a reset needs os:admin');
+  expect(findPermissionBlocker({ readOnly: false, roles: [] }, 'etcd snapshot')).toBe(
     'the talosconfig has no role, an etcd snapshot needs os:etcd:backup, os:operator or os:admin',
   );
-  expect(whyNotAllowed({ readOnly: true, roles: ['os:reader'] }, 'reset')).toBe('this context is read-only');
+  expect(findPermissionBlocker({ readOnly: true, roles: ['os:reader'] }, 'reset')).toBe('this context is read-only');
 });

@@ -48,7 +48,7 @@ function start(lab: Lab, ...args: readonly string[]): Running {
     ended,
     waitFor: (isThere) =>
       new Promise((resolve, reject) => {
-        const fail = (why: string) => reject(new Error(`${why}:\n${stdout()}\n${stderr()}`));
+        const fail = (reason: string) => reject(new Error(`${reason}:\n${stdout()}\n${stderr()}`));
         const timer = setTimeout(() => fail('it does not come'), patienceMs);
         const look = (): void => {
           if (!isThere()) return;

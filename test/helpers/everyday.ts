@@ -72,7 +72,7 @@ export function fakeEveryday(given: Partial<EverydaySources> = {}): EverydaySour
         close: () => {},
       },
     },
-    recovery: createRecoveries({ whyNot: () => null, work: unexpected('a backup, restore or replacement') }),
+    recovery: createRecoveries({ blocker: () => null, work: unexpected('a backup, restore or replacement') }),
     tabs: {
       getState: () => noReadings,
       subscribe: () => () => {},
@@ -104,7 +104,7 @@ export function fakeEveryday(given: Partial<EverydaySources> = {}): EverydaySour
       getState: () => noRenewal,
       subscribe: () => () => {},
       file: '~/.talos/config',
-      whyNot: () => null,
+      blocker: () => null,
       command: () => null,
       renew: unexpected('renew the certificate'),
       reset: () => {},

@@ -141,8 +141,8 @@ function choose(
 }
 
 function dialError(node: string, scenario: string): string {
-  const why = away[scenario]?.why ?? '';
-  return `rpc error: code = Unavailable desc = connection error: desc = "transport: Error while dialing: dial tcp ${node}:50000: ${why}"`;
+  const reason = away[scenario]?.why ?? '';
+  return `rpc error: code = Unavailable desc = connection error: desc = "transport: Error while dialing: dial tcp ${node}:50000: ${reason}"`;
 }
 
 interface NodeError {

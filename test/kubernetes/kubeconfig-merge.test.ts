@@ -168,10 +168,10 @@ describe('a file that is left alone', () => {
     ['is larger than 4 MiB', `a: ${'x'.repeat(4 * 1024 * 1024)}`],
     ['has aliases that cannot be resolved', bomb],
     ['YAML|aliases', `a: *nobody\n`],
-  ])('%s', async (why, text) => {
+  ])('%s', async (reason, text) => {
     const { kind, message, hint } = await refusal(text);
     expect(kind).toBe('configuration');
-    expect(message).toMatch(new RegExp(why));
+    expect(message).toMatch(new RegExp(reason));
     expect(`${message} ${hint}`).not.toContain(secret);
   });
 

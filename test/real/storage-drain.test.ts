@@ -72,7 +72,7 @@ async function startDrain(command = byTalosctl) {
   const progress = {
     tell: (words: string) => said.push(words),
     warn: (words: string) => warnings.push(words),
-    whyNot: async () => null,
+    blocker: async () => null,
   };
   return {
     ...{ does: asked.does, warnings, audit },

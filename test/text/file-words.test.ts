@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { AppError } from '../../source/text/errors.ts';
-import { whyFailed, whyTold } from '../../source/text/file-words.ts';
+import { explainError, explainErrorMessage } from '../../source/text/file-words.ts';
 
 const ofSystem = (code: string, message = code): Error => Object.assign(new Error(message), { code });
 
@@ -16,7 +16,7 @@ it.each([
   [new AppError('other', 'it was changed'), 'it was changed'],
   ['?', 'unknown reason'],
 ])('%s: %s', (error, words) => {
-  expect(whyFailed(error)).toBe(words);
+  expect(explainError(error)).toBe(words);
 });
 
 it.each([
@@ -25,5 +25,5 @@ it.each([
   ['ENOSPC: no space left on device, write', 'the disk is full'],
   ['the supervisor exited with 1', 'the supervisor exited with 1'],
 ])('the words of another process, %s: %s', (words, shown) => {
-  expect(whyTold(words)).toBe(shown);
+  expect(explainErrorMessage(words)).toBe(shown);
 });

@@ -1,5 +1,5 @@
 import { type NodeRecord, nodeName } from '../../domain/node.ts';
-import { type GuardedCommand, whyNotAllowed } from '../../domain/roles.ts';
+import { findPermissionBlocker, type GuardedCommand } from '../../domain/roles.ts';
 import { startEngine, whenWhole } from '../../program/engine.ts';
 import type { ClusterSetup } from '../../program/find.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
@@ -117,7 +117,7 @@ async function changeFound(
 ): Promise<number> {
   const { change, yes, dryRun } = request;
   const { readOnly, roles } = found.settings;
-  const refusal = whyNotAllowed({ readOnly, roles }, guarded[change.kind]);
+  const refusal = findPermissionBlocker({ readOnly, roles }, guarded[change.kind]);
   if (refusal !== null && !dryRun) {
     warn(`nothing was changed: ${refusal}`);
     return exitCodes.notHealthy;

@@ -9,7 +9,7 @@ import {
   serverWarning,
   sideEffects,
 } from '../../domain/kubeconfig/words.ts';
-import { whyNotAllowed } from '../../domain/roles.ts';
+import { findPermissionBlocker } from '../../domain/roles.ts';
 import { type Engine, startEngine } from '../../program/engine.ts';
 import type { ClusterSetup } from '../../program/find.ts';
 import { kubeconfigFiles, userKubeconfig } from '../../program/kubeconfig/kubeconfig.ts';
@@ -107,7 +107,7 @@ async function run(
   shutdown: Shutdown,
 ): Promise<Output> {
   const request = wanted.print ? null : requestOf(wanted, found);
-  const reason = whyNotAllowed({ readOnly: false, roles: found.settings.roles }, 'kubeconfig');
+  const reason = findPermissionBlocker({ readOnly: false, roles: found.settings.roles }, 'kubeconfig');
   if (reason !== null) {
     warn(reason);
     return nothing(exitCodes.nothingRead);

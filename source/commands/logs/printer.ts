@@ -51,13 +51,13 @@ interface PrinterOptions {
   /** Prints a message to standard error. */
   readonly note: (text: string) => void;
   /** The reason given to the user when lines are dropped before they are printed. */
-  readonly whyDropped: string;
+  readonly dropReason: string;
 }
 
 const batchLines = 1000;
 
 export function createPrinter(options: PrinterOptions): Printer {
-  const { merger, format, output, nodeNames, note, whyDropped } = options;
+  const { merger, format, output, nodeNames, note, dropReason } = options;
   let notes = 0;
 
   function tell(source: LogSource, text: string): void {
@@ -66,7 +66,7 @@ export function createPrinter(options: PrinterOptions): Printer {
   }
 
   function tellDropped(source: LogSource, count: number): void {
-    tell(source, `${count} ${count === 1 ? 'line was' : 'lines were'} dropped, because ${whyDropped}`);
+    tell(source, `${count} ${count === 1 ? 'line was' : 'lines were'} dropped, because ${dropReason}`);
   }
 
   /** Returns the output line for an entry. Marks and dropped lines are reported as messages instead. */

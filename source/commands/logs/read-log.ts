@@ -203,10 +203,10 @@ function readingOf(node: string, endpoint: string, end: StreamEnd, isWhole: bool
     message: 'talosctl stalled and sent nothing more',
     hint: null,
   } as const;
-  const why = isSilent ? silent : end.failure;
+  const cause = isSilent ? silent : end.failure;
   const unreadable = end.stderr.trim() === '' ? new Map([[node, 'the log was cut off']]) : new Map<string, string>();
   const values = new Map<string, true>(isWhole ? [[node, true]] : []);
   const parse = () => ({ values, unreadable, unnamed: false, garbage: false });
-  const answer = { ...end, failure: isWhole ? null : why, stdout: '', exitCode: isWhole ? 0 : end.exitCode };
+  const answer = { ...end, failure: isWhole ? null : cause, stdout: '', exitCode: isWhole ? 0 : end.exitCode };
   return attribute(answer, [node], endpoint, { fan: 'proxied', parse }, Date.now()).reading;
 }

@@ -8,7 +8,7 @@ import { openOutput } from '../../terminal/output.ts';
 import { onceHungUp } from '../../terminal/restore.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { exitCodes } from '../../text/errors.ts';
-import { whyFailed } from '../../text/file-words.ts';
+import { explainError } from '../../text/file-words.ts';
 import { findPlainly, warn } from '../shared/print.ts';
 import { type LoggedCluster, openCluster } from './cluster.ts';
 import type { LogsRequest } from './command.ts';
@@ -44,7 +44,7 @@ function openStandardOutput(shutdown: Shutdown, signal: AbortSignal): LogOutput 
   return createOutput(stdout, signal, (error) => {
     // A reader that stops early (`| head`) is not an error.
     const isEnough = error.code === 'EPIPE';
-    if (!isEnough) warn(`the output could not be written: ${whyFailed(error)}`);
+    if (!isEnough) warn(`the output could not be written: ${explainError(error)}`);
     const exitCode = isEnough ? exitCodes.healthy : exitCodes.outputLost;
     shutdown.begin({ kind: 'quit', exitCode, message: null });
   });
@@ -60,8 +60,8 @@ async function printOnce(job: Job, cluster: LoggedCluster): Promise<number> {
   if (signal.aborted) return exitCodes.notHealthy;
   const merger = createMerger({ test, since, until, tail, isFiltered });
   for (const ring of archive.rings) merger.admit(ring);
-  const whyDropped = `the logs are larger than ${memory.once} MB in total; use ${isFiltered ? '' : '--tail or '}fewer logs`;
-  const printer = createPrinter({ merger, format, output, nodeNames, note: warn, whyDropped });
+  const dropReason = `the logs are larger than ${memory.once} MB in total; use ${isFiltered ? '' : '--tail or '}fewer logs`;
+  const printer = createPrinter({ merger, format, output, nodeNames, note: warn, dropReason });
   if (!(await printer.print())) return exitCodes.notHealthy;
   const readServices = () => serviceNames(cluster, nodes);
   for (const text of await failureNotes(readings, nodeNames, readServices)) warn(text);
@@ -90,8 +90,8 @@ async function printOn(job: Job, found: ClusterSetup, shutdown: Shutdown): Promi
   shutdown.onCleanUp('processes', engine.stop);
   const { test, since } = wanted;
   const merger = createMerger({ test, since, until: null, tail: lines < 0 ? null : lines, isFiltered });
-  const whyDropped = 'the output is read too slowly, or a log is too large';
-  const printer = createPrinter({ merger, format, output, nodeNames, note: warn, whyDropped });
+  const dropReason = 'the output is read too slowly, or a log is too large';
+  const printer = createPrinter({ merger, format, output, nodeNames, note: warn, dropReason });
   await followAll({ engine, sources, merger, printer, nodeNames, note: warn, signal });
 }
 

@@ -13,7 +13,7 @@ import {
   selectMachinesVerdict,
   selectNodes,
   selectStorage,
-  selectWhyUncertain,
+  selectUncertainReason,
 } from '../../state/selectors.ts';
 import { isNothingRead, snapshotOf } from '../../state/snapshot.ts';
 import { applyContacts } from '../../state/updates.ts';
@@ -63,7 +63,7 @@ export function tableOutput(state: ClusterState, now: number): Output {
       .join(columnSpaces)
       .trimEnd();
   const { reasons } = selectMachinesVerdict(state);
-  const incomplete = selectWhyUncertain(state);
+  const incomplete = selectUncertainReason(state);
   const data = [
     ...selectUnavailable(state).map(({ message }) => `✖ ${message}`),
     ...selectOtherProblems(state).map((one) => `▲ ${problemText(state, one)}`),

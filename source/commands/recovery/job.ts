@@ -1,6 +1,6 @@
 import type { SaidLine } from '../../domain/lines.ts';
 import { guardOfTask } from '../../domain/recovery/guide.ts';
-import { whyNotAllowed } from '../../domain/roles.ts';
+import { findPermissionBlocker } from '../../domain/roles.ts';
 import { openActions } from '../../program/actions/actions.ts';
 import { startEngine } from '../../program/engine.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
@@ -49,7 +49,7 @@ export async function withJob(
 ): Promise<void> {
   await withCluster(program, shutdown, async (given) => {
     const found = withAllNodes(given);
-    const refusal = whyNotAllowed(found.settings, guardOfTask[task]);
+    const refusal = findPermissionBlocker(found.settings, guardOfTask[task]);
     if (refusal !== null) {
       warn(`nothing was changed: ${refusal}`);
       return exitCodes.notHealthy;

@@ -63,10 +63,10 @@ export async function planRestore(
     const wrapped = lines.flatMap((line) => (typeof line === 'string' ? wrapWords(line, 80) : [`  ${line.command}`]));
     return { text: `${wrapped.join('\n')}\n`, exitCode };
   }
-  const { file, encrypted, revision, isCopy, why } = opened;
+  const { file, encrypted, revision, isCopy, why: reason } = opened;
   const restore = {
     step,
-    snapshot: { path: encrypted ?? file, isEncrypted: encrypted !== null, revision, isCopy, why },
+    snapshot: { path: encrypted ?? file, isEncrypted: encrypted !== null, revision, isCopy, why: reason },
     silent: step === 'has quorum' ? [] : planesOf(sight.nodes).silent.map(({ address }) => address),
     commands: lines.flatMap((line) => (typeof line === 'string' ? [] : [line.command])),
     warnings: restoreWarnings(sight, preview),

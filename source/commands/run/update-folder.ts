@@ -52,8 +52,8 @@ export async function offerVersions(dialogue: Pick<Dialogue, 'say' | 'ask'>, sou
   const { folder } = source.getState();
   if (folder.kind === 'none' || folder.kind === 'reading') return;
   if (folder.kind !== 'read') {
-    const why = folder.kind === 'failed' ? folder.error.message : 'its program is not allowed yet';
-    await dialogue.say([`${folder.path} may contain the old versions, but cannot be read: ${why}`]);
+    const reason = folder.kind === 'failed' ? folder.error.message : 'its program is not allowed yet';
+    await dialogue.say([`${folder.path} may contain the old versions, but cannot be read: ${reason}`]);
     return;
   }
   const [unread, ...more] = Object.values(source.getState().nodes).filter(({ kind }) => kind === 'unread');
@@ -69,10 +69,10 @@ export async function offerVersions(dialogue: Pick<Dialogue, 'say' | 'ask'>, sou
     ]);
   }
   if (olderVersions(source.getState()).length === 0) return;
-  const why = (await source.findVersions()) ?? (await askToWrite(dialogue, source, folder.path));
-  if (why === null) return;
+  const reason = (await source.findVersions()) ?? (await askToWrite(dialogue, source, folder.path));
+  if (reason === null) return;
   const left = olderVersions(source.getState());
-  if (left.length > 0) await dialogue.say([`${folder.path} still has older versions: ${why}`, ...left]);
+  if (left.length > 0) await dialogue.say([`${folder.path} still has older versions: ${reason}`, ...left]);
 }
 
 /** Shows the edits and writes them if confirmed. Returns why some may remain, or null if the user declines. */

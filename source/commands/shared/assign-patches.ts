@@ -1,6 +1,6 @@
 import { assignmentLines, howToReassign, patchAnswersOf, reassigned } from '../../domain/drift/assignment.ts';
 import type { unconfirmedPatches } from '../../program/drift/drift.ts';
-import { whyFailed } from '../../text/file-words.ts';
+import { explainError } from '../../text/file-words.ts';
 import type { Dialogue } from './dialogue.ts';
 import { option } from './question.ts';
 
@@ -29,7 +29,7 @@ export async function askAboutPatches(
     await dialogue.say([`saved in ${await open.save(patchAnswersOf(patches))}`]);
     return true;
   } catch (error) {
-    await dialogue.say([`not saved: ${whyFailed(error)}`]);
+    await dialogue.say([`not saved: ${explainError(error)}`]);
     return false;
   }
 }

@@ -187,8 +187,8 @@ export function createDialogue({ source, write, onEnd, now }: DialogueOptions): 
     } else if (line.trim() === '') {
       void say([...standing(), ...promptAgain()]);
     } else if (tag === null || tag !== current) {
-      const why = current === null ? 'there was no question' : 'it came before the question';
-      void say([`Dropped ${quoted(line)}: ${why}.`, ...promptAgain()]);
+      const reason = current === null ? 'there was no question' : 'it came before the question';
+      void say([`Dropped ${quoted(line)}: ${reason}.`, ...promptAgain()]);
     } else {
       answer(tag, line);
     }

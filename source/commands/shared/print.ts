@@ -10,7 +10,7 @@ import {
 import type { ProgramOptions } from '../../program/program-options.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { AppError, exitCodes } from '../../text/errors.ts';
-import { whyFailed } from '../../text/file-words.ts';
+import { explainError } from '../../text/file-words.ts';
 import { sanitizeText } from '../../text/sanitize.ts';
 
 export interface Output {
@@ -76,7 +76,7 @@ export function openPrint(shutdown: Shutdown): Print {
     const error = await written(process.stdout, text);
     if (!error) return true;
     if (error.code === 'EPIPE') return false;
-    warn(`the output could not be written: ${whyFailed(error)}`);
+    warn(`the output could not be written: ${explainError(error)}`);
     shutdown.begin({ kind: 'quit', exitCode: exitCodes.outputLost, message: null });
     return false;
   };

@@ -1,7 +1,7 @@
 import { statSync } from 'node:fs';
 import path from 'node:path';
 import { expandPath, userPlaces } from '../../config/paths.ts';
-import { whyNotAllowed } from '../../domain/roles.ts';
+import { findPermissionBlocker } from '../../domain/roles.ts';
 import { beforeItIsGivenAway, onlyForSideroLabs } from '../../domain/support/about.ts';
 import { distinctNames } from '../../domain/support/distinct-names.ts';
 import { describeBundle } from '../../domain/support/words.ts';
@@ -114,7 +114,7 @@ async function run(
   found: ClusterSetup,
   shutdown: Shutdown,
 ): Promise<Output> {
-  const reason = whyNotAllowed({ readOnly: false, roles: found.settings.roles }, 'support');
+  const reason = findPermissionBlocker({ readOnly: false, roles: found.settings.roles }, 'support');
   if (reason !== null) throw new AppError('permission', reason);
   const nodes = await nodesOf(program, wanted, found);
   const engine = startEngine({ ...found, keepUp: false });

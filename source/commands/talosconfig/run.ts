@@ -22,8 +22,8 @@ export async function runTalosconfig(
   if (program.demo !== null) throw usage('talosconfig does not work with --demo');
   const made = await regainTalosconfig(program.flags, request).catch((error: unknown) => {
     if (error instanceof AppError) throw error;
-    const { why, next } = describeFileError(error);
-    throw new AppError('configuration', `the talosconfig could not be written: ${why}`, next);
+    const { why: reason, next } = describeFileError(error);
+    throw new AppError('configuration', `the talosconfig could not be written: ${reason}`, next);
   });
   const flags = { ...program.flags, talosconfig: made.path, context: made.context };
   await withCluster({ ...program, flags }, shutdown, async (found) => {

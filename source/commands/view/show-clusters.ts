@@ -223,8 +223,8 @@ async function openOther({ others, settings }: ClusterSetup, context: string): P
     return { ...showing, found: await others.open(context) };
   } catch (error) {
     if (!(error instanceof AppError)) throw error;
-    const why = sanitizeLine(`${context} could not be opened: ${error.message}`);
-    return { ...showing, found: await others.open(settings.context ?? ''), warnings: [why] };
+    const reason = sanitizeLine(`${context} could not be opened: ${error.message}`);
+    return { ...showing, found: await others.open(settings.context ?? ''), warnings: [reason] };
   }
 }
 

@@ -49,5 +49,5 @@ export const stillReady = (name: string): string =>
 export const stillChecking = (name: string): string => `still checking whether ${name} responds; try again in a moment`;
 
 /** `reason` explains why Kubernetes cannot be read. */
-export const deathUnconfirmed = (name: string, why: string): string =>
-  `Kubernetes cannot be read (${why}), so ${name} may still be running behind a silent Talos API; continue only if you know that it is dead`;
+export const deathUnconfirmed = (name: string, reason: string): string =>
+  `Kubernetes cannot be read (${reason}), so ${name} may still be running behind a silent Talos API; continue only if you know that it is dead`;

@@ -102,13 +102,13 @@ function checked(state: ActionState, { step }: Of<'checked'>): ActionAdvance {
   if (planned?.key !== step.key) return stay(failed(state, ['the action has changed since you confirmed it']));
   const steps = state.plan.steps.map((one, index) => (index === state.at ? step : one));
   const next = { ...state, plan: { ...state.plan, steps } };
-  const blocked = whyNot(step);
+  const blocked = findStepBlockers(step);
   if (blocked.length > 0) return stay(failed(next, blocked));
   return stay(withOwn({ ...next, ticket: next.ticket + 1 }, { state: 'confirming', words: null }));
 }
 
 /** A step with neither a command nor an equivalent to show cannot be reviewed, so it must not run. */
-function whyNot({ blocked, command, instead, word }: ActionStep): readonly string[] {
+function findStepBlockers({ blocked, command, instead, word }: ActionStep): readonly string[] {
   if (blocked.length > 0) return blocked;
   if (command === null && instead === null) return ['no command for this action'];
   return word === '' ? ['nothing to type for confirmation'] : [];

@@ -8,7 +8,7 @@ import { endpointFor } from '../preflight/endpoint.ts';
 import type { PlanInput, PlannedCommand } from '../preflight/plan.ts';
 import { programFor } from '../preflight/planned-commands.ts';
 import { quorumOf } from '../quorum.ts';
-import { type GuardedCommand, whyNotAllowed } from '../roles.ts';
+import { findPermissionBlocker, type GuardedCommand } from '../roles.ts';
 import type { ActionStep } from './types.ts';
 
 export function actionStep(step: Pick<ActionStep, 'key' | 'name' | 'word'> & Partial<ActionStep>): ActionStep {
@@ -29,7 +29,7 @@ export function commandFor(input: PlanInput, node: NodeRecord, command: readonly
 
 /** Returns the reason that this session may not run the command, or an empty list if it may. */
 export function forbidden(input: PlanInput, what: GuardedCommand): readonly string[] {
-  const reason = whyNotAllowed(input, what);
+  const reason = findPermissionBlocker(input, what);
   return reason === null ? [] : [reason];
 }
 
@@ -44,11 +44,11 @@ export function notReachable(input: PlanInput, node: NodeRecord): readonly strin
   const name = nodeName(node);
   const { contact } = node;
   if (contact.state !== 'answering') {
-    const why = contact.error ? `: ${contact.error.message}` : '';
+    const errorSuffix = contact.error ? `: ${contact.error.message}` : '';
     const isLost = contact.failures >= triesUntilUnhealthy;
     return [
       isLost
-        ? `${name} is not responding${why}; bring it back first`
+        ? `${name} is not responding${errorSuffix}; bring it back first`
         : `${name} has not responded yet; try again in a moment`,
     ];
   }

@@ -51,8 +51,8 @@ function findLeadershipBlockers({ leader, others }: Standing, memberId: string, 
  */
 function warningsOfLeader({ others: [heir] }: Standing): readonly string[] {
   if (!heir || (heir.healthy && !heir.learner)) return [];
-  const why = heir.learner ? 'is a learner' : heir.reason;
-  return [`the next leader would be ${heir.name}, which ${why}, so this may fail`];
+  const reason = heir.learner ? 'is a learner' : heir.reason;
+  return [`the next leader would be ${heir.name}, which ${reason}, so this may fail`];
 }
 
 /** Plans moving the etcd leadership away from this node. */

@@ -3,7 +3,7 @@ import { lastValue } from '../loaded.ts';
 import { type NodeRecord, nodeName, roleOfNode, type Service } from '../node.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import type { ServiceVerb } from '../service-verbs.ts';
-import { whyTalosDoesNot } from '../service-verbs.ts';
+import { explainUnsupportedVerb } from '../service-verbs.ts';
 import {
   actionStep,
   commandFor,
@@ -27,7 +27,7 @@ function findServiceBlockers(
   verb: ServiceVerb,
   node: NodeRecord,
 ): readonly string[] {
-  const refusal = whyTalosDoesNot(service, verb);
+  const refusal = explainUnsupportedVerb(service, verb);
   if (refusal !== null) return [refusal];
   const services = lastValue(node.facts.services);
   if (services === null) return [`the services of ${name} are not loaded yet; try again in a moment`];

@@ -100,7 +100,7 @@ function isKubernetesVersion(difference: Difference): boolean {
   return isComponent && path.at(-1) === 'image' && behindOf(difference) !== null;
 }
 
-function whyStays(difference: Difference): string {
+function explainUnchangedVersion(difference: Difference): string {
   const { folder, node } = difference;
   const [new_, old] = [versionIn(folder), versionIn(node)];
   return isBehind(difference)
@@ -110,9 +110,9 @@ function whyStays(difference: Difference): string {
 
 /** Notes are grouped by reason, because a control plane has five Kubernetes images and one note is enough. */
 const notesOn = (left: readonly Difference[]): readonly string[] =>
-  [...Map.groupBy(left, whyStays)].map(([why, [first, ...others]]) => {
+  [...Map.groupBy(left, explainUnchangedVersion)].map(([reason, [first, ...others]]) => {
     const place = first && (first.kind === 'running' ? first.path[0] : placeText(first));
-    return `${others.length === 0 ? place : 'Kubernetes'} ${why}`;
+    return `${others.length === 0 ? place : 'Kubernetes'} ${reason}`;
   });
 
 /**

@@ -102,7 +102,7 @@ export function keptLine({ folder }: ShownConversion, copied: readonly string[])
   return names.length === 0 ? [] : [`! Files with uncommitted changes are backed up: ${names.join(', ')}`];
 }
 
-function whyNoWork(shown: ShownConversion): string {
+function explainNothingToConvert(shown: ShownConversion): string {
   const { files, mistakes, unexamined } = shown;
   if (files.length === 0 && mistakes.length > 0) return 'no configuration could be read';
   const parts = new Set(files.flatMap(({ stays }) => stays.map(({ subsystem }) => subsystem)));
@@ -129,7 +129,7 @@ export function conversionLines(shown: ShownConversion): readonly ConversionLine
       ? ['Replace each <secret …> with the value from the setting that you remove.']
       : []),
     ...(changed.length === 0 ? [] : [`${counted(changed.length, 'file')} to change`]),
-    ...(hasWork(shown) ? [] : [whyNoWork(shown)]),
+    ...(hasWork(shown) ? [] : [explainNothingToConvert(shown)]),
   ];
   return [heading(folder), ...fileLines(files), ...summary.map(heading)];
 }

@@ -71,7 +71,7 @@ export interface BareMachine {
 }
 
 /** Describes the first of these parts that could not be read, or returns null if all were read. */
-export function whyUnread({ unread }: BareMachine, ...parts: readonly UnreadPart['part'][]): string | null {
+export function findReadFailureText({ unread }: BareMachine, ...parts: readonly UnreadPart['part'][]): string | null {
   const found = unread.find(({ part }) => parts.includes(part));
   return found ? unreadText(found) : null;
 }
@@ -120,7 +120,7 @@ export function dataOn(disk: DiskView): string | null {
   return contents.length === 0 ? count : `${count}: ${contents.join(', ')}`;
 }
 
-export function whyNoSystem({ readOnly, transport, madeOf, bytes, id }: DiskView): string | null {
+export function findInstallDiskBlocker({ readOnly, transport, madeOf, bytes, id }: DiskView): string | null {
   // This includes the USB stick or ISO that the machine was booted from.
   const isOther = readOnly || madeOf.length > 0 || /^(sr|fd)\d/.test(id);
   if (isOther || transport === null || transport === 'usb') return 'not for Talos';
@@ -134,7 +134,7 @@ const rank = (disk: DiskView): number => {
 
 /** Lists the suitable disks, with empty ones before used ones and fast ones before slow ones. */
 export const installDisks = ({ disks }: BareMachine): readonly DiskView[] =>
-  disks.filter((disk) => whyNoSystem(disk) === null).toSorted((one, other) => rank(one) - rank(other));
+  disks.filter((disk) => findInstallDiskBlocker(disk) === null).toSorted((one, other) => rank(one) - rank(other));
 
 /** A path is the last resort, because it may belong to another disk after the next boot. */
 export type DiskMark =

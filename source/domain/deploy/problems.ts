@@ -10,7 +10,14 @@ import {
   type JoinedCluster,
   type MachineChoices,
 } from './choices.ts';
-import { type BareMachine, hasAddress, hostnamePattern, ownAddress, type UnreadPart, whyUnread } from './machine.ts';
+import {
+  type BareMachine,
+  findReadFailureText,
+  hasAddress,
+  hostnamePattern,
+  ownAddress,
+  type UnreadPart,
+} from './machine.ts';
 import { contractMinor } from './patches.ts';
 
 /** A validation error. `about` is the machine's address, or null for the cluster. */
@@ -51,8 +58,8 @@ function joinProblems(
   const booted = bootedVersion(machines);
   const [from, to] = [minorOf(booted ?? ''), contractMinor(contract)];
   if (from === null || to === null) return [];
-  const needs = (why: string, minVersion: string): string =>
-    `a machine was booted from Talos ${booted}, which does not ${why}: boot it from Talos ${minVersion} or newer`;
+  const needs = (reason: string, minVersion: string): string =>
+    `a machine was booted from Talos ${booted}, which does not ${reason}: boot it from Talos ${minVersion} or newer`;
   const isOlder = minorDistance(from, to) > 0;
   const fitting = table.releases.find(
     ({ minor }) => minorDistance(from, minor) > 0 && supports(minor, kubernetes, table),
@@ -126,8 +133,8 @@ const clusterProblems = (choices: DeployChoices, known: Known): readonly ChoiceP
 function unreadRules({ network }: MachineChoices, machine: BareMachine): readonly Rule[] {
   const again = `remove it (Esc, ${userKey('exclude', 'x')}) and add it again`;
   const rule = (what: Rule[0], remedy: string, ...parts: readonly UnreadPart['part'][]): Rule => {
-    const why = whyUnread(machine, ...parts);
-    return [what, why !== null, `${why}; ${remedy}`];
+    const reason = findReadFailureText(machine, ...parts);
+    return [what, reason !== null, `${reason}; ${remedy}`];
   };
   return [
     rule('disk', again, 'disks', 'partitions'),

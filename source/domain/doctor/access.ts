@@ -59,7 +59,7 @@ export function examineCertificate(
 }
 
 /** Several machines rarely fail at once, so the cause is probably the connection to them. */
-function whyAllSilent(patients: readonly Patient[]): Failure | null {
+function explainTotalOutage(patients: readonly Patient[]): Failure | null {
   const isUnheard = ({ node, withoutCredentials = 'silent' }: Patient): boolean =>
     isSilent(node) &&
     node.contact.error?.kind !== 'certificate' &&
@@ -86,7 +86,7 @@ export function examineAccess(
   { certificateNotAfter, now, ...access }: Access,
   patients: readonly Patient[],
 ): DoctorCheck {
-  const trouble = access.trouble ?? whyAllSilent(patients);
+  const trouble = access.trouble ?? explainTotalOutage(patients);
   // The certificate check already reports an expired certificate.
   const isTold = trouble?.kind === 'certificate-expired' && (certificateNotAfter ?? now + 1) <= now;
   const finding = (failure: Failure): DoctorFinding => ({

@@ -118,7 +118,7 @@ function leftovers(planes: readonly Patient[], members: readonly EtcdMember[]): 
     const isOnlyInEtcd = knowsKubernetes && !own?.object && own?.node.sources.every((one) => one === 'etcd');
     const wasSeen = own !== undefined && lastValue(own.node.facts.machineStatus) !== null;
     if (wasSeen || (!successor && !isOnlyInEtcd)) return [];
-    const why = successor
+    const reason = successor
       ? `${nodeName(successor.node)} has its name or address now, and is another member`
       : 'neither Talos discovery nor Kubernetes knows this machine';
     return [
@@ -131,7 +131,7 @@ function leftovers(planes: readonly Patient[], members: readonly EtcdMember[]): 
         next: 'If its machine is permanently gone, remove the member. Otherwise, switch the machine on.',
         run: talosctlLine('-n', teller.node.address, 'etcd', 'remove-member', id),
         opens,
-        evidence: [{ label: `${name} (${peerHosts.join(', ')})`, text: why }],
+        evidence: [{ label: `${name} (${peerHosts.join(', ')})`, text: reason }],
       },
     ];
   });

@@ -52,12 +52,12 @@ export function contactCheck(
 ): DoctorCheck {
   const { node, withoutCredentials } = patient;
   const { contact } = node;
-  const why = contact.error?.message ?? 'no response';
+  const errorText = contact.error?.message ?? 'no response';
   // The machine correctly demands a certificate when contacted directly, so only the route via the endpoint fails.
   const isThere = withoutCredentials === 'configured' && contact.error?.kind !== 'certificate';
   const stranger = isThere
     ? {
-        text: `is on, but does not respond through the endpoint: ${why}`,
+        text: `is on, but does not respond through the endpoint: ${errorText}`,
         next: 'Check whether the endpoint reaches its port 50000, and whether this machine or your computer is too busy.',
       }
     : withoutCredentials === 'configured' && lacksAddress(node)
@@ -69,7 +69,7 @@ export function contactCheck(
     key: 'contact',
     node: node.address,
     gravity: 'bad',
-    text: `not responding: ${why}`,
+    text: `not responding: ${errorText}`,
     next: patient.object?.ready === true ? `${stillReady} ${advice}` : advice,
     opens: { tab: 'overview' },
     since: silentSince(patient),

@@ -2,7 +2,7 @@ import type { FindingName } from '../finding-kinds.ts';
 import { countServices, hasServiceFailed, isDown, lastEventOf, serviceReason } from '../health.ts';
 import { lastValue } from '../loaded.ts';
 import type { Service } from '../node.ts';
-import { whyTalosDoesNot } from '../service-verbs.ts';
+import { explainUnsupportedVerb } from '../service-verbs.ts';
 import { checkOf, type DoctorCheck, type FindingPlace, type NodeFinding, type Witness } from './finding.ts';
 import type { Patient } from './patient.ts';
 import type { Recurrence } from './recurring.ts';
@@ -126,7 +126,7 @@ function adviceFor(service: Service, services: readonly Service[]): Pick<NodeFin
       next: 'It has not been healthy since it started. Check its log, and its events for earlier exits.',
     };
   }
-  if (whyTalosDoesNot(id, 'restart') === null) {
+  if (explainUnsupportedVerb(id, 'restart') === null) {
     const first = isFailed ? 'Fix this error, then' : 'Check its log. If it shows no cause,';
     return {
       next: `${first} restart the service.`,

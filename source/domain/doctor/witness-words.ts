@@ -135,8 +135,8 @@ export function findKeyErrorLines(lines: readonly string[], hearing: Hearing): r
   const wanted = about === undefined ? lines : lines.filter((line) => line.includes(about));
   const said = statementsIn(wanted, now).filter(({ at }) => (at ?? now) >= from);
   const own = said.filter(({ text }) => !echo.test(text));
-  const saidWhy = hasExited && !wasKilled;
-  const final = saidWhy ? exitLine(said) : said.findLast(({ weight }) => weight === 'fatal');
+  const hasExitReason = hasExited && !wasKilled;
+  const final = hasExitReason ? exitLine(said) : said.findLast(({ weight }) => weight === 'fatal');
   const errors = [final ?? [], byFrequency(own.filter(isError))].flat();
   const others = [
     ...byFrequency(said.filter(isError)),

@@ -58,10 +58,10 @@ function describeQuorum({ quorum, healthyVoters }: EtcdSummary): string {
 
 /** Explains why the members' state is unknown. A read error fails, but members that were never read only warn. */
 function unknownFindings(etcd: EtcdSummary): readonly HealthFinding[] {
-  const why = etcdUnknown(etcd);
-  if (why === null) return [];
-  const state = why.kind === 'permission' ? 'not allowed' : etcd.error ? 'failed' : 'warning';
-  return [healthFinding(state, why.message, etcdPage, why.hint)];
+  const failure = etcdUnknown(etcd);
+  if (failure === null) return [];
+  const state = failure.kind === 'permission' ? 'not allowed' : etcd.error ? 'failed' : 'warning';
+  return [healthFinding(state, failure.message, etcdPage, failure.hint)];
 }
 
 export function etcdChecks(etcd: EtcdSummary, nodes: readonly NodeRecord[]): readonly HealthCheck[] {

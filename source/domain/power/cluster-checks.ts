@@ -8,7 +8,7 @@ import { finding } from '../preflight/finding.ts';
 import { foundOn, kubernetesName, stuckFindings } from '../preflight/kubernetes-state.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import type { Finding, KubernetesReport } from '../preflight/survey.ts';
-import { whyNotAllowed } from '../roles.ts';
+import { findPermissionBlocker } from '../roles.ts';
 import { counted, listed } from '../words.ts';
 import { staysUp, stopsApiServer } from './apply.ts';
 import { drainOf, drainsItself, type Going, type Gone, losesMember } from './going-down.ts';
@@ -71,7 +71,7 @@ export function kubeletDrainFindings(input: PlanInput, task: PowerTask, going: G
 
 /** Only os:admin gets the kubeconfig, so for any other role that is the reason, whatever the error says. */
 function deniedKubeconfig(input: PlanInput): Failure | null {
-  const message = whyNotAllowed(input, 'kubeconfig');
+  const message = findPermissionBlocker(input, 'kubeconfig');
   return message === null ? null : { kind: 'permission', message, hint: 'use a talosconfig with os:admin' };
 }
 
@@ -87,7 +87,7 @@ export function kubernetesFindings(input: PlanInput, task: PowerTask, going: Goi
   const error = errorOf(kubernetes);
   const denied = deniedKubeconfig(input);
   return [
-    ...(drain.whyNot === null ? [] : [finding('warning', `${name} is not drained: ${drain.whyNot}`, null, about)]),
+    ...(drain.blocker === null ? [] : [finding('warning', `${name} is not drained: ${drain.blocker}`, null, about)]),
     ...(!drain.isDrained && pods > 0
       ? [
           finding(
@@ -99,7 +99,7 @@ export function kubernetesFindings(input: PlanInput, task: PowerTask, going: Goi
         ]
       : []),
     ...(drain.isDrained && report ? drainFindings(report, task, going, own) : []),
-    ...(error && drain.whyNot === null ? [unreachedFinding(task, going, denied ?? error, drain.isDrained)] : []),
+    ...(error && drain.blocker === null ? [unreachedFinding(task, going, denied ?? error, drain.isDrained)] : []),
   ];
 }
 

@@ -6,7 +6,7 @@ import type { Loss } from '../preflight/etcd.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import { programFor } from '../preflight/planned-commands.ts';
 import { quorumOf } from '../quorum.ts';
-import { whyNotAllowed } from '../roles.ts';
+import { findPermissionBlocker } from '../roles.ts';
 import { comesBack, type PowerTask, wipesEphemeral } from './types.ts';
 
 /** A node that goes down, and the effect that this has on etcd. */
@@ -76,7 +76,7 @@ interface Drain {
   /** Whether talosctl or the node itself evicts the pods before the node goes down. */
   readonly isDrained: boolean;
   /** The reason why a requested drain is skipped, or null if the node is drained or no drain was requested. */
-  readonly whyNot: string | null;
+  readonly blocker: string | null;
 }
 
 /**
@@ -84,9 +84,10 @@ interface Drain {
  * node drains itself (according to machined's sequences and the recordings).
  */
 export function drainOf(input: PlanInput, task: PowerTask, going: Going): Drain {
-  if (!isWanted(task)) return { isDrained: false, whyNot: null };
-  const whyNot = whyNoKubernetes(input, going) ?? (drainsItself(task) ? null : whyNoDrain(input, going.record));
-  return { isDrained: whyNot === null, whyNot };
+  if (!isWanted(task)) return { isDrained: false, blocker: null };
+  const blocker =
+    findQuorumBlocker(input, going) ?? (drainsItself(task) ? null : findDrainBlocker(input, going.record));
+  return { isDrained: blocker === null, blocker };
 }
 
 function isWanted(task: PowerTask): boolean {
@@ -99,7 +100,7 @@ function isWanted(task: PowerTask): boolean {
 export const drainsItself = ({ kind }: PowerTask): boolean => kind === 'shutdown' || kind === 'reset';
 
 /** When all nodes shut down, for example, the API server stops once the earlier ones have broken the quorum. */
-function whyNoKubernetes({ etcd }: PlanInput, { loss }: Going): string | null {
+function findQuorumBlocker({ etcd }: PlanInput, { loss }: Going): string | null {
   const voters = (etcd.members ?? []).filter(({ learner }) => !learner);
   const left = voters.filter(({ id, healthy }) => healthy && !loss.down.includes(id));
   return voters.length === 0 || quorumOf(voters.length, left.length).held
@@ -107,12 +108,12 @@ function whyNoKubernetes({ etcd }: PlanInput, { loss }: Going): string | null {
     : 'etcd has no quorum by then, so Kubernetes cannot move pods';
 }
 
-function whyNoDrain(input: PlanInput, record: Going['record']): string | null {
+function findDrainBlocker(input: PlanInput, record: Going['record']): string | null {
   const { survey } = input;
   const { version } = programFor(talosVersionOf(record), survey.cluster.programs);
   if (isFrom('1.13', lastValue(version)) !== true) return 'this needs talosctl 1.13 or newer';
   if (errorOf(survey.cluster.kubernetes)) {
-    return whyNotAllowed(input, 'kubeconfig') ?? 'the Kubernetes API cannot be reached from here';
+    return findPermissionBlocker(input, 'kubeconfig') ?? 'the Kubernetes API cannot be reached from here';
   }
   if (isKubeletStopped(record)) return 'its kubelet is not running, so its pods could not be stopped';
   const own = lastValue(record.facts.kubernetes);

@@ -16,7 +16,7 @@ import type { PlanInput } from '../preflight/plan.ts';
 import { programFor } from '../preflight/planned-commands.ts';
 import { repairPolicy } from '../preflight/policy.ts';
 import { type Finding, surveyOf } from '../preflight/survey.ts';
-import { whyNotAllowed } from '../roles.ts';
+import { findPermissionBlocker } from '../roles.ts';
 import { defaultChanges, pinImages } from '../upgrade-k8s/talos-default.ts';
 import { listed } from '../words.ts';
 import { rebootOfStaged, staysUp } from './apply.ts';
@@ -25,7 +25,7 @@ import { rollbackFindings } from './rollback.ts';
 import { type PowerCommandTask, type PowerTask, wipesState, wipesTalos } from './types.ts';
 
 export function sessionFindings(input: PlanInput, { kind }: PowerTask): readonly Finding[] {
-  const denied = whyNotAllowed(input, kind);
+  const denied = findPermissionBlocker(input, kind);
   return [
     ...(denied === null ? [] : [finding('blocked', denied, null)]),
     ...(input.trouble ? [finding('blocked', input.trouble.message, input.trouble.hint)] : []),

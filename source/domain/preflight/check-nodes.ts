@@ -56,11 +56,11 @@ function versionOf({ record, part }: CheckedNode, policy: DownPolicy): NodeOutco
     return finding('warning', reason, `run: ${talosctlLine('version', '-n', address)}`, { address });
   }
   if (facts.version.status === 'loading') return 'reading';
-  const why = version === null ? (error?.message ?? 'it reports none') : `it reports ${version}`;
+  const reason = version === null ? (error?.message ?? 'it reports none') : `it reports ${version}`;
   const isLeftOut = part === 'left out';
   return finding(
     isLeftOut ? 'warning' : 'blocked',
-    `the Talos version of ${name} is unknown: ${why}`,
+    `the Talos version of ${name} is unknown: ${reason}`,
     isLeftOut ? null : 'exclude the node, or find out why it does not report it',
     { address },
   );
@@ -71,8 +71,8 @@ function roleOf(record: NodeRecord, policy: DownPolicy): NodeOutcome {
   const { address, facts } = record;
   if (roleOfNode(record) !== null || !policy.needsWorkingNode) return null;
   if (facts.machineType.status === 'loading') return 'reading';
-  const why = errorOf(facts.machineType)?.message ?? 'it does not report its type';
-  return finding('blocked', `unknown whether ${nodeName(record)} is a control plane: ${why}`, null, {
+  const reason = errorOf(facts.machineType)?.message ?? 'it does not report its type';
+  return finding('blocked', `unknown whether ${nodeName(record)} is a control plane: ${reason}`, null, {
     address,
   });
 }

@@ -82,8 +82,8 @@ export function findDowngradeConfigBlocker(
   const blocker = findDocumentBlocker(name, lastValue(configuration)?.documents ?? [], previous);
   const mayHaveOthers = isFrom(firstWithDocuments, running) === true && minorOf(previous) !== minorOf(running ?? '');
   if (blocker !== null || !mayHaveOthers) return blocker;
-  const why = configuration.status === 'loading' ? 'it is not read yet' : errorOf(configuration)?.message;
-  return why === undefined
+  const reason = configuration.status === 'loading' ? 'it is not read yet' : errorOf(configuration)?.message;
+  return reason === undefined
     ? null
-    : `unknown whether Talos ${minorOf(previous) ?? previous} can read the configuration of ${name}: ${why}`;
+    : `unknown whether Talos ${minorOf(previous) ?? previous} can read the configuration of ${name}: ${reason}`;
 }

@@ -44,12 +44,14 @@ export function stuckFindings(
   const { stuck } = podPlaces(report, kubernetes);
   if (stuck === 0) return [];
   const isAlone = report.nodes.length === 1;
-  const why = isAlone ? 'there is no other node' : 'every other node is cordoned, not Ready, tainted or not selected';
+  const reason = isAlone
+    ? 'there is no other node'
+    : 'every other node is cordoned, not Ready, tainted or not selected';
   const way = isAlone ? '' : '; if that matters, uncordon a node, or change a toleration or node selector';
   return [
     finding(
       'warning',
-      `${counted(stuck, 'pod')} on ${name} cannot run elsewhere: ${why}`,
+      `${counted(stuck, 'pod')} on ${name} cannot run elsewhere: ${reason}`,
       `${stuck === 1 ? 'it is' : 'they are'} down until ${name} is back${way}`,
       { address },
     ),

@@ -67,13 +67,13 @@ const idOf = ({ namespace, name }: VirtualMachine): string => `${namespace}/${na
 
 function refusal(machine: VirtualMachine, address: string, mayBlock: boolean): Finding {
   const { namespace, name, node, onEviction } = machine;
-  const [why, fix] =
+  const [problem, fix] =
     onEviction === 'no target'
       ? ['has no node to migrate to', 'uncordon another node']
       : ['cannot migrate', 'set its evictionStrategy to LiveMigrateIfPossible and restart it'];
   return finding(
     mayBlock ? 'blocked' : 'warning',
-    `KubeVirt will block the drain of ${node}: the virtual machine ${idOf(machine)} ${why}`,
+    `KubeVirt will block the drain of ${node}: the virtual machine ${idOf(machine)} ${problem}`,
     `stop the machine first, or ${fix}; for details, run: ${kubectlLine('describe', 'vmi', name, '-n', namespace)}`,
     { address, key: `virtual-machine/${idOf(machine)}` },
   );

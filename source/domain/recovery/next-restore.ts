@@ -12,7 +12,7 @@ import {
   restoreLimits,
   unchangedMs,
 } from './restore-state.ts';
-import { whyForeign } from './snapshots.ts';
+import { explainForeignSnapshot } from './snapshots.ts';
 
 /** This groups the control planes in the ways that the rules below need. */
 interface Scene {
@@ -137,7 +137,7 @@ function aboutRisks(scene: Scene): RestoreStep | null {
     ['corrupt', isCorrupt(sight, memory) ? reporting : []],
     ['unseen members', mayHaveUnseen(scene) ? reporting : []],
     ['crashes', memory.accepted.includes('corrupt') ? [] : where('crashes', 'mute')],
-    ['foreign', whyForeign(sight.snapshot.nodes, sight.nodes) === null ? [] : responding],
+    ['foreign', explainForeignSnapshot(sight.snapshot.nodes, sight.nodes) === null ? [] : responding],
     ['no checksum', sight.snapshot.isCopy ? responding : []],
   ];
   const open = risks.filter(([risk]) => !memory.accepted.includes(risk));

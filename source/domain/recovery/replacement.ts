@@ -88,7 +88,7 @@ export function removalsOf(remains: Remains, { removed }: ReplacementHistory): r
   return all.filter((request) => !removed.map(targetOf).includes(targetOf(request)));
 }
 
-function whyUnread({ objects }: Remains): string | null {
+function getKubernetesReadError({ objects }: Remains): string | null {
   if (objects.status === 'ok') return null;
   return 'error' in objects ? objects.error.message : 'no response yet';
 }
@@ -118,7 +118,7 @@ export function nextReplacement(remains: Remains, history: ReplacementHistory, n
   const blocker = blockerOf(remains, history, now);
   if (blocker) return blocker;
   const name = nodeName(remains.node);
-  const unread = whyUnread(remains);
+  const unread = getKubernetesReadError(remains);
   const [request] = removalsOf(remains, history);
   if (!request) {
     if (unread === null) return { kind: 'join' };

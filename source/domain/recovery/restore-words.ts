@@ -19,7 +19,7 @@ import {
   restoreLimits,
 } from './restore-state.ts';
 import { keyOfTask } from './session.ts';
-import { whyForeign } from './snapshots.ts';
+import { explainForeignSnapshot } from './snapshots.ts';
 
 /** Without quorum there is no virtual IP, so each machine is its own endpoint. */
 export const talosctlOn = ({ address }: NodeRecord, ...args: readonly string[]): SaidLine => ({
@@ -101,7 +101,7 @@ function riskLines(sight: RestoreSight, { risk, planes }: Of<'accept'>): readonl
       ];
     case 'foreign':
       return [
-        whyForeign(sight.snapshot.nodes, sight.nodes) ?? '',
+        explainForeignSnapshot(sight.snapshot.nodes, sight.nodes) ?? '',
         'Kubernetes would then have the workloads of that cluster. Continue only if all machines were renamed or replaced since.',
       ];
     case 'no checksum':
@@ -211,7 +211,7 @@ export function wipeReasons(sight: RestoreSight, { planes, hasLeader }: Of<'wipe
 }
 
 /** Explains why a restore continues although etcd did not start on this node. Returns null if it must stop. */
-export function whyRetry(sight: RestoreSight, plane: NodeRecord, askedAt: number): string | null {
+export function findRestoreRetryReason(sight: RestoreSight, plane: NodeRecord, askedAt: number): string | null {
   const { restore } = sight.orders;
   const { responding } = planesOf(sight.nodes);
   const back = responding.filter((node) => etcdOn(sight, node) === 'reports');

@@ -37,7 +37,7 @@ export function mayBeSnapshot(file: string, owner: SnapshotOwner): boolean {
 }
 
 /** Explains why a snapshot may be from another cluster, or returns null. `snapshotNodes` is empty if unknown. */
-export function whyForeign(inSnapshot: readonly string[], nodes: readonly NodeRecord[]): string | null {
+export function explainForeignSnapshot(inSnapshot: readonly string[], nodes: readonly NodeRecord[]): string | null {
   const own = nodes.flatMap((node) => kubernetesNameOf(node) ?? []).map(firstLabel);
   const isUnknown = inSnapshot.length === 0 || own.length === 0;
   if (isUnknown || inSnapshot.some((name) => own.includes(firstLabel(name)))) return null;

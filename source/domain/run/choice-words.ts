@@ -88,12 +88,12 @@ export function describeDrainDelay(
     .map(({ namespace, name, since, reason }) => {
       const pod = `${namespace}/${name}`;
       const budget = budgets.get(pod);
-      const why = [
+      const reasons = [
         ...(budget === undefined ? [] : [`disruption budget ${budget} allows no eviction`]),
         ...(reason === null ? [] : [reason]),
       ];
       const wait = reason === null ? `has been waiting for ${coarseDuration(now - since)}` : 'was not evicted';
-      return `${pod} ${wait}${why.length > 0 ? `: ${why.join('; ')}` : ''}`;
+      return `${pod} ${wait}${reasons.length > 0 ? `: ${reasons.join('; ')}` : ''}`;
     });
   const stuck = blocked.find(
     ({ pod, isForGood }) => isForGood && evictions.some(({ namespace, name }) => `${namespace}/${name}` === pod),

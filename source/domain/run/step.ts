@@ -104,7 +104,7 @@ function observed(state: RunState, observation: Observation, current: Current): 
   const isDone = condition === kinds[task.kind].wanted;
   // Any configuration that somebody else applies stops the trial's timer.
   const isEndless = own.before?.configuration && condition === 'not as planned' && step.end !== null;
-  const noted = withWhyNotKept(current, observation);
+  const noted = withTrialFailureReasons(current, observation);
   const judged = { ...state, step: isEndless ? { ...noted, isTrialOver: true } : noted };
   const next = withOwn(judged, { seen: observation, condition, reasons, needsReboot });
   if (state.phase === 'failed') return stay(next);
@@ -142,10 +142,10 @@ function isDrainedInVain(current: Current, verdict: StepVerdict, now: Observatio
 }
 
 /** The reasons are saved because, once a trial has reverted, the node no longer shows what was wrong. */
-function withWhyNotKept({ own, step }: Current, { configuration, lacks, causes = [] }: Observation): Step {
+function withTrialFailureReasons({ own, step }: Current, { configuration, lacks, causes = [] }: Observation): Step {
   const isActive = configuration && configuration.active === own.before?.configuration?.to;
   if (!isActive || lacks === undefined) return step;
-  return { ...step, whyNotKept: lacks.length === 0 ? [] : [...causes, ...lacks] };
+  return { ...step, saveProblem: lacks.length === 0 ? [] : [...causes, ...lacks] };
 }
 
 /** The node is assessed on what has been observed so far. */

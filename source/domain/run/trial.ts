@@ -53,7 +53,7 @@ export function isTrialChanged({ from, to }: Replacement, now: Observation['conf
  * Blocks a command that would overwrite a change made by somebody else since the node was checked. `now` is undefined
  * if the configuration cannot be read, which also blocks.
  */
-export function whyOtherConfiguration(
+export function findConfigChangeBlocker(
   action: Action,
   { from, to }: Replacement,
   now: Observation['configuration'],

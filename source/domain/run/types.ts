@@ -287,7 +287,7 @@ export interface Step {
   /** This is true once the trial's time, plus a margin of a few seconds, has passed. */
   readonly isTrialOver?: boolean | undefined;
   /** These are the reasons why the configuration was not kept, as last observed during its trial. */
-  readonly whyNotKept?: readonly string[] | undefined;
+  readonly saveProblem?: readonly string[] | undefined;
   /** If true, the user chose to let the trial revert and is not asked again. */
   readonly isRevertChosen?: boolean | undefined;
   /** If true, talosctl disappeared during the drain, so nothing has requested the reboot. */

@@ -115,13 +115,13 @@ export function getRunConfirmationText(state: RunState): RunConfirmationText | n
     row.length === 0
       ? `Only ${node.name} will be ${participleFor(state.action, state.plan)}.`
       : `After ${node.name}, the same follows on ${listed(row)}, unless something fails.`;
-  const why =
+  const reason =
     word === 'y' && node.role === 'worker' ? `To confirm a worker, type y. ${what}` : `${typeNameHint(node)} ${what}`;
   const purpose =
     task.kind === 'reset' && state.action === 'reset'
       ? `wipe ${wipedText(task)}`
       : (kinds[task.kind].repairs?.[state.action]?.purpose?.(node) ?? actions[state.action].purpose);
-  return { word, prompt: `Type ${word} to ${purpose}`, purpose, why };
+  return { word, prompt: `Type ${word} to ${purpose}`, purpose, why: reason };
 }
 
 const wellParts = (seen: Observation, before: Before | null): readonly string[] => [

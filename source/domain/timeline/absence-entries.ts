@@ -120,12 +120,12 @@ function unplannedBoot({ from, isFirst, spell }: Absence, boot: KnownBoot, down:
   if (versions !== null) return calm('upgrade', versions, down === null ? [] : [`It was ${down}.`]);
   if (isFirst && spell === null)
     return calm('boot', 'started', ['Nothing is known of an earlier boot.', ...lastReset(boot)]);
-  const why = boot.isLogged ? 'has no lines from before this boot' : 'from before this boot has not been read';
+  const logStatus = boot.isLogged ? 'has no lines from before this boot' : 'from before this boot has not been read';
   return {
     kind: 'outage',
     gravity: 'warning',
     text: `rebooted${down === null ? '' : `, ${down}`}: reason unknown`,
-    details: [`Its kernel log ${why}.`, ...lastReset(boot), nextTimeAdvice],
+    details: [`Its kernel log ${logStatus}.`, ...lastReset(boot), nextTimeAdvice],
     series: stopsTogether,
   };
 }

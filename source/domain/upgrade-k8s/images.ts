@@ -111,7 +111,7 @@ const versionedTag = /^(v?\d+\.\d+\.\d+)(-(?:fat|slim))?$/;
 export const withoutVariant = (tag: string): string => versionedTag.exec(tag)?.[1] ?? tag;
 
 /** Returns null if the part can move to the version. A patch downgrade is allowed, to undo a bad patch. */
-export function whyNotFrom(version: string, part: KubernetesPart, to: string): Refused | null {
+export function findVersionJumpBlocker(version: string, part: KubernetesPart, to: string): Refused | null {
   const minor = minorOf(version) ?? '';
   const distance = minorDistance(minor, minorOf(to) ?? '');
   if (distance < 0) {
@@ -132,7 +132,7 @@ function newImage(old: string, part: KubernetesPart, to: string): string | Refus
     const what = reference?.digest ? 'is pinned to a digest' : 'has no version as its tag';
     return { reason: `the image of ${part} ${what}: ${old}`, remedy: 'change that image by hand first' };
   }
-  return whyNotFrom(version, part, to) ?? formatImage({ ...reference, tag: `${to}${variant}` });
+  return findVersionJumpBlocker(version, part, to) ?? formatImage({ ...reference, tag: `${to}${variant}` });
 }
 
 /** Falls back to Talos' default image, which is about as new as the kubelet. Returns null if it is unknown. */

@@ -87,7 +87,7 @@ function isUpdated({ documents, proxy }: ControlPlane, version: string): boolean
 }
 
 /** talosctl resends each control plane its active configuration, which is unsafe if one is staged or on trial. */
-function whyNotNow({ controlPlanes, unread }: ManifestsInput): string | null {
+function findPendingConfigBlocker({ controlPlanes, unread }: ManifestsInput): string | null {
   const [trial, staged] = (['trial', 'staged'] as const).map((kind) =>
     controlPlanes.filter(({ pending }) => pending === kind).map(({ name }) => name),
   );
@@ -99,7 +99,7 @@ function whyNotNow({ controlPlanes, unread }: ManifestsInput): string | null {
   return reasons.length === 0 ? null : reasons.join('; ');
 }
 
-function whyNotBy({ talosctl, talos, version, releases }: ManifestsInput): string | null {
+function findTalosctlBlocker({ talosctl, talos, version, releases }: ManifestsInput): string | null {
   const [tool, node] = [talosctl, talos].map((one) => minorOf(one ?? ''));
   // talosctl refuses a newer Talos minor here, although it can upgrade a node to that minor.
   if (tool && node && compareMinors(tool, node) < 0) {
@@ -155,20 +155,20 @@ export function manifestsCommand(
   const old = oldManifests(input);
   if (controlPlanes.length > 0 && isDone) return null;
   const later = `Then run ${commandFor(version)}: it updates them.`;
-  const now = whyNotNow(input);
+  const now = findPendingConfigBlocker(input);
   if (now !== null) {
     const warning = `Do not run talosctl upgrade-k8s yet, not even with --dry-run: ${now}.`;
     return { instead: [old, warning, later] };
   }
-  const tool = whyNotBy(input);
+  const tool = findTalosctlBlocker(input);
   if (tool !== null) return { instead: [old, `${tool}. ${later}`] };
   const made = controlPlanes.map(({ documents }) => manifestsAfter(documents, version));
   const [first] = made;
   if (!first) return null;
   if ('problem' in first) return { instead: [old, `Update them by hand, because ${first.problem}.`] };
   if (made.some((one) => JSON.stringify(one) !== JSON.stringify(first))) {
-    const why = 'the control planes have images from different registries';
-    return { instead: [old, `Update them by hand, because ${why}.`] };
+    const reason = 'the control planes have images from different registries';
+    return { instead: [old, `Update them by hand, because ${reason}.`] };
   }
   return withoutPruning(first.command, input);
 }

@@ -131,8 +131,8 @@ export function steadyWait(
 }
 
 /** A plan shows this warning for API servers that can be checked only through their pods. */
-export const unaskedWarning = (names: readonly string[], why: string): string =>
-  `the API server of ${listed(names)} cannot be checked from here, so each step there waits for ${unaskedSeconds} s without a restart: ${why}`;
+export const unaskedWarning = (names: readonly string[], reason: string): string =>
+  `the API server of ${listed(names)} cannot be checked from here, so each step there waits for ${unaskedSeconds} s without a restart: ${reason}`;
 
 /** Longer lines are mostly dumps of values. */
 const maxLogLineLength = 300;

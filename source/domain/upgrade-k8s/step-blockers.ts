@@ -3,7 +3,7 @@ import { isVersion } from '../minors.ts';
 import type { Role } from '../node.ts';
 import type { StaticPod } from '../tabs/containers.ts';
 import { listed } from '../words.ts';
-import { hasVersion, type KubernetesUpgrade, whyNotFrom } from './images.ts';
+import { findVersionJumpBlocker, hasVersion, type KubernetesUpgrade } from './images.ts';
 import { isAhead, isPodOf, unreadyOf } from './pods.ts';
 import type { ApiServerState } from './serving.ts';
 
@@ -32,7 +32,9 @@ function findVersionBlockers({ to, part }: KubernetesUpgrade, { name, pods = [] 
   if (part === undefined) return [];
   const images = pods.filter((pod) => isPodOf(pod, part)).flatMap((pod) => pod.images);
   const versions = images.map((image) => parseImage(image)?.tag ?? '').filter(isVersion);
-  return versions.flatMap((version) => whyNotFrom(version, part, to) ?? []).map(({ reason }) => `${name}: ${reason}`);
+  return versions
+    .flatMap((version) => findVersionJumpBlocker(version, part, to) ?? [])
+    .map(({ reason }) => `${name}: ${reason}`);
 }
 
 /** Unknown servers count as down. The result is empty if the node's own API server is down. */
@@ -45,7 +47,7 @@ export function othersDown(all: readonly ControlPlaneNow[], node: StepNode): rea
 }
 
 /** A serving API server is never restarted while another is down. A new scheduler or kubelet also restarts it. */
-export function whyNoRestart(
+export function findApiRestartBlocker(
   { part }: KubernetesUpgrade,
   all: readonly ControlPlaneNow[],
   node: StepNode,
@@ -85,7 +87,7 @@ export function stepBlockers(
   if (all.length === 0) return ['no control plane is known'];
   const isBack = all.some(({ pods }) => pods?.some((pod) => isAhead(pod, to)));
   const isRepair = part === 'kube-apiserver' && serversToRepair(to, all).length > 0;
-  const restart = node && whyNoRestart(upgrade, all, node);
+  const restart = node && findApiRestartBlocker(upgrade, all, node);
   return [
     ...all.flatMap((plane) => findVersionBlockers(upgrade, plane)),
     ...(isBack || isRepair ? (restart ? [restart] : []) : all.flatMap((plane) => ailmentsOn(upgrade, plane))),

@@ -83,7 +83,10 @@ function isOneMinorBack({ from, to }: VersionChange): boolean {
 }
 
 /** A node may move to the minor of the other control planes, which repairs a node that is behind or ahead. */
-function whyNotMinor({ from, to }: VersionChange, { after, role, others }: VersionQuestion): VersionAnswer | null {
+function findMinorChangeBlocker(
+  { from, to }: VersionChange,
+  { after, role, others }: VersionQuestion,
+): VersionAnswer | null {
   const [old, minor] = [minorOf(from ?? ''), minorOf(to ?? '')];
   if (old === null || minor === null || old === minor) return null;
   const isUp = compareMinors(old, minor) < 0;
@@ -118,7 +121,7 @@ export function checkVersions(question: VersionQuestion): VersionAnswer {
     };
   }
   const refused = changes.flatMap((change) => {
-    const refusal = whyNotMinor(change, question);
+    const refusal = findMinorChangeBlocker(change, question);
     return refusal ? [{ change, refusal }] : [];
   });
   const blocking = refused.find(({ change }) => !(question.isWanted && isOneMinorBack(change)));
@@ -140,7 +143,7 @@ export function checkVersions(question: VersionQuestion): VersionAnswer {
 }
 
 /** Explains why a machine with this configuration must not join a cluster of this version, or returns null. */
-export function whyNotJoining(documents: Documents, role: Role, cluster: string): string | null {
+export function findJoinVersionBlocker(documents: Documents, role: Role, cluster: string): string | null {
   const minor = minorOf(cluster);
   for (const part of minor === null ? [] : partsOn(role)) {
     const image = imageIn(documents, part);

@@ -50,7 +50,7 @@ function makeStock(running: RunningImage, version: string): Made {
   if (!isGone(version) && !wouldTurn(running, version)) {
     return { ...stockImage(running, version), how: 'stock', schematicAfter: null };
   }
-  const why = isGone(version)
+  const reason = isGone(version)
     ? 'the stock image ghcr.io/siderolabs/installer is not published after 1.13'
     : `the stock image would change the platform from ${platform} to metal`;
   const { configured } = running;
@@ -60,7 +60,7 @@ function makeStock(running: RunningImage, version: string): Made {
     how: 'empty schematic',
     schematicAfter: emptySchematic,
     notes: [
-      `${why}, so the Image Factory image without extensions is used`,
+      `${reason}, so the Image Factory image without extensions is used`,
       ...(mirror === null ? [] : [`the install image in its configuration, ${mirror}, is not used`]),
     ],
   };

@@ -84,10 +84,10 @@ export function hopsBetween(
   const steps = all.map((to, index): TalosStep => {
     const before = all[index - 1] ?? from;
     const patch = minorOf(before) === minorOf(to) ? 'latest patch' : 'next minor';
-    const why = to === target ? 'target' : patch;
+    const reason = to === target ? 'target' : patch;
     const isAhead = controlPlane !== null && compareVersions(controlPlane, before) > 0;
     const etcd = controlPlane === null ? null : etcdChange(isAhead ? controlPlane : before, to, table);
-    return { kind: 'talos', from: before, to, why, etcd };
+    return { kind: 'talos', from: before, to, why: reason, etcd };
   });
   return { steps, problems: [...problems, ...steps.flatMap((step) => sourceProblem(step, table))] };
 }

@@ -4,7 +4,7 @@ import { readDocuments } from '../../talosctl/parse/configuration-documents.ts';
 import { withPrivateFile } from '../../talosctl/private-file.ts';
 import { AppError } from '../../text/errors.ts';
 import type { RenderTools } from '../render-machine.ts';
-import { whyRendererFailed } from '../renderer.ts';
+import { getRendererError } from '../renderer.ts';
 import type { SourceFile } from './source-folder.ts';
 
 /** Generating keys takes a few seconds, and much longer on a busy machine. */
@@ -32,9 +32,9 @@ export async function generatedBases(
       timeoutMs,
       signal,
     });
-    const why = whyRendererFailed(answer);
-    if (why === null) return answer.stdout;
-    throw new AppError('other', `talosctl cannot generate a configuration: ${why}`);
+    const failure = getRendererError(answer);
+    if (failure === null) return answer.stdout;
+    throw new AppError('other', `talosctl cannot generate a configuration: ${failure}`);
   }
 
   async function baseFor(role: ConvertedRole, file: string): Promise<readonly ConfigurationDocument[]> {

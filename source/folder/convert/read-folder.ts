@@ -6,7 +6,7 @@ import type { FolderConfiguration, FolderMistake } from '../../domain/drift/drif
 import { factsOf, valueAt } from '../../domain/drift/facts-of.ts';
 import { type MatchedNode, matchNodes } from '../../domain/drift/match-nodes.ts';
 import { compareVersions } from '../../domain/versions.ts';
-import { whyFixed } from '../../talosctl/parse/converted-text.ts';
+import { findRewriteBlocker } from '../../talosctl/parse/converted-text.ts';
 import { withPlainLines } from '../../talosctl/parse/editable-configuration.ts';
 import { AppError } from '../../text/errors.ts';
 import type { FormNode } from '../forms/form.ts';
@@ -21,7 +21,7 @@ import { createFileReader, isGood, type ReadFile } from '../read-files.ts';
 import type { RenderTools } from '../render-machine.ts';
 import { isRunningNodeCalled, type RunningCluster, type RunningNode } from '../running.ts';
 import { hasSignature, withoutSignature } from '../sops.ts';
-import { isOfTalos, wholeConfigurations, whyNone } from '../whole.ts';
+import { explainNoConfigs, isOfTalos, wholeConfigurations } from '../whole.ts';
 import type { PlainFolder } from '../written-values.ts';
 import { basesFor } from './generated-base.ts';
 import { cautiousContract, possibleMachines } from './possible-machines.ts';
@@ -39,10 +39,10 @@ export interface ReadOptions extends Pick<RunningCluster, 'ask' | 'askAll'> {
 const isAlone = (nodes: ReadOptions['nodes']): nodes is { readonly version: string } => 'version' in nodes;
 
 /** Returns the reason why the file must not be rewritten, or null. `text` is null if the file is not UTF-8. */
-function whyNotWritten({ documents }: GoodFile, text: string | null): string | null {
+function findWriteBlocker({ documents }: GoodFile, text: string | null): string | null {
   if (hasSignature(documents)) return 'the file is encrypted with SOPS';
   if (text === null) return 'the file is not written in UTF-8';
-  return /\r(?!\n)/.test(text) ? 'the file has classic Mac (CR) line endings' : whyFixed(text);
+  return /\r(?!\n)/.test(text) ? 'the file has classic Mac (CR) line endings' : findRewriteBlocker(text);
 }
 
 /** Reads a file as a conversion source, which is writable unless its content prevents that. */
@@ -61,7 +61,7 @@ async function sourceOf(file: GoodFile): Promise<SourceFile> {
   const bytes = await readFile(file.path);
   const decoded = bytes.toString('utf8');
   const text = Buffer.from(decoded, 'utf8').equals(bytes) ? decoded : null;
-  const fixed = whyNotWritten(file, text);
+  const fixed = findWriteBlocker(file, text);
   const own = { file: file.file, path: file.path, documents: withoutSignature(file.documents) };
   return fixed === null
     ? { ...own, text, isByHand: false }
@@ -95,7 +95,7 @@ function isPatchFor(patch: ReadFile, node: ConvertedNode): boolean {
 
 async function readWhole(files: readonly ReadFile[], options: ReadOptions): Promise<SourceFolder> {
   const { entries, mistakes } = wholeConfigurations(files);
-  if (entries.length === 0) throw new AppError('configuration', ...whyNone(files));
+  if (entries.length === 0) throw new AppError('configuration', ...explainNoConfigs(files));
   const nodes = isAlone(options.nodes) ? nodesOf(entries, options.nodes.version) : options.nodes;
   const bases = entries.map(({ file }) => file);
   const broken = files.filter((file) => !isGood(file) && mistakes.includes(file.mistake));

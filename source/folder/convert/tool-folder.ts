@@ -47,8 +47,8 @@ function unknownIn({ documents, sets, isUnread }: Layer): readonly string[] {
   return [...placesNamed(sets), ...open.map(([place]) => place)];
 }
 
-const whyUnknown = ({ isUnread, whyUnread }: Layer): string =>
-  whyUnread ?? (isUnread ? 'it is unclear what the template sets for which machine' : inTemplate);
+const explainUnknownLayer = ({ isUnread, unreadReason }: Layer): string =>
+  unreadReason ?? (isUnread ? 'it is unclear what the template sets for which machine' : inTemplate);
 
 const programOf = ({ program }: FolderForm): string => program.command[0] ?? 'Jinja';
 
@@ -82,7 +82,7 @@ function layerSource(layer: Layer, files: FormFiles, form: FolderForm, node: For
   if (written) return { ...own, file, ...written };
   const line = lineOf({ kind: documents[0]?.kind ?? 'v1alpha1', name: documents[0]?.name ?? null }, []);
   const conditional = original === undefined ? [] : withoutConditions(original, certain).places;
-  const reason = whyUnknown(layer);
+  const reason = explainUnknownLayer(layer);
   const doubts = [{ places: [...unknownIn(layer), ...conditional.filter(isPlace)], reason }];
   return { ...own, file: line === null ? file : `${file}, line ${line}`, doubts };
 }

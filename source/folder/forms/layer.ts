@@ -19,7 +19,7 @@ export interface Layer {
   /** If set, only the folder's tool can read the patch. */
   readonly isUnread?: true;
   /** This explains why the patch cannot be read, if the reason is not that it is a template. */
-  readonly whyUnread?: string;
+  readonly unreadReason?: string;
   /** Each entry says whether that segment of the template certainly applies to the machine. */
   readonly certain?: readonly boolean[] | undefined;
   /** This is the first line inside a loop or inside a condition that cannot be evaluated. */

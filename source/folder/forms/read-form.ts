@@ -165,14 +165,14 @@ interface Idle {
   readonly asks?: readonly string[];
 }
 
-function idle({ nodes, program }: FolderForm, why: string, next: string): Idle {
-  const reason = `${program.command[0]} ${why}`;
+function idle({ nodes, program }: FolderForm, blocker: string, next: string): Idle {
+  const reason = `${program.command[0]} ${blocker}`;
   const file = nodes[0]?.place.file ?? '';
   const note = { file, line: null, reason: `${reason}: only what can be read without it is compared`, next };
   return { missing: { reason, next, reportedAt: file }, notes: [note] };
 }
 
-async function whyIdle(job: RenderJob, options: FormOptions): Promise<Idle | null> {
+async function findRenderBlocker(job: RenderJob, options: FormOptions): Promise<Idle | null> {
   const { form, folder } = job;
   const { command, refusal } = form.program;
   const [name = ''] = command;
@@ -190,11 +190,11 @@ async function whyIdle(job: RenderJob, options: FormOptions): Promise<Idle | nul
     };
   }
   if (options.isWanted() || !wouldAsk(job, options)) return null;
-  const why = 'may ask for a password or a fingerprint, so it is not run in the background';
-  return idle(form, why, `Press ${userKey('refresh', 'r')} to run it.`);
+  const blocker = 'may ask for a password or a fingerprint, so it is not run in the background';
+  return idle(form, blocker, `Press ${userKey('refresh', 'r')} to run it.`);
 }
 
-function whyNotMade({ program }: FolderForm, [mistake]: Outputs['mistakes']): MissingPart {
+function explainMissingOutput({ program }: FolderForm, [mistake]: Outputs['mistakes']): MissingPart {
   const [name = ''] = program.command;
   if (mistake) return missingBy(mistake);
   return {
@@ -250,9 +250,9 @@ export async function readFormFolder(
   const form = found && readForm(found.files);
   if (!form) return null;
   const job = { folder, form, ...found };
-  const why = await whyIdle(job, options);
-  const { outputs, mistakes } = why ? nothing : await renderForm(job, options, signal);
-  const missing = why?.missing ?? whyNotMade(form, mistakes);
+  const blocker = await findRenderBlocker(job, options);
+  const { outputs, mistakes } = blocker ? nothing : await renderForm(job, options, signal);
+  const missing = blocker?.missing ?? explainMissingOutput(form, mistakes);
   const { entries, notes, machines } = formEntries(form, outputs, cluster.nodes, missing);
   const unread = form.nodes.flatMap(({ layers }) => layers.flatMap(({ mistake }) => mistake ?? []));
   const isNamed = (file: string, line: number | null): boolean =>
@@ -262,9 +262,9 @@ export async function readFormFolder(
     path: folder,
     entries,
     mistakes: distinct([...form.mistakes, ...mistakes, ...unread.filter(({ file, line }) => !isNamed(file, line))]),
-    notes: distinct([...(why?.notes ?? []), ...notes, ...form.notes]),
+    notes: distinct([...(blocker?.notes ?? []), ...notes, ...form.notes]),
     given: outputs.length === 0 ? [...encryptedIn(form), ...distinct(undecidedIn(form))] : [],
-    ...(why?.asks && { asks: why.asks }),
+    ...(blocker?.asks && { asks: blocker.asks }),
   };
   return { reading, written: writtenIn(folder, form, machines) };
 }

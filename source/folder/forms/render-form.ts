@@ -9,13 +9,7 @@ import { readDocuments } from '../../talosctl/parse/configuration-documents.ts';
 import { inPrivateFolder, withPrivateFile } from '../../talosctl/private-file.ts';
 import type { Answer } from '../../talosctl/runner.ts';
 import { listFiles } from '../list-files.ts';
-import {
-  passphraseNeeded,
-  type Renderer,
-  wantsPassphrase,
-  whyAnswerIncomplete,
-  whyRendererFailed,
-} from '../renderer.ts';
+import { getPipelineError, getRendererError, passphraseNeeded, type Renderer, wantsPassphrase } from '../renderer.ts';
 import { keyMissing, lacksKey } from '../sops.ts';
 import { thenAgain } from '../whole.ts';
 import {
@@ -92,10 +86,10 @@ const lies = /^.*new secrets will be generated.*$/im;
 /** Explains why the tool's output cannot be used and which file is at fault. Returns null if it is usable. */
 function explain(answer: Answer, form: FolderForm, files: FormFiles): FolderMistake | null {
   const lie = lies.exec(answer.stdout)?.[0];
-  const why = whyAnswerIncomplete(answer) ?? lie;
-  if (why === undefined) return null;
+  const failure = getPipelineError(answer) ?? lie;
+  if (failure === undefined) return null;
   // Go programs prefix their log messages with a timestamp.
-  const words = why.replace(/^\d{4}\/\d\d\/\d\d \d\d:\d\d:\d\d /, '');
+  const words = failure.replace(/^\d{4}\/\d\d\/\d\d \d\d:\d\d:\d\d /, '');
   const layers = form.nodes.flatMap((node) => node.layers);
   const failed = { answer, words, files, layers };
   for (const rule of rules) {
@@ -183,12 +177,12 @@ async function check(
       timeoutMs,
       signal,
     });
-    const why = answer.failure ? null : whyRendererFailed(answer);
-    if (why === null) continue;
+    const failure = answer.failure ? null : getRendererError(answer);
+    if (failure === null) continue;
     const node = job.form.nodes.find((one) => one.name === name);
     mistakes.push({
       ...(node?.place ?? { file: name, line: null }),
-      reason: `Talos refuses the configuration generated for ${name}: ${why}`,
+      reason: `Talos refuses the configuration generated for ${name}: ${failure}`,
       next: `Correct the patches of ${name}: ${job.form.program.command[0]} does not check them.`,
     });
   }

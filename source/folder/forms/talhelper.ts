@@ -42,9 +42,9 @@ function deprecatedAt(main: MainFile, ...path: readonly (string | number)[]): re
   return ['inlinePatch', 'configPatches'].flatMap((name) => {
     const place = main.place(...path, name);
     if (!place) return [];
-    const whyUnread = `talhelper has deprecated ${name}: move its content to patches first`;
+    const unreadReason = `talhelper has deprecated ${name}: move its content to patches first`;
     const unread = layerOf(main.file, null, stringify(main.at(...path, name)));
-    return { ...unread, whyUnread, lineOf: () => place.line };
+    return { ...unread, unreadReason, lineOf: () => place.line };
   });
 }
 

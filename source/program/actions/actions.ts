@@ -16,7 +16,7 @@ import { dialled } from '../way.ts';
 export function openActions(
   engine: Engine,
   { settings, way }: Pick<ClusterSetup, 'settings' | 'way'>,
-  whyBusy: (address: string) => string | null,
+  getBusyReason: (address: string) => string | null,
   forLog?: ActionOptions['forLog'],
 ): ActionsSource {
   const { store, feed, client, survey, surveyStore, audit } = engine;
@@ -46,7 +46,7 @@ export function openActions(
     evictPods: async (kubeconfig, name, limits, before) =>
       (await import('../../kubernetes/change-nodes.ts')).evictPods(kubeconfig, name, dialled(way, limits), before),
     note: (entry) => audit.note({ cluster: settings.context ?? '', ...entry }),
-    whyBusy,
+    getBusyReason,
     forLog,
     limits: {
       ...actionLimits,

@@ -4,7 +4,7 @@ import type { NodeConfigurations } from '../../domain/drift/node-drift.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import { pendingOn } from '../../state/apply/node-has.ts';
 import type { ClusterState } from '../../state/cluster.ts';
-import { whyForbidden } from '../../state/drift/compare-nodes.ts';
+import { findConfigReadBlocker } from '../../state/drift/compare-nodes.ts';
 import type { RunProgram } from '../../talosctl/child.ts';
 import type { ConfigurationMistake } from '../../talosctl/parse/configuration-documents.ts';
 import { editable } from '../../talosctl/parse/editable-configuration.ts';
@@ -94,7 +94,7 @@ export function createConfigurationEditor({ engine, found, run, now }: EditorOpt
 
   async function readNode(address: string): Promise<Start | { readonly problem: string }> {
     const state = store.getState();
-    const forbidden = state.readOnly ? 'this context is read-only' : whyForbidden(state);
+    const forbidden = state.readOnly ? 'this context is read-only' : findConfigReadBlocker(state);
     if (forbidden !== null) return { problem: forbidden };
     const reading = await feed.askAll([address], client.readConfigurations, { signal });
     const configurations = reading.values.get(address);

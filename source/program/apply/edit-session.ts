@@ -140,14 +140,14 @@ const isUnchanged = (text: string, { start }: EditSession): boolean => text.trim
 type EditEnd = { readonly kind: 'not valid' } | { readonly kind: 'other'; readonly message: string };
 
 /** Names the error that was left in the file, e.g. "canceled: line 9: needs true or false". */
-function whyNotValid(mistakes: Mistakes, line: number): string {
+function describeInvalidEdit(mistakes: Mistakes, line: number): string {
   const located = mistakes.find((one) => one.line !== null);
   if (!located) return mistakes[0] ? `canceled: ${mistakes[0].reason}` : 'canceled: not valid yet';
   return `canceled: line ${line}: ${located.reason}`;
 }
 
 /** Returns why the user finished without a new configuration, or null if there may be one. */
-function whyOver(text: string, problem: string | null, turn: Turn, session: EditSession): EditEnd | null {
+function findStopReason(text: string, problem: string | null, turn: Turn, session: EditSession): EditEnd | null {
   const other = (message: string): EditEnd => ({ kind: 'other', message });
   if (problem !== null) return other(problem);
   if (text.trim() === '') return other('canceled: the file was empty');
@@ -161,9 +161,10 @@ function remainderOf(text: string, { edit, mistakes }: Turn, { start }: EditSess
   return mistakes.length > 0 ? edit.text : start;
 }
 
-async function stop(why: EditEnd, { edit, mistakes }: Turn, session: EditSession): Promise<EditResult> {
+async function stop(stopReason: EditEnd, { edit, mistakes }: Turn, session: EditSession): Promise<EditResult> {
   const { file, name, homeDirectory } = session;
-  const said = (line: number): string => (why.kind === 'other' ? why.message : whyNotValid(mistakes, line));
+  const said = (line: number): string =>
+    stopReason.kind === 'other' ? stopReason.message : describeInvalidEdit(mistakes, line);
   if (isUnchanged(edit.text, session)) {
     await forget(file);
     return { kind: 'ended', sentence: said(1) };
@@ -184,9 +185,9 @@ async function takeTurn(turn: Turn, session: EditSession): Promise<Turn | EditRe
     return { ...turn, mistakes: [{ reason, line: null }] };
   }
   const text = saved?.text ?? '';
-  const why = whyOver(text, problem, turn, session);
-  if (why !== null) {
-    return stop(why, { ...turn, edit: { ...turn.edit, text: remainderOf(text, turn, session) } }, session);
+  const stopReason = findStopReason(text, problem, turn, session);
+  if (stopReason !== null) {
+    return stop(stopReason, { ...turn, edit: { ...turn.edit, text: remainderOf(text, turn, session) } }, session);
   }
   const next = { edit: { ...turn.edit, text }, mistakes: await check(text), notes: [] };
   if (next.mistakes.length > 0) return next;

@@ -10,7 +10,7 @@ import type { Engine } from '../engine.ts';
 import type { ClusterSetup } from '../find.ts';
 
 /** Returns why the talosconfig cannot be replaced from this computer, or null if it can. */
-function whyNot({ settings }: Pick<ClusterSetup, 'settings'>): string | null {
+function findRenewalBlocker({ settings }: Pick<ClusterSetup, 'settings'>): string | null {
   if (isOnJumpHost(settings)) return 'the talosconfig is on the jump host';
   return settings.certificateNotAfter === null ? 'this talosconfig has no client certificate' : null;
 }
@@ -40,7 +40,7 @@ export function openCertificate(
     getState: renewal.getState,
     subscribe: renewal.subscribe,
     file: shownPath(talosconfig.path, userPlaces().homeDirectory),
-    whyNot: () => whyNot(found),
+    blocker: () => findRenewalBlocker(found),
     regainCommand() {
       const folder = practiceConfiguration ?? settings.configDirectory;
       const given = ['--talosconfig', talosconfig.path, '--context', context];

@@ -15,7 +15,7 @@ import { isOnJumpHost } from './other-contexts.ts';
 type Look = Awaited<ReturnType<OtherContexts['look']>>;
 
 /** Returns the reason why the cluster cannot be contacted, or null if it can be checked. */
-function whyNotChecked({ settings }: Look): string | null {
+function findCheckBlocker({ settings }: Look): string | null {
   const { certificateNotAfter, jumpHost } = settings;
   if (jumpHost) return `only reachable through ${sanitizeLine(jumpHost.destination)}; open it to see`;
   const isExpired = certificateNotAfter !== null && certificateNotAfter <= Date.now();
@@ -58,9 +58,9 @@ const factsOf = ({ endpoints, nodes, certificateNotAfter, production, readOnly }
 async function findContext(entry: ContextEntry, others: OtherContexts): Promise<FoundContext> {
   try {
     const look = await others.look(entry.name);
-    const why = whyNotChecked(look);
+    const reason = findCheckBlocker(look);
     const facts = { ...entry, ...factsOf(look.settings) };
-    if (why !== null) return { entry: { ...facts, check: { kind: 'unknown', why } }, ask: null };
+    if (reason !== null) return { entry: { ...facts, check: { kind: 'unknown', why: reason } }, ask: null };
     return { entry: facts, ask: (signal) => ask(look, signal) };
   } catch (error) {
     if (!(error instanceof AppError)) throw error;
@@ -81,10 +81,10 @@ export function openContexts(
       const { talosconfig, context } = settings;
       // A talosconfig on the jump host can only be read there, so checking each context would open a connection.
       const isThere = isOnJumpHost(settings);
-      const why = 'its talosconfig is on the jump host; open it to see';
+      const reason = 'its talosconfig is on the jump host; open it to see';
       return (talosconfig?.contextNames ?? []).map((name) => {
         if (name === context) return { ...unread(name), isCurrent: true, ...factsOf(settings) };
-        return isThere ? { ...unread(name), check: { kind: 'unknown', why } } : unread(name);
+        return isThere ? { ...unread(name), check: { kind: 'unknown', why: reason } } : unread(name);
       });
     },
     // The current cluster is skipped, because the live view knows more about it.

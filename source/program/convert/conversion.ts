@@ -9,7 +9,7 @@ import { counted } from '../../domain/words.ts';
 import type { DriftReader } from '../../state/drift/drift-reader.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import { AppError } from '../../text/errors.ts';
-import { whyFailed } from '../../text/file-words.ts';
+import { explainError } from '../../text/file-words.ts';
 import { sanitizeLine, sanitizeText } from '../../text/sanitize.ts';
 import type { ConversionSource } from '../../ui/core/data-sources.ts';
 import type { Engine } from '../engine.ts';
@@ -134,7 +134,7 @@ export function openConversions(
         store.setState({ conversion: lines.map(({ kind, text }) => ({ kind, text: sanitizeText(text) })) });
         return null;
       } catch (error) {
-        return `not possible: ${whyFailed(error)}`;
+        return `not possible: ${explainError(error)}`;
       }
     },
     async write() {
@@ -144,7 +144,7 @@ export function openConversions(
       try {
         await opened.write(copied);
       } catch (error) {
-        return `not written: ${whyFailed(error)}`;
+        return `not written: ${explainError(error)}`;
       }
       proofs.expect(opened.shown.machines.filter(({ refused }) => refused === null).map(({ name }) => name));
       store.setState({ oldForm: null });

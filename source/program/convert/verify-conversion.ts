@@ -58,10 +58,10 @@ function judge(name: string, before: DerivedRecord, now: DerivedReading, boot: s
 export async function verifyNode(engine: Engine, stateFolder: string, node: NodeRecord): Promise<Verdict> {
   const name = nodeName(node);
   const before = await recordOf(stateFolder, node);
-  const unread = (why: string): Verdict => ({ lines: [`${name}: ${why}`], exitCode: exitCodes.nothingRead });
+  const unread = (reason: string): Verdict => ({ lines: [`${name}: ${reason}`], exitCode: exitCodes.nothingRead });
   if (!before) {
-    const why = await keepNow(engine, stateFolder, node);
-    if (why !== undefined) return unread(why);
+    const reason = await keepNow(engine, stateFolder, node);
+    if (reason !== undefined) return unread(reason);
     return notProven(`${name}: recorded as it is now`, '  apply the new configuration, reboot it, and run this again');
   }
   const now = (await readDerived(engine, [node])).get(node.address) ?? { problem: 'not responding' };

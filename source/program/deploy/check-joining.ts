@@ -1,5 +1,5 @@
 import { readFile } from 'node:fs/promises';
-import { whyNotJoining } from '../../domain/upgrade-k8s/version-changes.ts';
+import { findJoinVersionBlocker } from '../../domain/upgrade-k8s/version-changes.ts';
 import type { DeployedRecord } from '../../state/deploy/record.ts';
 import { readDocuments } from '../../talosctl/parse/configuration-documents.ts';
 import { AppError } from '../../text/errors.ts';
@@ -13,11 +13,11 @@ type JoiningMachine = Pick<DeployedRecord, 'hostname' | 'role'>;
  */
 function checkJoining({ hostname, role }: JoiningMachine, configuration: string, kubernetes: string): void {
   const read = readDocuments(configuration);
-  const why = 'documents' in read ? whyNotJoining(read.documents, role, kubernetes) : read.reason;
-  if (why === null) return;
+  const blocker = 'documents' in read ? findJoinVersionBlocker(read.documents, role, kubernetes) : read.reason;
+  if (blocker === null) return;
   throw new AppError(
     'configuration',
-    `the configuration of ${hostname} does not fit the cluster's Kubernetes ${kubernetes}: ${why}`,
+    `the configuration of ${hostname} does not fit the cluster's Kubernetes ${kubernetes}: ${blocker}`,
     `Set the Kubernetes version in your folder to ${kubernetes}, then try again.`,
   );
 }

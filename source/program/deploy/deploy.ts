@@ -69,9 +69,9 @@ export async function explainingFiles<T>(folder: string, work: () => Promise<T>)
     return await work();
   } catch (error) {
     if (error instanceof AppError) throw error;
-    const { why, next } = describeFileError(error);
+    const { why: reason, next } = describeFileError(error);
     const place = (error as NodeJS.ErrnoException).path ?? folder;
-    throw new AppError('other', `${place}: ${why}`, `${next} \`--folder DIR\` sets another folder.`, error);
+    throw new AppError('other', `${place}: ${reason}`, `${next} \`--folder DIR\` sets another folder.`, error);
   }
 }
 

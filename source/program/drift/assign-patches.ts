@@ -1,7 +1,7 @@
 import { patchAnswersOf, reassigned } from '../../domain/drift/assignment.ts';
 import type { OpenFolder } from '../../folder/open-folder.ts';
 import type { DriftReader } from '../../state/drift/drift-reader.ts';
-import { whyFailed } from '../../text/file-words.ts';
+import { explainError } from '../../text/file-words.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { DriftSource } from '../../ui/core/data-sources.ts';
 
@@ -32,7 +32,7 @@ export function patchQuestion(
         void reader.read();
         return sanitizeLine(`saved in ${file}`);
       } catch (error) {
-        return `not saved: ${whyFailed(error)}`;
+        return `not saved: ${explainError(error)}`;
       }
     },
   };

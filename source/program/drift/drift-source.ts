@@ -17,7 +17,7 @@ import { patchForFolder, patchText } from '../../folder/patches.ts';
 import type { WrittenIn } from '../../folder/written-values.ts';
 import type { DriftReader } from '../../state/drift/drift-reader.ts';
 import { AppError } from '../../text/errors.ts';
-import { whyFailed } from '../../text/file-words.ts';
+import { explainError } from '../../text/file-words.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { DriftSource, FolderPatch } from '../../ui/core/data-sources.ts';
 import { patchQuestion } from './assign-patches.ts';
@@ -117,7 +117,7 @@ export function driftSource(reader: DriftReader, open: () => Promise<OpenFolder>
       void reader.read();
       return { isWritten: true, message: sanitizeLine(`written: ${files.join(', ')}`) };
     } catch (error) {
-      return { isWritten: false, message: `not written: ${whyFailed(error)}` };
+      return { isWritten: false, message: `not written: ${explainError(error)}` };
     }
   }
 
@@ -129,7 +129,7 @@ export function driftSource(reader: DriftReader, open: () => Promise<OpenFolder>
       return sanitizeLine(`written to ${file}`);
     } catch (error) {
       const isThere = (error as NodeJS.ErrnoException).code === 'EEXIST';
-      return `not written: ${isThere ? 'the folder already has a cluster.yaml' : whyFailed(error)}`;
+      return `not written: ${isThere ? 'the folder already has a cluster.yaml' : explainError(error)}`;
     }
   }
 

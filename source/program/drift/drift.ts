@@ -10,7 +10,7 @@ import { watchFolder } from '../../folder/list-files.ts';
 import type { FolderOptions, OpenFolder } from '../../folder/open-folder.ts';
 import { type NodeAnswer, type RunningCluster, shortNameOf } from '../../folder/running.ts';
 import type { ClusterState } from '../../state/cluster.ts';
-import { matchedNode, whyForbidden } from '../../state/drift/compare-nodes.ts';
+import { findConfigReadBlocker, matchedNode } from '../../state/drift/compare-nodes.ts';
 import { createDriftReader, type DriftReader } from '../../state/drift/drift-reader.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import { runProgram } from '../../talosctl/child.ts';
@@ -80,13 +80,14 @@ export function runningCluster(state: ClusterState, { feed, client }: Pick<Engin
     refreshed: state.refreshed,
     nodes: nodes.map(matchedNode),
     async askAll(signal) {
-      const addresses = whyForbidden(state) === null ? nodes.filter(isAnswering).map(({ address }) => address) : [];
+      const addresses =
+        findConfigReadBlocker(state) === null ? nodes.filter(isAnswering).map(({ address }) => address) : [];
       if (addresses.length === 0) return new Map();
       const { values } = await feed.askAll(addresses, client.readConfigurations, { signal });
       return new Map([...values].map(([address, configurations]) => [address, keptOf(configurations) ?? []]));
     },
     async ask(signal) {
-      const forbidden = whyForbidden(state);
+      const forbidden = findConfigReadBlocker(state);
       if (forbidden !== null) return { problem: forbidden };
       let last: NodeAnswer | { readonly problem: string } = { problem: 'no node responds' };
       for (const node of [...(first ?? []), ...(others ?? [])].slice(0, tries)) {

@@ -52,8 +52,8 @@ async function secretsOf(places: Places, flags: Flags, config: Config, from: str
   );
 }
 
-const readOnly = (why: string): AppError =>
-  new AppError('configuration', `no talosconfig was created, because ${why}`, 'Run it again without that setting.');
+const readOnly = (reason: string): AppError =>
+  new AppError('configuration', `no talosconfig was created, because ${reason}`, 'Run it again without that setting.');
 
 /** Holds the arguments of `talos-tui talosconfig`. */
 export interface TalosconfigRequest {

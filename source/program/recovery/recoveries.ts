@@ -1,5 +1,5 @@
 import { guardOfTask } from '../../domain/recovery/guide.ts';
-import { whyNotAllowed } from '../../domain/roles.ts';
+import { findPermissionBlocker } from '../../domain/roles.ts';
 import { createRecoveries, type Recoveries } from '../../state/recovery/recoveries.ts';
 import type { Engine } from '../engine.ts';
 import type { ClusterSetup } from '../find.ts';
@@ -12,7 +12,7 @@ import type { ClusterSetup } from '../find.ts';
 export function openRecoveries(
   engine: Engine,
   found: ClusterSetup,
-  whyBusy: (address: string) => string | null,
+  getBusyReason: (address: string) => string | null,
   onEnd: () => void,
 ): Recoveries {
   const quitting = new AbortController();
@@ -27,7 +27,7 @@ export function openRecoveries(
     await Promise.all(started);
   });
   return createRecoveries({
-    whyNot: ({ task }) => whyNotAllowed(engine.store.getState(), guardOfTask[task]),
+    blocker: ({ task }) => findPermissionBlocker(engine.store.getState(), guardOfTask[task]),
     async work(request, guide, ended) {
       const signal = AbortSignal.any([ended, quitting.signal]);
       ended.addEventListener('abort', () => {
@@ -40,7 +40,7 @@ export function openRecoveries(
         else cleanUps.push(run);
       };
       const { doRecovery } = await import('./tasks.ts');
-      return doRecovery(request, { engine: { ...engine, beforeStop }, found, guide, whyBusy, signal });
+      return doRecovery(request, { engine: { ...engine, beforeStop }, found, guide, getBusyReason, signal });
     },
   });
 }

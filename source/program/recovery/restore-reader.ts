@@ -12,7 +12,7 @@ import type { PlaneDetails, RestoreMemory, RestoreSight, SavedData } from '../..
 import { backupsOf, newerBackup } from '../../domain/recovery/snapshots.ts';
 import { lostWithEphemeral } from '../../domain/recovery/wipe-loss.ts';
 import { openAnswers, type StoredAnswers } from '../../state/recovery/restore-answers.ts';
-import { selectEtcd, selectNodes, selectWhyIncomplete } from '../../state/selectors.ts';
+import { selectEtcd, selectIncompleteReason, selectNodes } from '../../state/selectors.ts';
 import type { PartName, PartValue } from '../../talosctl/tabs/parts.ts';
 import { fileNamePart } from '../../text/file-words.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
@@ -140,7 +140,7 @@ export function openRestoreReader(
       return {
         nodes,
         etcd,
-        isListIncomplete: selectWhyIncomplete(state) !== null,
+        isListIncomplete: selectIncompleteReason(state) !== null,
         details,
         orders,
         snapshot,

@@ -15,11 +15,11 @@ import {
   adviceLines,
   askedLines,
   describeRestoreWait,
+  findRestoreRetryReason,
   kubeletLines,
   riskConfirmations,
   talosctlOn,
   unsavedLines,
-  whyRetry,
   wipeReasons,
 } from '../../domain/recovery/restore-words.ts';
 import { lossWarnings } from '../../domain/recovery/wipe-loss.ts';
@@ -135,7 +135,7 @@ async function recover(tools: RestoreTools, { plane, saved }: Of<'recover'>): Ou
   if (await change(work, { kind: 'restore etcd', address: plane.address, file, isCopy })) {
     return { ...memory, isRestored: true };
   }
-  const retry = whyRetry(await reader.look(), plane, sight.now);
+  const retry = findRestoreRetryReason(await reader.look(), plane, sight.now);
   if (retry !== null) await work.guide.tell('info', retry);
   return retry === null ? null : memory;
 }

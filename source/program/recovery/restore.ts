@@ -75,8 +75,8 @@ export async function checkSnapshot(
   signal: AbortSignal,
 ): Promise<OpenedSnapshot | null> {
   if (found.settings.jumpHost?.mode === 'remote') {
-    const why = 'the snapshot is on this machine, but talosctl runs on the jump host; use --jump-mode forward';
-    await guide.tell('refused', why);
+    const reason = 'the snapshot is on this machine, but talosctl runs on the jump host; use --jump-mode forward';
+    await guide.tell('refused', reason);
     return null;
   }
   await guide.announce('checking the snapshot');

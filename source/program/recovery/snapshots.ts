@@ -23,7 +23,7 @@ import {
 } from '../../state/recovery/backup.ts';
 import { chooseSnapshot } from '../../state/recovery/choose-snapshot.ts';
 import { checkRestorable, type NotTaken } from '../../state/snapshot-file.ts';
-import { fileNamePart, whyFailed } from '../../text/file-words.ts';
+import { explainError, fileNamePart } from '../../text/file-words.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { Engine } from '../engine.ts';
 import type { ClusterSetup } from '../find.ts';
@@ -273,7 +273,7 @@ export async function openSnapshot(
       nodes: await nodesIn(file, signal),
     };
   } catch (error) {
-    return { problem: `${typedPath} cannot be read: ${whyFailed(error)}` };
+    return { problem: `${typedPath} cannot be read: ${explainError(error)}` };
   }
 }
 

@@ -14,7 +14,7 @@ import { checkSnapshot, restoreFrom } from './restore.ts';
 import { type RecoveryWork, readForRecovery, stoppedWith } from './work.ts';
 
 interface TaskTools extends Pick<RecoveryWork, 'engine' | 'found' | 'guide'> {
-  readonly whyBusy: (address: string) => string | null;
+  readonly getBusyReason: (address: string) => string | null;
   readonly signal: AbortSignal;
 }
 
@@ -47,10 +47,10 @@ const logHint = (_service: string, node: string): string =>
 /** Handles a request from the screen with the same steps that the commands use. */
 export async function doRecovery(request: RecoveryRequest, tools: TaskTools): Promise<RecoveryResult> {
   if (request.task === 'backup') return doBackup(request, tools);
-  const { found, guide, whyBusy, signal } = tools;
+  const { found, guide, getBusyReason, signal } = tools;
   const engine = wholeEngine(tools);
   const warnings = await readForRecovery(engine, found, request.task);
-  const actions = openActions(engine, found, whyBusy, logHint);
+  const actions = openActions(engine, found, getBusyReason, logHint);
   const work = { engine, found, guide, actions, warnings, left: 'Completed steps are not undone.' };
   if (request.task === 'replace') {
     const node = engine.store.getState().nodes.byId[request.address];

@@ -60,7 +60,7 @@ function redirected(from: URL, location: string): URL {
 }
 
 /** The result never quotes the server, so it needs no sanitising. */
-function whyNot(error: unknown): string {
+function describeDownloadError(error: unknown): string {
   if (error instanceof Unusable || error instanceof AppError) return error.message;
   const { code } = error as { readonly code?: unknown };
   return typeof code === 'string' && /^\w{1,60}$/.test(code) ? code : 'connection failed';
@@ -85,7 +85,7 @@ export function downloader(environment: NodeJS.ProcessEnv, timeLimitMs = 10_000)
     try {
       return { text: await follow(new URL(url), body === undefined ? redirects : 0, signal, body) };
     } catch (error) {
-      return { problem: signal.aborted ? `timed out after ${timeLimitMs / 1000} s` : whyNot(error) };
+      return { problem: signal.aborted ? `timed out after ${timeLimitMs / 1000} s` : describeDownloadError(error) };
     }
   };
 }

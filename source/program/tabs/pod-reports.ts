@@ -1,6 +1,6 @@
 import { kubernetesNameOf } from '../../domain/kubernetes-nodes.ts';
 import { loading, withError, withValue } from '../../domain/loaded.ts';
-import { whyNotAllowed } from '../../domain/roles.ts';
+import { findPermissionBlocker } from '../../domain/roles.ts';
 import { pause } from '../../state/pause.ts';
 import { kubeconfigNow } from '../../state/preflight/survey.ts';
 import { update } from '../../state/store.ts';
@@ -20,7 +20,7 @@ export function openPodReports(
   let watched: { readonly address: string; readonly ending: AbortController } | null = null;
 
   async function getKubeconfig(signal: AbortSignal): Promise<string> {
-    const refusal = whyNotAllowed(store.getState(), 'read secrets');
+    const refusal = findPermissionBlocker(store.getState(), 'read secrets');
     if (refusal !== null) throw new AppError('permission', 'reading Kubernetes needs the role os:admin');
     const kubeconfig = await kubeconfigNow(survey, store, signal);
     if ('problem' in kubeconfig) throw new AppError(kubeconfig.problem.kind, kubeconfig.problem.message);

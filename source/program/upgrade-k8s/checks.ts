@@ -51,7 +51,7 @@ async function inCluster(
 }
 
 /** Explains why the folder cannot be checked completely, or returns null if it can. */
-function whyUnread(folder: Exclude<FolderReading, { readonly kind: 'none' }>): string | null {
+function getFolderUnreadReason(folder: Exclude<FolderReading, { readonly kind: 'none' }>): string | null {
   if (folder.kind === 'failed') return folder.error.message;
   if (folder.kind === 'untrusted') return 'its program is not allowed yet';
   if (folder.asks) return 'its program is not allowed yet';
@@ -64,9 +64,9 @@ function whyUnread(folder: Exclude<FolderReading, { readonly kind: 'none' }>): s
 /** Warns of removed settings that the next apply of the user's folder would bring back. */
 export function inFolder(folder: FolderReading, minors: Minors): readonly Finding[] {
   if (folder.kind === 'none') return [];
-  const why = whyUnread(folder);
+  const reason = getFolderUnreadReason(folder);
   const unknown = `unknown whether your folder has settings that Kubernetes ${minors[1]} removes`;
-  const unread = why === null ? [] : [finding('warning', sanitizeLine(`${unknown}: ${why}`), null)];
+  const unread = reason === null ? [] : [finding('warning', sanitizeLine(`${unknown}: ${reason}`), null)];
   return folder.kind === 'read' ? [...unread, ...removedIn(folder, minors)] : unread;
 }
 

@@ -37,7 +37,7 @@ export async function bootstrap(call: Call): Promise<number> {
 }
 
 function order(call: Call, state: NodeState | { readonly error: string }, snapshot: Snapshot | null): number {
-  const unsent = snapshot ? whyNotSent(call.world, state) : null;
+  const unsent = snapshot ? findUploadError(call.world, state) : null;
   if (unsent !== null) return fail(call, `error uploading snapshot: ${unsent}`);
   const refusal = 'error' in state ? state.error : (refusalOf(call.world, state) ?? simulateBootstrapRace(call));
   if (refusal !== null || 'error' in state) {
@@ -67,8 +67,8 @@ function restore(call: Call, state: NodeState, { data, isSound: isGood }: Snapsh
   }
   const hasNoSpace = holds(faults, 'restore-fails', node);
   if (hasNoSpace || !isGood) {
-    const why = hasNoSpace ? 'no space left on device' : 'expected sha256 does not match';
-    const message = `Failed to run pre stage: error recovering from the snapshot: ${why}`;
+    const reason = hasNoSpace ? 'no space left on device' : 'expected sha256 does not match';
+    const message = `Failed to run pre stage: error recovering from the snapshot: ${reason}`;
     const settles = Math.round(failsAfter * scenario.pace);
     call.record({ at, clear: 'restore-fails', node: null });
     call.record({ at, node, bootstrapped: true, isBroken: true });
@@ -91,7 +91,7 @@ const notReady = refused('FailedPrecondition', 'etcd service is not ready for re
 /** The disk is mounted this long after a boot. */
 const mountedAfter = 5000;
 
-function whyNotSent({ now, scenario }: World, state: NodeState | { readonly error: string }): string | null {
+function findUploadError({ now, scenario }: World, state: NodeState | { readonly error: string }): string | null {
   if ('error' in state) return state.error;
   const isStarting = state.booting && now < state.bootedAt + mountedAfter * scenario.pace;
   return isStarting ? notReady : null;

@@ -60,8 +60,8 @@ export async function defragment(call: Call): Promise<number> {
     const refusal = changeRefusal(world, { byOperator: true });
     if (refusal) return refusal;
     const isBroken = state.learner || holds(world.faults, 'defrag-fails', state.node.address);
-    const why = state.learner ? 'etcdserver: rpc not supported for learner' : 'context deadline exceeded';
-    const reason = `failed to defragment etcd: ${why}`;
+    const cause = state.learner ? 'etcdserver: rpc not supported for learner' : 'context deadline exceeded';
+    const reason = `failed to defragment etcd: ${cause}`;
     return isBroken ? { error: `rpc error: code = Unknown desc = ${reason}` } : memberOf(state);
   });
   if (!answers) return 1;
@@ -156,7 +156,7 @@ function change({ world }: Call, { node }: NodeState, { api, failure, id }: Chan
     const missing = `resource EtcdMembers.etcd.talos.dev(etcd/local@undefined) doesn't exist`;
     return rpcError('Unknown', `${failure}: ${missing}`);
   }
-  const problem = whyNotRemoved(world, id);
+  const problem = findRemovalBlocker(world, id);
   if (problem === null) return id;
   return problem === notFound ? rpcError('NotFound', problem) : rpcError('Unknown', `${failure}: ${problem}`);
 }
@@ -164,7 +164,7 @@ function change({ world }: Call, { node }: NodeState, { api, failure, id }: Chan
 const notFound = 'etcdserver: member not found';
 
 /** Returns the error of etcd's strict reconfiguration check, if any (server/etcdserver, mayRemoveMember). */
-export function whyNotRemoved(world: World, id: string): string | null {
+export function findRemovalBlocker(world: World, id: string): string | null {
   if (world.etcd.leader === null) return 'etcdserver: no leader';
   const listed = listedMembers(world);
   const gone = listed.find((one) => one.id === id);

@@ -42,7 +42,7 @@ async function fromHere(call: Call, target: string, state: NodeState, image: str
   const { address } = state.node;
   const interrupted = () => fail(call, signalNotice.trimEnd());
   const isGoing = await passTime(call, takes.pull);
-  const refusal = whyNotPulled(call, state, image);
+  const refusal = findPullError(call, state, image);
   if (refusal !== null) {
     return fail(call, `error pulling upgrade image: error from node ${target}: ${refusal}`);
   }
@@ -68,7 +68,7 @@ async function fromHere(call: Call, target: string, state: NodeState, image: str
 }
 
 /** Returns the RPC's error, or null if the image can be pulled. */
-function whyNotPulled(call: Call, state: NodeState, image: string): string | null {
+function findPullError(call: Call, state: NodeState, image: string): string | null {
   const { world } = lookedAgain(call);
   if (roleOf(world) !== 'os:admin') return notAuthorized.error;
   const isBroken = holds(world.faults, 'upgrade-pull-fails', state.node.address);

@@ -8,7 +8,7 @@ import type {
   ActionState,
   ActionStep,
 } from '../../domain/actions/types.ts';
-import { type GuardedCommand, whyNotAllowed } from '../../domain/roles.ts';
+import { findPermissionBlocker, type GuardedCommand } from '../../domain/roles.ts';
 import { type ActionEffects, createActionEffects } from './effects.ts';
 import type { ActionOptions } from './options.ts';
 
@@ -56,7 +56,7 @@ function createPlanner({ cluster, surveyStore, input }: ActionOptions): (request
 }
 
 export function createActions(options: ActionOptions): Actions {
-  const { cluster, feed, whyBusy, limits, now } = options;
+  const { cluster, feed, getBusyReason, limits, now } = options;
   const plannedOnce = createPlanner(options);
   const listeners = new Set<() => void>();
   const ended = new AbortController();
@@ -69,7 +69,7 @@ export function createActions(options: ActionOptions): Actions {
   /** A node that a run has taken down must not be treated as dead or as available. */
   function busyWith({ address, about }: ActionStep): string | null {
     const nodes = [address, about].filter((node) => node !== null);
-    return nodes.map(whyBusy).find((reason) => reason !== null) ?? null;
+    return nodes.map(getBusyReason).find((reason) => reason !== null) ?? null;
   }
 
   function plan(request: ActionRequest): ActionPlan {
@@ -122,11 +122,11 @@ export function createActions(options: ActionOptions): Actions {
     return step === undefined || step.blocked.length > 0;
   }
 
-  function whyNotBegin(request: ActionRequest, planned: ActionPlan): string | null {
+  function findStartBlocker(request: ActionRequest, planned: ActionPlan): string | null {
     if (ended.signal.aborted) return 'talos-tui is quitting';
     if (state !== null && (!state.isOver || isUnderWay(state))) return `${state.plan.title} is still in progress`;
     const { readOnly, roles } = cluster.getState();
-    const forbidden = whyNotAllowed({ readOnly, roles }, guarded[request.kind]);
+    const forbidden = findPermissionBlocker({ readOnly, roles }, guarded[request.kind]);
     if (forbidden !== null) return forbidden;
     if (planned.steps.length === 0) return 'nothing is selected';
     const busy = planned.steps.map(busyWith);
@@ -142,7 +142,7 @@ export function createActions(options: ActionOptions): Actions {
     plan,
     begin(request) {
       const planned = plan(request);
-      const reason = whyNotBegin(request, planned);
+      const reason = findStartBlocker(request, planned);
       if (reason !== null) return reason;
       beginWith(planned);
       return null;

@@ -11,7 +11,7 @@ import { lastValue } from '../../domain/loaded.ts';
 import type { KubernetesReport } from '../../domain/preflight/survey.ts';
 import type { Via } from '../../talosctl/reading.ts';
 import { aimCommand } from '../find-machine.ts';
-import { readLive, whyNoList } from '../preflight/read-live.ts';
+import { findStaleEtcdListBlocker, readLive } from '../preflight/read-live.ts';
 import { updateSurvey, withClusterFact } from '../preflight/survey-store.ts';
 import { selectMembers, selectNodes } from '../selectors.ts';
 import { lookForAction } from './look.ts';
@@ -136,7 +136,7 @@ async function foundAnew(options: ActionOptions, { request, step, signal, tell }
   if (['service', 'wipe etcd', 'restore etcd'].includes(request.kind)) return blocking([]);
   // The etcd checks are skipped for actions that only change a Node object.
   if (!changesNodeObject(request)) {
-    const unlisted = [whyNoList(options)].filter((reason) => reason !== null);
+    const unlisted = [findStaleEtcdListBlocker(options)].filter((reason) => reason !== null);
     if (request.kind !== 'remove member') return blocking(unlisted);
     tell('checking the member and its Node object');
     const [alive, { blocked, warnings }] = await Promise.all([

@@ -94,14 +94,14 @@ export function createActionEffects(given: ActionEffectsOptions): ActionEffects 
   }
 
   /** A node that was down when the user was asked to confirm may be back by now. */
-  async function whyNotAnyMore({ ticket, step }: Of<'start'>, { request }: ActionPlan): Promise<readonly string[]> {
+  async function recheckBlockers({ ticket, step }: Of<'start'>, { request }: ActionPlan): Promise<readonly string[]> {
     if (!ofTheDead.includes(request.kind)) return [];
     const again = { request, step, planAnew, tell: teller(ticket), signal: ended };
     return (await checkStep(options, again)).step.blocked;
   }
 
   /** A virtual IP may have moved since the check. */
-  async function whyOtherMachine({ command, machine }: ActionStep): Promise<string | null> {
+  async function findMachineMismatch({ command, machine }: ActionStep): Promise<string | null> {
     if (command === null || machine === null) return null;
     const found = await findMachine(options, command, machine, ended);
     return 'problem' in found ? found.problem : null;
@@ -109,9 +109,9 @@ export function createActionEffects(given: ActionEffectsOptions): ActionEffects 
 
   async function run(effect: Of<'start'>, plan: ActionPlan): Promise<CommandEnd> {
     // Nothing has run yet, so an internal error here must block the step.
-    const blocked = await whyNotAnyMore(effect, plan).catch((error: unknown) => [messageOf(error)]);
+    const blocked = await recheckBlockers(effect, plan).catch((error: unknown) => [messageOf(error)]);
     if (blocked.length > 0) return { kind: 'refused', words: blocked.join('; ') };
-    const other = await whyOtherMachine(effect.step).catch(messageOf);
+    const other = await findMachineMismatch(effect.step).catch(messageOf);
     if (other !== null) return { kind: 'refused', words: other };
     return runStep(options, plan.request, effect.step, teller(effect.ticket), ended);
   }

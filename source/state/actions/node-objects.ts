@@ -114,9 +114,9 @@ function describeRemainingPods(left: Left, released: readonly ReleasedPod[] = []
     left.map(({ pod }) => pod),
     maxListedPods,
   );
-  const why = refused ? `; ${refused.pod} cannot be evicted: ${refused.refusal}` : '';
+  const refusalText = refused ? `; ${refused.pod} cannot be evicted: ${refused.refusal}` : '';
   const wait = awaited ? `; waiting for ${awaited.operator} to allow the eviction of ${awaited.pod}` : '';
-  return `${counted(left.length, 'pod')} left: ${names}${why || wait}`;
+  return `${counted(left.length, 'pod')} left: ${names}${refusalText || wait}`;
 }
 
 export async function drainNode(

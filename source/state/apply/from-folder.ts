@@ -19,7 +19,7 @@ import { ownImagePlaces } from '../../domain/upgrade-k8s/version-changes.ts';
 import { listed } from '../../domain/words.ts';
 import { changedConfiguration } from '../../talosctl/parse/changed-configuration.ts';
 import { readDocuments } from '../../talosctl/parse/configuration-documents.ts';
-import { rewrite as convertedText, whyFixed } from '../../talosctl/parse/converted-text.ts';
+import { rewrite as convertedText, findRewriteBlocker } from '../../talosctl/parse/converted-text.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { compareNode, matchedNode } from '../drift/compare-nodes.ts';
 
@@ -54,7 +54,7 @@ const inPart = ({ reason, next }: MissingPart): NotReady => ({
 const asRemedy = (sentence: string): string =>
   `${sentence.slice(0, 1).toLowerCase()}${sentence.slice(1).replace(/\.$/, '')}`;
 
-function whyNoFolder(reading: Exclude<MatchedFolder, { readonly kind: 'matched' }>): NotReady {
+function explainUnusableFolder(reading: Exclude<MatchedFolder, { readonly kind: 'matched' }>): NotReady {
   switch (reading.kind) {
     case 'none':
       return notReady(
@@ -176,7 +176,7 @@ function inFormOf({ documents: folder }: FolderConfiguration, node: NodeRecord, 
   const { hostname, role, address } = matchedNode(node);
   const version = lastValue(node.facts.version)?.talosVersion ?? null;
   const plan = kept && planLike(folder, kept, { name: hostname ?? address, role, version });
-  if (!plan || whyFixed(there.kept) !== null) return there;
+  if (!plan || findRewriteBlocker(there.kept) !== null) return there;
   const text = convertedText(there.kept, plan);
   const read = readDocuments(text);
   if (!('documents' in read)) return there;
@@ -191,7 +191,7 @@ function inFormOf({ documents: folder }: FolderConfiguration, node: NodeRecord, 
  */
 export function textFromFolder(input: FromFolderInput): NewText | NotReady {
   const { folder, node, task } = input;
-  if (folder.kind !== 'matched') return whyNoFolder(folder);
+  if (folder.kind !== 'matched') return explainUnusableFolder(folder);
   const entry = entryFor(folder, node);
   if ('kind' in entry) return entry;
   const there = inFormOf(entry, node, input.there);

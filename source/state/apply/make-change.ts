@@ -149,7 +149,7 @@ interface ChangeInput extends NewText {
 }
 
 /** Returns the reason why the node must not receive these documents, or null if it may. */
-function whyNot(documents: Documents, kept: Documents, talosVersion: string | null) {
+function findConfigBlocker(documents: Documents, kept: Documents, talosVersion: string | null) {
   // Every machine has this token. If it is hidden, writing the configuration back would overwrite the secrets.
   if (isOpenValue(valueAt(kept, 'v1alpha1', 'machine', 'token'))) {
     return {
@@ -194,7 +194,7 @@ export function makeChange(input: ChangeInput): MadeChange | Exclude<ChangeStand
     const reason = `the new configuration is not valid: ${read.reason}${place}`;
     return { kind: 'blocked', reason, remedy: null };
   }
-  const wrong = whyNot(read.documents, kept, talosVersion);
+  const wrong = findConfigBlocker(read.documents, kept, talosVersion);
   if (wrong) return { kind: 'blocked', ...wrong };
   const all = compareConfigurations(read.documents, kept, publicKeyOf);
   const found = inForm === kept ? all : compareConfigurations(read.documents, inForm, publicKeyOf);

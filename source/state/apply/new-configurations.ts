@@ -11,13 +11,13 @@ import { readDocuments } from '../../talosctl/parse/configuration-documents.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { inGroups } from '../batches.ts';
 import type { ClusterState } from '../cluster.ts';
-import { whyForbidden } from '../drift/compare-nodes.ts';
+import { findConfigReadBlocker } from '../drift/compare-nodes.ts';
 import { type SurveyStore, updateSurvey } from '../preflight/survey-store.ts';
 import { selectNodes } from '../selectors.ts';
 import type { ClusterStore } from '../store.ts';
 import type { Kept, MatchedFolder, NewText, NotReady } from './from-folder.ts';
 import { type CheckText, type MadeChange, makeChange } from './make-change.ts';
-import { digestsOf, type ReadNodesOptions, readKept, whyPending } from './node-has.ts';
+import { digestsOf, findPendingConfigBlocker, type ReadNodesOptions, readKept } from './node-has.ts';
 
 /** talosctl reads nodes one by one, two 10 kB configurations each, so larger calls take too long on a slow link. */
 const nodesPerCall = 10;
@@ -123,7 +123,7 @@ async function changeOf(
 ): Promise<MadeChange | NotReady> {
   const { publicKeyOf, editedText } = options;
   if ('kind' in there) return there;
-  const pending = whyPending(there);
+  const pending = findPendingConfigBlocker(there);
   if (pending) return pending;
   // These modules load lazily, because they are rarely needed and pull in the rules for the new documents.
   const text = task.upgrade
@@ -139,7 +139,7 @@ async function changeOf(
 }
 
 /** Returns why a node is not responding, or null if it responds or has only missed its last response. */
-function whySilent({ nodes }: ClusterState, address: string): string | null {
+function explainUnresponsive({ nodes }: ClusterState, address: string): string | null {
   const node = nodes.byId[address];
   return node && isSilent(node) ? (node.contact.error?.message ?? 'not responding') : null;
 }
@@ -153,7 +153,7 @@ async function makeEach(
   take: (address: string, made: MadeChange | NotReady) => void,
 ): Promise<void> {
   const before = options.cluster.getState();
-  const forbidden = whyForbidden(before);
+  const forbidden = findConfigReadBlocker(before);
   if (forbidden !== null) {
     for (const address of addresses) take(address, { kind: 'blocked', reason: forbidden, remedy: null });
     return;
@@ -164,9 +164,9 @@ async function makeEach(
   const folder = reading && (await import('./from-folder.ts')).matchFolder(reading, selectNodes(state.nodes));
   const known = addresses.filter((address) => state.nodes.byId[address]);
   // An unresponsive node would delay the others in its call. A single node is still tried, as it may be back.
-  const silent = known.length === 1 ? [] : known.filter((address) => whySilent(state, address) !== null);
+  const silent = known.length === 1 ? [] : known.filter((address) => explainUnresponsive(state, address) !== null);
   for (const address of silent) {
-    const reason = `its configuration cannot be read: ${whySilent(state, address)}`;
+    const reason = `its configuration cannot be read: ${explainUnresponsive(state, address)}`;
     take(address, { kind: 'blocked', reason, remedy: null, isUnread: true });
   }
   const makeOne = async (address: string, there: Kept | NotReady): Promise<void> => {

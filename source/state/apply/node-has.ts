@@ -46,7 +46,7 @@ export function pendingOn(there: NodeConfigurations): Pending | null {
 }
 
 /** Returns a blocker if applying now would end another trial or drop a staged configuration, or else null. */
-export function whyPending(there: NodeConfigurations): NotReady | null {
+export function findPendingConfigBlocker(there: NodeConfigurations): NotReady | null {
   const pending = pendingOn(there);
   if (pending === null) return null;
   const [reason, remedy] =

@@ -82,8 +82,8 @@ export function createRenewal(options: RenewalOptions): Renewal {
 
   function failureOf(error: unknown): RenewalState {
     if (error instanceof AppError) return { kind: 'failed', problem: error.message, hint: error.hint };
-    const { why, next } = options.describeFileError(error);
-    return { kind: 'failed', problem: `${talosconfig} could not be replaced: ${why}`, hint: next };
+    const { why: reason, next } = options.describeFileError(error);
+    return { kind: 'failed', problem: `${talosconfig} could not be replaced: ${reason}`, hint: next };
   }
 
   async function renew(): Promise<RenewalState> {

@@ -18,7 +18,7 @@ interface CheckedCluster {
   readonly nodes: readonly string[];
 }
 
-const whyNothing = ({ errors, endpointFailure }: Reading<unknown>): string =>
+const explainEmptyReading = ({ errors, endpointFailure }: Reading<unknown>): string =>
   endpointFailure?.message ?? [...errors.values()][0]?.message ?? 'no node responded';
 
 /** Checks a cluster with two calls: the versions of its first nodes, and whether those that respond are ready. */
@@ -28,12 +28,12 @@ export async function checkContext(
   signal: AbortSignal,
 ): Promise<ContextCheck> {
   const asked = nodes.slice(0, maxNodesToCheck);
-  let why = 'no endpoints';
+  let reason = 'no endpoints';
   for (const endpoint of endpoints.slice(0, maxEndpointsToTry)) {
     const via: Via = { endpoint, timeoutMs, signal };
     const versions = await client.readFact('version', asked, via);
     if (versions.values.size === 0) {
-      why = whyNothing(versions);
+      reason = explainEmptyReading(versions);
       continue;
     }
     const status = await client.readFact('machineStatus', [...versions.values.keys()], via);
@@ -43,7 +43,7 @@ export async function checkContext(
       ready: new Map([...status.values].map(([node, { ready }]) => [node, ready])),
     });
   }
-  return { kind: 'unknown', why };
+  return { kind: 'unknown', why: reason };
 }
 
 /** The number is limited because each check needs a process. */

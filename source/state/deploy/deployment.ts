@@ -120,7 +120,7 @@ const failureOf = (error: unknown): Failure =>
  * Returns a failure if the virtual IP is in use. An address that does not respond may still belong to a device that is
  * switched off.
  */
-async function whyTaken(
+async function findVirtualIpConflict(
   { cluster: { endpoint, isVirtual, joins } }: DeployChoices,
   isListed: boolean,
   look: (address: string) => Promise<WithoutCredentials>,
@@ -128,10 +128,10 @@ async function whyTaken(
   // The check is skipped when joining, because a running cluster's virtual IP is expected to respond.
   if (!isVirtual || joins || endpoint === null) return null;
   if (!isListed && (await look(endpoint)) === 'silent') return null;
-  const why = isListed ? 'it is in your list of machines' : 'a machine responds there';
+  const reason = isListed ? 'it is in your list of machines' : 'a machine responds there';
   return {
     kind: 'configuration',
-    message: `${endpoint} cannot be the virtual IP: ${why}`,
+    message: `${endpoint} cannot be the virtual IP: ${reason}`,
     hint: 'Change the endpoint to a free address of the same network.',
   };
 }
@@ -199,7 +199,7 @@ export function createDeployment(tools: DeployTools, unfinished: DeployRecord | 
     planFiles: (choices) =>
       doing('comparing the folder', async () => {
         const isListed = store.getState().addresses.includes(choices.cluster.endpoint ?? '');
-        const taken = await whyTaken(choices, isListed, (address) => maintenance.look(address, signal));
+        const taken = await findVirtualIpConflict(choices, isListed, (address) => maintenance.look(address, signal));
         if (taken) return taken;
         store.setState({ files: await tools.planFiles(choices, chosen(choices)) });
         return null;

@@ -36,10 +36,10 @@ export async function missingExtensions(
  */
 export async function registerSchematic(factory: ImageFactory, text: string, id: string): Promise<void> {
   const host = new URL(factory.url).host;
-  const refused = (why: string): AppError =>
+  const refused = (reason: string): AppError =>
     new AppError(
       'other',
-      `${host} did not accept the schematic of an image: ${why}`,
+      `${host} did not accept the schematic of an image: ${reason}`,
       'Without it, the machines cannot download their installer. Check the network, and try again.',
     );
   const answer = await askFactory(factory, 'schematics', text);
@@ -55,10 +55,12 @@ function refuseOther(images: readonly FactoryImage[], host: string): void {
   );
   if (!other) return;
   const { factory, isSigned } = other.machine.image;
-  const why = isSigned ? `and trusts only its Secure Boot keys, not those of ${host}` : `and ${host} does not know it`;
+  const reason = isSigned
+    ? `and trusts only its Secure Boot keys, not those of ${host}`
+    : `and ${host} does not know it`;
   throw new AppError(
     'configuration',
-    `${other.hostname} was booted from an image of ${factory}, ${why}`,
+    `${other.hostname} was booted from an image of ${factory}, ${reason}`,
     `Set upgrade.imageFactory in config.json to the address of ${factory}, and start again.`,
   );
 }

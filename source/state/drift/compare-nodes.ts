@@ -50,13 +50,13 @@ export const matchedNode = (node: NodeRecord): MatchedNode => ({
 });
 
 /** A node that has never responded has no hostname, so it is unknown whether a file matches it. */
-function whyNoEntry(node: NodeRecord): NodeComparison {
+function explainMissingEntry(node: NodeRecord): NodeComparison {
   if (matchedNode(node).hostname !== null) return { kind: 'no file' };
   return { kind: 'unread', reason: node.contact.error?.message ?? 'not responding' };
 }
 
 /** Only os:admin may read a configuration. */
-export function whyForbidden({ roles }: ClusterState): string | null {
+export function findConfigReadBlocker({ roles }: ClusterState): string | null {
   if (roles === null || roles.includes('os:admin')) return null;
   return `only os:admin may read machine configurations; this talosconfig has ${roles.join(', ') || 'no role'}`;
 }
@@ -207,14 +207,14 @@ export async function compareNodes(
     const { entries, ambiguous, unmatched } = matchNodes(reading.entries, matched);
     // If a node's hostname is unknown, its file would wrongly appear to match no node.
     const isWhole = matched.every(({ hostname }) => hostname !== null);
-    const forbidden = whyForbidden(cluster.getState());
+    const forbidden = findConfigReadBlocker(cluster.getState());
     const known = store.getState().nodes;
     const begun = nodes.map((node): readonly [string, NodeComparison] => {
       const { address } = node;
       const files = ambiguous[address];
       if (files) return [address, { kind: 'ambiguous', files }];
       const entry = entries[address];
-      if (!entry) return [address, whyNoEntry(node)];
+      if (!entry) return [address, explainMissingEntry(node)];
       if (entry.problem !== undefined) return [address, { kind: 'unread', reason: entry.problem }];
       if (forbidden !== null) return [address, { kind: 'unread', reason: forbidden }];
       const before = known[address];

@@ -52,8 +52,8 @@ export async function readOfficial(
   const answer = await askFactory(factory, `version/${version}/extensions/official`);
   const list = 'value' in answer ? officialList.safeParse(answer.value).data : undefined;
   if (!list) {
-    const why = 'problem' in answer ? answer.problem : 'the response is not a list of extensions';
-    return { problem: `${hostOf(factory)} did not list the extensions of Talos ${version}: ${why}` };
+    const reason = 'problem' in answer ? answer.problem : 'the response is not a list of extensions';
+    return { problem: `${hostOf(factory)} did not list the extensions of Talos ${version}: ${reason}` };
   }
   return list
     .map(({ name, description }) => ({ name, description: sanitizeLine(description ?? '').slice(0, 500) }))
@@ -69,8 +69,8 @@ async function contentsOf(factory: ImageFactory, { schematic, list, contents }: 
   if (isSchematicOf(schematic, known)) return known;
   const answer = await askFactoryForText(factory, `schematics/${encodeURIComponent(schematic)}`);
   if ('text' in answer && isSchematicOf(schematic, answer.text)) return answer.text;
-  const why = 'problem' in answer ? answer.problem : 'the response does not match the id';
-  return { problem: `neither the node nor ${hostOf(factory)} shows its schematic: ${why}` };
+  const reason = 'problem' in answer ? answer.problem : 'the response does not match the id';
+  return { problem: `neither the node nor ${hostOf(factory)} shows its schematic: ${reason}` };
 }
 
 async function newSchematic(

@@ -12,7 +12,7 @@ import { AppError } from '../../text/errors.ts';
 import { timePart } from '../../text/file-words.ts';
 import type { ClusterState } from '../cluster.ts';
 import { whenIs } from '../pause.ts';
-import { controlPlaneTellers, whyNobody } from '../preflight/cluster-sources.ts';
+import { controlPlaneTellers, explainNoControlPlane } from '../preflight/cluster-sources.ts';
 import type { SurveyReader } from '../preflight/survey.ts';
 import type { Result } from '../preflight/survey-store.ts';
 import type { ClusterStore } from '../store.ts';
@@ -94,7 +94,8 @@ async function ask({ cluster, survey }: KubeconfigOptions, signal: AbortSignal):
   for (;;) {
     await whenIs(cluster, isKnown, until);
     const tellers = controlPlaneTellers(cluster.getState(), asked) ?? [];
-    if (tellers.length === 0 || signal.aborted) return { problem: failure ?? whyNobody(cluster.getState()) };
+    if (tellers.length === 0 || signal.aborted)
+      return { problem: failure ?? explainNoControlPlane(cluster.getState()) };
     const result = await survey.readKubeconfig(tellers, signal);
     if (!('problem' in result)) return result;
     failure ??= result.problem;
@@ -160,8 +161,8 @@ export function createKubeconfigFiles(options: KubeconfigOptions): KubeconfigFil
   /** @throws the error itself if it is a bug rather than an AppError or a file system error. */
   function problemOf(error: unknown): string {
     if (error instanceof AppError) return [error.message, ...(error.hint ? [error.hint] : [])].join(': ');
-    const { why, next } = describeFileError(error);
-    return `${why}. ${next}`;
+    const { why: reason, next } = describeFileError(error);
+    return `${reason}. ${next}`;
   }
 
   async function look(request: KubeconfigRequest): Promise<void> {

@@ -4,7 +4,7 @@ import { diskMeterOf, type TrafficSample, trafficMeterOf } from '../../domain/me
 import { type Gauges, metersOf, noGauges, type WantedMeters } from '../../domain/meters/meters.ts';
 import { withGauges } from '../../domain/meters/record.ts';
 import { bootMarkerOf, isSilent, type NodeRecord } from '../../domain/node.ts';
-import { whyNotAllowed } from '../../domain/roles.ts';
+import { findPermissionBlocker } from '../../domain/roles.ts';
 import { type ContainerUse, containerShares } from '../../domain/tabs/containers.ts';
 import { byLoad, podUses } from '../../domain/tabs/pods.ts';
 import type { Client } from '../../talosctl/client.ts';
@@ -117,7 +117,7 @@ export class GaugeReader {
       .filter(isReadyForGauges)
       .map((node) => this.#visitOf(node));
     const { rows, card } = this.#wanted;
-    const mayRead = whyNotAllowed(state, 'read file') === null;
+    const mayRead = findPermissionBlocker(state, 'read file') === null;
     const isShown = ({ address }: Visit): boolean => address === card || rows.includes(address);
     const isCard = ({ address }: Visit): boolean => mayRead && address === card;
     const isSmall = mayRead && state.nodes.ids.length <= maxNodesReadIndividually;

@@ -4,7 +4,7 @@ import { metersOf } from '../../domain/meters/meters.ts';
 import { withLoadSample } from '../../domain/meters/recent.ts';
 import { withGauges } from '../../domain/meters/record.ts';
 import type { CpuSample, NodeRecord } from '../../domain/node.ts';
-import { whyNotAllowed } from '../../domain/roles.ts';
+import { findPermissionBlocker } from '../../domain/roles.ts';
 import { memoryPercent } from '../../domain/steady.ts';
 import type { Client } from '../../talosctl/client.ts';
 import type { Channel } from '../channel.ts';
@@ -96,7 +96,7 @@ export function startLoadSampler({ store, client, channel, isWatched }: LoadSamp
   function tick(): void {
     timer = null;
     const state = store.getState();
-    if (!isWatched() || whyNotAllowed(state, 'read file') !== null) return;
+    if (!isWatched() || findPermissionBlocker(state, 'read file') !== null) return;
     const { ids, byId } = state.nodes;
     const isReady = (address: string): boolean => byId[address] !== undefined && isReadyForGauges(byId[address]);
     // In a small cluster, nodes without a graph are read once, for their figure in the table.

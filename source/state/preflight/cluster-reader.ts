@@ -10,8 +10,8 @@ import {
   type ClusterSourcesOptions,
   controlPlaneTellers,
   createClusterSources,
+  explainNoControlPlane,
   silentNodes,
-  whyNobody,
 } from './cluster-sources.ts';
 import { attemptHealth } from './health-attempts.ts';
 import { healthCommand } from './health-run.ts';
@@ -84,7 +84,7 @@ function isOpen(state: ClusterState): boolean {
 }
 
 /** Returns a reason to skip `talosctl health` if it would only wait until its timeout. */
-function whyPutOff(state: ClusterState): Failure | null {
+function findHealthCheckBlocker(state: ClusterState): Failure | null {
   if (awaitsBootstrap(selectNodes(state.nodes))) {
     return { kind: 'unavailable', message: `not run: ${awaitingBootstrapMessage}`, hint: bootstrapHint() };
   }
@@ -106,7 +106,7 @@ export function createClusterReader(options: ClusterReaderOptions): ClusterReade
   }
 
   async function readHealth(tellers: readonly string[]): Promise<void> {
-    putOff = whyPutOff(cluster.getState());
+    putOff = findHealthCheckBlocker(cluster.getState());
     if (putOff === beingRead) return;
     if (putOff !== null) return set('health', { problem: putOff });
     const { health } = survey.getState().cluster;
@@ -135,7 +135,7 @@ export function createClusterReader(options: ClusterReaderOptions): ClusterReade
       const tellers = controlPlaneTellers(cluster.getState());
       if (tellers && tellers.length > 0) return read(tellers);
       waiting.add(fact);
-      if (tellers) set(fact, { problem: whyNobody(cluster.getState()) });
+      if (tellers) set(fact, { problem: explainNoControlPlane(cluster.getState()) });
     };
     return createJob(run, signal, onIdle);
   }
@@ -160,7 +160,8 @@ export function createClusterReader(options: ClusterReaderOptions): ClusterReade
 
   return {
     scan() {
-      if (putOff !== null && whyPutOff(cluster.getState())?.message !== putOff.message) void jobs.health.begin();
+      if (putOff !== null && findHealthCheckBlocker(cluster.getState())?.message !== putOff.message)
+        void jobs.health.begin();
       if (waiting.size === 0) return;
       const tellers = controlPlaneTellers(cluster.getState());
       if (tellers === null) return;

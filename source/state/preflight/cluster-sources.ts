@@ -47,7 +47,7 @@ export function controlPlaneTellers(
   return isOpen ? null : [];
 }
 
-export function whyNobody({ trouble }: ClusterState): Failure {
+export function explainNoControlPlane({ trouble }: ClusterState): Failure {
   return trouble ?? nobodyAnswers;
 }
 

@@ -8,7 +8,7 @@ import type { Feed } from '../feed.ts';
 import { selectNodes } from '../selectors.ts';
 import { whenSettled } from '../settled.ts';
 import type { ClusterStore } from '../store.ts';
-import { whyNobody } from './cluster-sources.ts';
+import { explainNoControlPlane } from './cluster-sources.ts';
 import type { Result } from './survey-store.ts';
 
 /** Adds the nodes that Kubernetes knows but Talos discovery does not list. */
@@ -79,7 +79,7 @@ export function createKubernetesNodes(options: KubernetesNodesOptions): Kubernet
       return;
     }
     if (state.trouble !== null) {
-      feed.noteKubernetes({ problem: whyNobody(state) });
+      feed.noteKubernetes({ problem: explainNoControlPlane(state) });
       return;
     }
     const signal = AbortSignal.any([stopped.signal, AbortSignal.timeout(limitMs)]);

@@ -29,7 +29,7 @@ export async function readLive(
 }
 
 /** The live view tolerates a stale member list, but a change cannot, as a new member's vote would go uncounted. */
-export function whyNoList({ cluster }: { readonly cluster: ClusterStore }): string | null {
+export function findStaleEtcdListBlocker({ cluster }: { readonly cluster: ClusterStore }): string | null {
   const { etcdMembers } = cluster.getState();
   return etcdMembers.status === 'stale' ? `the etcd member list cannot be read: ${etcdMembers.error.message}` : null;
 }

@@ -13,7 +13,7 @@ import {
 } from '../../domain/snapshot-names.ts';
 import { type DatedSnapshot, isInFuture, outdated } from '../../domain/snapshot-order.ts';
 import { isThereSync, makePrivateFolderSync, readJson, writeText } from '../../run-step/durable.ts';
-import { whyFailed } from '../../text/file-words.ts';
+import { explainError } from '../../text/file-words.ts';
 import { revisionOf } from '../etcd-database.ts';
 import {
   alreadyThere,
@@ -60,7 +60,7 @@ const folderOf = ({ target }: BackupJob): string => ('folder' in target ? target
 async function removeAll(folder: string, files: readonly string[]): Promise<readonly string[]> {
   const problems: string[] = [];
   for (const file of files) {
-    await rm(path.join(folder, file)).catch((error: Error) => problems.push(`${file}: ${whyFailed(error)}`));
+    await rm(path.join(folder, file)).catch((error: Error) => problems.push(`${file}: ${explainError(error)}`));
   }
   return problems;
 }

@@ -5,7 +5,7 @@ import { Readable } from 'node:stream';
 import type { ReadableStream } from 'node:stream/web';
 import { Decrypter, Encrypter } from 'age-encryption';
 import type { RunSnapshot } from '../../domain/run/types.ts';
-import { whyFailed } from '../../text/file-words.ts';
+import { explainError } from '../../text/file-words.ts';
 import { ageFormatOf, withoutArmor } from './age-format.ts';
 
 /** Returns a description of the problem, or null if the recipient is usable. */
@@ -81,7 +81,7 @@ export async function decryptFile(
     for (const key of keys) decrypter.addIdentity(key);
   } catch (error) {
     const isOfFile = (error as NodeJS.ErrnoException).code !== undefined;
-    return isOfFile ? `${keyFile} cannot be read: ${whyFailed(error)}` : `an age key in ${keyFile} is incomplete`;
+    return isOfFile ? `${keyFile} cannot be read: ${explainError(error)}` : `an age key in ${keyFile} is incomplete`;
   }
   try {
     const isArmored = (await ageFormatOf(from)) === 'armored';
@@ -90,6 +90,6 @@ export async function decryptFile(
     return null;
   } catch (error) {
     await rm(to, { force: true });
-    return `${from} cannot be decrypted: ${whyFailed(error)}`;
+    return `${from} cannot be decrypted: ${explainError(error)}`;
   }
 }

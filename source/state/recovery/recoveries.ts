@@ -30,12 +30,12 @@ export interface Recoveries {
 }
 
 interface RecoveriesOptions {
-  readonly whyNot: (request: RecoveryRequest) => string | null;
+  readonly blocker: (request: RecoveryRequest) => string | null;
   /** Performs the task. The signal is aborted when the session ends, for whatever reason. */
   readonly work: (request: RecoveryRequest, guide: RecoveryGuide, signal: AbortSignal) => Promise<RecoveryResult>;
 }
 
-export function createRecoveries({ whyNot, work }: RecoveriesOptions): Recoveries {
+export function createRecoveries({ blocker, work }: RecoveriesOptions): Recoveries {
   const store = createStore<RecoveriesState>()(() => ({ draft: null, session: null }));
   const change = (next: (session: RecoverySession) => RecoverySession): void =>
     store.setState(({ session }) => ({ session: session && next(session) }));
@@ -49,7 +49,7 @@ export function createRecoveries({ whyNot, work }: RecoveriesOptions): Recoverie
     begin(request) {
       const { session } = store.getState();
       if (session?.result === null) return `the ${recoveryNouns[session.request.task]} is still in progress`;
-      const refusal = whyNot(request);
+      const refusal = blocker(request);
       if (refusal !== null) return refusal;
       const ending = new AbortController();
       const guide = pageGuide({ change, nextTicket: () => ++tickets, signal: ending.signal });

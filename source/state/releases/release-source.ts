@@ -4,7 +4,7 @@ import { createStore } from 'zustand/vanilla';
 import { stableVersionsIn, withListed, withListedKubernetes } from '../../domain/releases/listed.ts';
 import type { ReleaseTable } from '../../domain/releases.ts';
 import { makePrivateFolderSync, readJson, writeText } from '../../run-step/durable.ts';
-import { whyFailed } from '../../text/file-words.ts';
+import { explainError } from '../../text/file-words.ts';
 import { type Download, readKubernetesList, readTalosList } from './read-lists.ts';
 
 const day = z.iso.date();
@@ -98,7 +98,7 @@ export function createReleaseSource(options: ReleaseSourceOptions): ReleaseSourc
       writeText(file, `${JSON.stringify(kept)}\n`);
       notSaved = null;
     } catch (error) {
-      notSaved = whyFailed(error);
+      notSaved = explainError(error);
     }
   }
 

@@ -2,7 +2,7 @@ import { awaitedFor, listReducedBlockers, type StorageAnswer } from '../../domai
 import { turnOf } from '../../domain/run/turn.ts';
 import type { RunEvent, RunState } from '../../domain/run/types.ts';
 import { type StatusMarks, type StorageBlocker, summarizeStorageBlockers } from '../../domain/storage/obstacles.ts';
-import { whyFailed } from '../../text/file-words.ts';
+import { explainError } from '../../text/file-words.ts';
 import { pause } from '../pause.ts';
 import { type EffectContext, nodeOf, type Of } from './effect-context.ts';
 
@@ -16,7 +16,9 @@ export async function readRunStorage(
   signal: AbortSignal,
 ): Promise<StorageAnswer> {
   const node = turnOf(state())?.node ?? nodeOf(state(), '');
-  const read = await tools.hands.readStorage(node, signal).catch((error: unknown) => ({ problem: whyFailed(error) }));
+  const read = await tools.hands
+    .readStorage(node, signal)
+    .catch((error: unknown) => ({ problem: explainError(error) }));
   const reduced = signal.aborted ? [] : listReducedBlockers(state(), read);
   if (reduced.length > 0) answer({ type: 'storage improved', reduced });
   return read;

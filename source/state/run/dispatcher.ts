@@ -1,7 +1,7 @@
 import { advance } from '../../domain/run/machine.ts';
 import type { Advance, RunEvent, RunState } from '../../domain/run/types.ts';
 import { AppError } from '../../text/errors.ts';
-import { whyFailed } from '../../text/file-words.ts';
+import { explainError } from '../../text/file-words.ts';
 import type { JournalEntry } from './journal.ts';
 
 /**
@@ -43,7 +43,7 @@ function isIdle(state: RunState, event: RunEvent, next: Advance): boolean {
 }
 
 export const formatErrorWithHint = (error: unknown): string =>
-  error instanceof AppError ? [error.message, error.hint].filter(Boolean).join('. ') : whyFailed(error);
+  error instanceof AppError ? [error.message, error.hint].filter(Boolean).join('. ') : explainError(error);
 
 export function createDispatcher(options: DispatcherOptions): Dispatcher {
   let waiting: readonly Waiting[] = [];

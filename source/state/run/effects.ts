@@ -1,7 +1,7 @@
 import { isInOwnDrain } from '../../domain/run/left-running.ts';
 import { turnOf } from '../../domain/run/turn.ts';
 import type { RunEffect, RunEvent, RunState } from '../../domain/run/types.ts';
-import { whyFailed } from '../../text/file-words.ts';
+import { explainError } from '../../text/file-words.ts';
 import { pause } from '../pause.ts';
 import { awaitStorage } from './await-storage.ts';
 import { type EffectContext, isAtWork, nodeOf, type Of } from './effect-context.ts';
@@ -106,16 +106,16 @@ async function answerTo(
 ): Promise<RunEvent> {
   const [{ hands }, run, { ticket }] = [tools, state(), effect];
   if (effect.type === 'prepare') {
-    const problems = (error: unknown) => ({ problems: [whyFailed(error)], snapshot: null });
+    const problems = (error: unknown) => ({ problems: [explainError(error)], snapshot: null });
     return { type: 'prepared', ticket, ...(await hands.prepare(run, tell, signal).catch(problems)) };
   }
   if (effect.type === 'gate') {
     const next = turnOf(run)?.node ?? nodeOf(run, '');
-    const reason = await hands.gate(run.plan, next, tell, signal).catch(whyFailed);
+    const reason = await hands.gate(run.plan, next, tell, signal).catch(explainError);
     return reason === null ? { type: 'gate passed', ticket } : { type: 'gate failed', ticket, reason };
   }
   const { address, action } = effect;
-  const fault = (error: unknown): CheckResult => ({ blocked: [whyFailed(error)], found: null, checks: [] });
+  const fault = (error: unknown): CheckResult => ({ blocked: [explainError(error)], found: null, checks: [] });
   const result = await hands.check(run, nodeOf(run, address), action, tell, signal).catch(fault);
   if (!signal.aborted) onChecks(result.checks);
   const { blocked, found, endedOverrides } = result;
@@ -149,17 +149,18 @@ function runStep(context: EffectContext, guard: OutageGuard, drain: OwnDrain, ef
   const node = nodeOf(state(), address);
   const of = { step, node, startedAt: effect.type === 'start' ? null : stepAt() };
   const start = async (signal: AbortSignal): Promise<void> => {
-    const whyOtherTarget = async (): Promise<string | null> =>
+    const findTargetMismatch = async (): Promise<string | null> =>
       // The user confirmed one machine, but its address may belong to another one by now.
-      (await tools.hands.whyOtherMachine(node, step.command, signal).catch(whyFailed)) ??
-      (await tools.hands.whyOtherConfiguration(state(), node, step.action, signal).catch(whyFailed));
+      (await tools.hands.findMachineMismatch(node, step.command, signal).catch(explainError)) ??
+      (await tools.hands.findConfigMismatch(state(), node, step.action, signal).catch(explainError));
     // This is checked only before the drain, because the drain itself may disturb pods on other nodes.
-    const whyRegressed = async (): Promise<string | null> =>
-      (await tools.hands.findRegressions(state(), signal).catch((error: unknown) => [whyFailed(error)]))[0] ?? null;
-    const reason = (await whyRegressed()) ?? (await whyOtherTarget()) ?? (await guard.mayStart(of, false, signal));
+    const findRegression = async (): Promise<string | null> =>
+      (await tools.hands.findRegressions(state(), signal).catch((error: unknown) => [explainError(error)]))[0] ?? null;
+    const reason =
+      (await findRegression()) ?? (await findTargetMismatch()) ?? (await guard.mayStart(of, false, signal));
     // After an abort here, a resumed run finds a step that was never started.
     if (signal.aborted) return;
-    if (reason === null && hasOwnDrain(state())) return drain.start(of, whyOtherTarget, signal);
+    if (reason === null && hasOwnDrain(state())) return drain.start(of, findTargetMismatch, signal);
     await (reason === null ? hand.start(of, signal) : hand.refuse(of, reason));
   };
   // A step continues whatever else happens, so it is followed until the program ends.
@@ -199,7 +200,7 @@ function setCordon(
     'cordon',
     (now) => isAtWork(now, ticket),
     async (signal) => {
-      const reason = await tools.hands.setCordon(node, type === 'cordon', signal).catch(whyFailed);
+      const reason = await tools.hands.setCordon(node, type === 'cordon', signal).catch(explainError);
       if (signal.aborted) return;
       if (reason === null) lookAnew();
       else answer({ type: 'cordon failed', address, ticket, reason });

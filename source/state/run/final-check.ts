@@ -1,7 +1,7 @@
 import { type FinalRound, nextFinalRound } from '../../domain/run/final-check.ts';
 import type { RunState } from '../../domain/run/types.ts';
 import { problemSummary } from '../../domain/storage/obstacles.ts';
-import { whyFailed } from '../../text/file-words.ts';
+import { explainError } from '../../text/file-words.ts';
 import { pause } from '../pause.ts';
 import { betweenReadsMs, readRunStorage } from './await-storage.ts';
 import type { EffectContext, Of } from './effect-context.ts';
@@ -9,7 +9,7 @@ import type { EffectContext, Of } from './effect-context.ts';
 async function readRound(context: EffectContext, last: FinalRound | null, signal: AbortSignal): Promise<FinalRound> {
   const run = context.state();
   const [failures, storage] = await Promise.all([
-    context.tools.hands.findNewProblems(run, signal).catch((error: unknown) => [whyFailed(error)]),
+    context.tools.hands.findNewProblems(run, signal).catch((error: unknown) => [explainError(error)]),
     run.storage?.wasNodeDown ? readRunStorage(context, signal) : null,
   ]);
   return nextFinalRound(context.state(), { failures, storage, pauseMs: betweenReadsMs }, last);

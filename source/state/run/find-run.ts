@@ -3,7 +3,7 @@ import { actions, describeRunTask } from '../../domain/run/kinds.ts';
 import { upgradeIn } from '../../domain/run/turn.ts';
 import type { RunState, RunTask } from '../../domain/run/types.ts';
 import { AppError } from '../../text/errors.ts';
-import { whyFailed } from '../../text/file-words.ts';
+import { explainError } from '../../text/file-words.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { journalFiles, type RunRecord, readJournal } from './journal.ts';
 import { isTaken } from './lock.ts';
@@ -40,7 +40,7 @@ function clusterOf(file: string): string | null {
 
 function describeJournalError(file: string, error: unknown): string {
   const hint = error instanceof AppError ? error.hint : null;
-  const message = whyFailed(error);
+  const message = explainError(error);
   // The journal's own errors name their file.
   const text = error instanceof AppError ? message : `${file}: ${message}`;
   return sanitizeLine([text, hint].filter(Boolean).join('. '));

@@ -7,7 +7,7 @@ import {
 import { needsWholeData, turnOf } from '../../domain/run/turn.ts';
 import type { RunState } from '../../domain/run/types.ts';
 import { type StorageBlocker, summarizeStorageBlockers } from '../../domain/storage/obstacles.ts';
-import { whyFailed } from '../../text/file-words.ts';
+import { explainError } from '../../text/file-words.ts';
 import { pause } from '../pause.ts';
 import { readRunStorage } from './await-storage.ts';
 import { type EffectContext, isAtWork } from './effect-context.ts';
@@ -109,10 +109,10 @@ async function objectionsTo(context: EffectContext, { node, step }: StepOf, isDr
   const run = context.state();
   const [members, server, data] = await Promise.all([
     hands.askMembers(run, node, signal).catch((error: unknown) => ({
-      blocker: `could not check the other etcd members: ${whyFailed(error)}`,
+      blocker: `could not check the other etcd members: ${explainError(error)}`,
       isHeard: false,
     })),
-    hands.whyNoRestart(run, node, step.action, signal).catch(whyFailed),
+    hands.findRestartBlocker(run, node, step.action, signal).catch(explainError),
     dataObjection(context, isDrained, signal),
   ]);
   const reason = members.blocker ?? server;

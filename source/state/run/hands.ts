@@ -35,7 +35,7 @@ export interface DrainProgress {
   /** Reports a problem that does not stop the step. */
   readonly warn: (problem: string) => void;
   /** Checks the cluster again after a wait. Returns the reason the drain must not start, or null. */
-  readonly whyNot: () => Promise<string | null>;
+  readonly blocker: () => Promise<string | null>;
 }
 
 /** This becomes the payload of the `checked` event. */
@@ -70,17 +70,17 @@ export interface Hands {
   /** Checks with the other etcd members, using a short timeout, whether this node may go down. */
   askMembers(state: RunState, node: RunNode, signal: AbortSignal): Promise<MembersAnswer>;
   /** Checks which machine would receive the command. Returns a reason if it is not this node, or null. */
-  whyOtherMachine(node: RunNode, command: PlannedCommand, signal: AbortSignal): Promise<string | null>;
+  findMachineMismatch(node: RunNode, command: PlannedCommand, signal: AbortSignal): Promise<string | null>;
   /**
    * Returns a reason if the node no longer has the configuration that the command was confirmed for. Returns null if it
    * does, or if the step applies no configuration.
    */
-  whyOtherConfiguration(state: RunState, node: RunNode, action: Action, signal: AbortSignal): Promise<string | null>;
+  findConfigMismatch(state: RunState, node: RunNode, action: Action, signal: AbortSignal): Promise<string | null>;
   /**
    * Rechecks all API servers, because a confirmation or a drain takes minutes. Returns a reason if this node's API
    * server must stay up.
    */
-  whyNoRestart(state: RunState, node: RunNode, action: Action, signal: AbortSignal): Promise<string | null>;
+  findRestartBlocker(state: RunState, node: RunNode, action: Action, signal: AbortSignal): Promise<string | null>;
   /** Returns one sentence for each thing that has broken on nodes that the run has already verified. */
   findRegressions(state: RunState, signal: AbortSignal): Promise<readonly string[]>;
   /** Rereads the cluster and returns a sentence per problem that is new since the run started, storage aside. */

@@ -15,7 +15,7 @@ import type { z } from 'zod';
 import type { RunEvent, RunPlan } from '../../domain/run/types.ts';
 import { makePrivateFolderSync, syncFolder, writeAll } from '../../run-step/durable.ts';
 import { AppError } from '../../text/errors.ts';
-import { whyFailed } from '../../text/file-words.ts';
+import { explainError } from '../../text/file-words.ts';
 import { entrySchema, headerSchema, journalVersion, readableVersions, versionSchema } from './journal-schema.ts';
 
 /** An entry records an event of a run and its time, in ms since the epoch. */
@@ -98,7 +98,7 @@ function writing<T>(file: string, write: () => T): T {
     return write();
   } catch (error) {
     if (error instanceof AppError) throw error;
-    const message = `the journal ${file} cannot be written: ${whyFailed(error)}`;
+    const message = `the journal ${file} cannot be written: ${explainError(error)}`;
     const hint = 'Nothing is started without it. Free some space or make it writable, then try again.';
     throw new AppError('other', message, hint, error);
   }

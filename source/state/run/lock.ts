@@ -4,7 +4,7 @@ import path from 'node:path';
 import { makePrivateFolderSync, readJson, syncFolder, writeJson } from '../../run-step/durable.ts';
 import { type ProcessIdentity, presenceOf, processIdentityOf, toIdentity } from '../../run-step/process-identity.ts';
 import { AppError } from '../../text/errors.ts';
-import { whyFailed } from '../../text/file-words.ts';
+import { explainError } from '../../text/file-words.ts';
 import { sanitizeText } from '../../text/sanitize.ts';
 
 /** This lock guards changes to a cluster, on this machine and wherever the state directory is shared. */
@@ -95,7 +95,7 @@ export function lockCluster(stateFolder: string, clusterId: string, now: number)
   try {
     return take(rowOf(stateFolder, clusterId), now);
   } catch (error) {
-    const message = `cannot write a lock in ${stateFolder}: ${whyFailed(error)}`;
+    const message = `cannot write a lock in ${stateFolder}: ${explainError(error)}`;
     throw new AppError('other', message, 'Without it two runs could change the cluster at once.', error);
   }
 }

@@ -1,7 +1,7 @@
 import { isDrainedByTalos, leavesCordonToTalos } from '../../domain/run/drain-first.ts';
 import { isDrainedNow, turnOf } from '../../domain/run/turn.ts';
 import type { RunState } from '../../domain/run/types.ts';
-import { whyFailed } from '../../text/file-words.ts';
+import { explainError } from '../../text/file-words.ts';
 import { type EffectContext, isAtWork } from './effect-context.ts';
 import type { OutageGuard } from './guards.ts';
 import type { StepOf } from './step-hand.ts';
@@ -13,7 +13,7 @@ export const hasOwnDrain = (state: RunState): boolean =>
 /** Performs the run's own drain, between the confirmation and the start of talosctl. */
 export interface OwnDrain {
   /** Drains the node, which takes minutes, then rechecks for blockers and starts or refuses the step. */
-  readonly start: (of: StepOf, whyNot: () => Promise<string | null>, signal: AbortSignal) => Promise<void>;
+  readonly start: (of: StepOf, findBlocker: () => Promise<string | null>, signal: AbortSignal) => Promise<void>;
   /** Adds an `undo` to the step, which removes our cordon if talosctl never starts. */
   readonly withUndo: (of: StepOf, signal: AbortSignal) => StepOf;
   /** Cancels the drain because the user stopped the step. Returns false if no drain is running. */
@@ -37,7 +37,7 @@ export function createOwnDrain(
 
   /** A cordon that an administrator set before the step is left in place. */
   const uncordon = async ({ node }: StepOf, signal: AbortSignal): Promise<string | null> =>
-    turnOf(state())?.own.before?.cordoned === true ? null : hands.setCordon(node, false, signal).catch(whyFailed);
+    turnOf(state())?.own.before?.cordoned === true ? null : hands.setCordon(node, false, signal).catch(explainError);
   const withUndo: OwnDrain['withUndo'] = (of, signal) => ({ ...of, undo: () => uncordon(of, signal) });
 
   /** Returns the reason the step must not start, or null. */
@@ -55,12 +55,14 @@ export function createOwnDrain(
         found.objection ??= reason;
         if (reason !== null) over.abort();
       });
-      const whyNot = async (): Promise<string | null> => {
+      const findBlocker = async (): Promise<string | null> => {
         const reason = await guard.mayStart(of, false, signal);
         found.objection ??= reason;
         return reason;
       };
-      const problem = await hands.drain(state(), of.node, { tell, warn, whyNot }, signal).catch(whyFailed);
+      const problem = await hands
+        .drain(state(), of.node, { tell, warn, blocker: findBlocker }, signal)
+        .catch(explainError);
       over.abort();
       await watching;
       ended.resolve(problem);
@@ -82,14 +84,14 @@ export function createOwnDrain(
     return isAtWork(state(), of.step.ticket) ? null : 'the run has ended';
   }
 
-  const start: OwnDrain['start'] = async (of, whyNot, signal) => {
+  const start: OwnDrain['start'] = async (of, findBlocker, signal) => {
     const warnings: string[] = [];
     const warn = (problem: string) => warnings.push(problem);
     const refused = await drain(of, warn);
     if (signal.aborted) return;
     const reason =
       refused?.reason ??
-      (await whyNot()) ??
+      (await findBlocker()) ??
       (await handOver(of, warn, signal)) ??
       (await guard.mayStart(of, true, signal));
     // After an abort here, a resumed run finds a step that was never started.

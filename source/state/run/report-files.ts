@@ -4,7 +4,7 @@ import { nextOf, type RunReport, reportOf, upgradedNodes, wayBackOf } from '../.
 import { reportMarkdown } from '../../domain/run/report-text.ts';
 import { isComplete } from '../../domain/run/turn.ts';
 import { writeText } from '../../run-step/durable.ts';
-import { whyFailed } from '../../text/file-words.ts';
+import { explainError } from '../../text/file-words.ts';
 import type { Hands } from './hands.ts';
 import { stateFolderOf } from './journal.ts';
 import { noteOwnCordons, ownCordons } from './own-cordons.ts';
@@ -71,6 +71,6 @@ export async function reportRun(live: Live, hands: Hands, signal: AbortSignal): 
   try {
     writeReport(journal, report, live.report);
   } catch (error) {
-    live.trouble = `the report could not be written: ${whyFailed(error)}`;
+    live.trouble = `the report could not be written: ${explainError(error)}`;
   }
 }

@@ -3,7 +3,7 @@ import { begin } from '../../domain/run/machine.ts';
 import { trialEndOf } from '../../domain/run/trial.ts';
 import { turnOf } from '../../domain/run/turn.ts';
 import type { Advance, RunEvent, RunPlan, RunState } from '../../domain/run/types.ts';
-import { whyFailed } from '../../text/file-words.ts';
+import { explainError } from '../../text/file-words.ts';
 import { pause } from '../pause.ts';
 import { createDispatcher, type Dispatcher } from './dispatcher.ts';
 import { createRunTasks, type EffectContext } from './effect-context.ts';
@@ -232,7 +232,7 @@ function createFinish({ journal, release }: SessionOptions, live: Live, stop: ()
         release();
       } catch (error) {
         // The lock then lasts only until this process exits.
-        live.trouble = `the cluster's lock could not be released: ${whyFailed(error)}`;
+        live.trouble = `the cluster's lock could not be released: ${explainError(error)}`;
       }
     },
   };

@@ -5,7 +5,7 @@ import { installedOf, isLostInDrain, type ToldProgress } from '../../domain/run/
 import type { RunEvent, RunNode, RunPlan, Step, StepEnd } from '../../domain/run/types.ts';
 import type { StepState } from '../../run-step/step-state.ts';
 import { openPrivateInput } from '../../talosctl/private-file.ts';
-import { whyFailed, whyTold } from '../../text/file-words.ts';
+import { explainError, explainErrorMessage } from '../../text/file-words.ts';
 import { pause } from '../pause.ts';
 import { type Following, followOutput, stepFolder } from './followed-step.ts';
 import type { RunTools } from './run-tools.ts';
@@ -126,10 +126,10 @@ function createFollower(
 }
 
 /** A file error names the folder, because "the disk is full" could be mistaken for the node's disk. */
-function whyNotBegun(error: unknown, journal: string): string {
+function explainStartFailure(error: unknown, journal: string): string {
   const { code, syscall } = error as NodeJS.ErrnoException;
   const isOfFile = typeof code === 'string' && syscall?.startsWith('spawn') !== true;
-  return isOfFile ? `${path.dirname(journal)} cannot be written: ${whyFailed(error)}` : whyFailed(error);
+  return isOfFile ? `${path.dirname(journal)} cannot be written: ${explainError(error)}` : explainError(error);
 }
 
 /** A trial counts from talosctl's exit, which may have happened while no talos-tui was running. */
@@ -165,10 +165,10 @@ export function createStepHand(options: StepHandOptions): StepHand {
   const folderOf = ({ step }: StepOf): string => stepFolder(journal, step.ticket);
 
   /** The undo comes first, so that a resumed run repeats it if the program is killed meanwhile. */
-  async function notStarted(of: StepOf, why: string, isDrainFailed = false): Promise<void> {
+  async function notStarted(of: StepOf, cause: string, isDrainFailed = false): Promise<void> {
     const left = of.undo ? await of.undo() : null;
     if (of.undo && isClosed) return;
-    const reason = left === null ? why : `${why}; ${left}`;
+    const reason = left === null ? cause : `${cause}; ${left}`;
     notes.after(of, outcomes.notStarted(reason));
     const about = { address: of.node.address, ticket: of.step.ticket };
     answer({ type: 'not started', ...about, reason, ...(isDrainFailed && { isDrainFailed }) });
@@ -197,7 +197,7 @@ export function createStepHand(options: StepHandOptions): StepHand {
   function followToEnd(of: StepOf, isStarted: boolean): void {
     output.follow(of, (state, told) => {
       if (state.kind === 'ended') ended(of, state.end, told);
-      else if (state.kind === 'not started' && !isStarted) void notStarted(of, whyTold(state.reason));
+      else if (state.kind === 'not started' && !isStarted) void notStarted(of, explainErrorMessage(state.reason));
       else ended(of, { kind: 'unknown' }, told);
     });
   }
@@ -207,7 +207,7 @@ export function createStepHand(options: StepHandOptions): StepHand {
     if (isClosed) return;
     const { ticket, isStarted } = of.step;
     if (state.kind === 'not started' && !isStarted) {
-      void notStarted(of, whyTold(state.reason));
+      void notStarted(of, explainErrorMessage(state.reason));
       return;
     }
     if (state.kind === 'running') running = ticket;
@@ -223,7 +223,7 @@ export function createStepHand(options: StepHandOptions): StepHand {
         takeUp(of, steps.settleStep(folderOf(of)), false);
         return options.onTrouble(null);
       } catch (error) {
-        options.onTrouble(`cannot read the state of talosctl: ${whyFailed(error)}`);
+        options.onTrouble(`cannot read the state of talosctl: ${explainError(error)}`);
         await pause(limits.retry, signal);
       }
     }
@@ -238,7 +238,7 @@ export function createStepHand(options: StepHandOptions): StepHand {
       } catch (error) {
         // If the step's folder exists, some process has already handed the step to a supervisor.
         const isHandedOver = (error as NodeJS.ErrnoException).code === 'EEXIST';
-        if (!isHandedOver) return notStarted(of, whyNotBegun(error, journal));
+        if (!isHandedOver) return notStarted(of, explainStartFailure(error, journal));
         return settle(of, signal);
       }
       takeUp(of, state, true);
@@ -253,7 +253,7 @@ export function createStepHand(options: StepHandOptions): StepHand {
         const isLeft = state.kind === 'running' || state.kind === 'waiting';
         return isLeft ? 'talosctl could not be stopped: its process cannot be reached from here' : null;
       } catch (error) {
-        return `talosctl was not stopped: ${whyFailed(error)}`;
+        return `talosctl was not stopped: ${explainError(error)}`;
       }
     },
     followed: output.followed,

@@ -6,7 +6,7 @@ import { isThereSync, makePrivateFolderSync, syncFolder } from '../../run-step/d
 import type { Client } from '../../talosctl/client.ts';
 import { essence } from '../../talosctl/failures.ts';
 import type { SupportProblem } from '../../talosctl/run-client.ts';
-import { fileNamePart, timePart, whyFailed } from '../../text/file-words.ts';
+import { explainError, fileNamePart, timePart } from '../../text/file-words.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { Channel } from '../channel.ts';
 import type { SurveyReader } from '../preflight/survey.ts';
@@ -172,14 +172,14 @@ export async function collectBundle(options: BundleOptions, job: BundleJob): Pro
     makePrivateFolderSync(path.dirname(job.file));
     if (isThereSync(job.file)) return { problem: `the file already exists: ${job.file}` };
   } catch (error) {
-    return { problem: whyFailed(error) };
+    return { problem: explainError(error) };
   }
   try {
     return await collect(options, job);
   } catch (error) {
     if (typeof (error as NodeJS.ErrnoException).code !== 'string') throw error;
     await rm(job.file, { force: true }).catch(() => {});
-    return { problem: whyFailed(error) };
+    return { problem: explainError(error) };
   }
 }
 

@@ -8,7 +8,7 @@ import { needsOneNode } from '../../talosctl/commands.ts';
 import { commandOf, limitsOf, partOf, type WantedPart } from '../../talosctl/tabs/parts.ts';
 import { inGroups, maxNodesPerCall } from '../batches.ts';
 import type { Channel } from '../channel.ts';
-import { noReadings, type PartResult, partKey, type TabsState, whyUnknown, withPart } from './tab-store.ts';
+import { findUnsupportedError, noReadings, type PartResult, partKey, type TabsState, withPart } from './tab-store.ts';
 
 /**
  * A `get` reads nodes one after another, but starting talosctl costs more than reading a node. With many nodes, each
@@ -100,7 +100,7 @@ export async function readTabs(
     const asked = nodes.filter((node) => {
       const { contact } = node;
       const silent = contact.state === 'answering' ? null : (contact.error ?? unanswered);
-      const error = silent ?? whyUnknown(node, partOf(part.part));
+      const error = silent ?? findUnsupportedError(node, partOf(part.part));
       if (error !== null) take(node.address, part, { problem: error });
       return error === null;
     });

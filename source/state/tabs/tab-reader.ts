@@ -14,12 +14,12 @@ import type { ClusterStore } from '../store.ts';
 import {
   createTabStore,
   dueParts,
+  findUnsupportedError,
   noReadings,
   type PartResult,
   partKey,
   type TabStore,
   type TabsState,
-  whyUnknown,
   withoutParts,
   withPart,
 } from './tab-store.ts';
@@ -159,9 +159,9 @@ export function createTabReader({ cluster, client, channel, now }: TabReaderOpti
 
   /** If the node's Talos does not support the part, this stores an error for the tab to show. */
   function isKnown(address: string, wanted: WantedPart): boolean {
-    const why = whyUnknown(cluster.getState().nodes.byId[address], partOf(wanted.part));
-    if (why !== null) take(address, wanted, { problem: why });
-    return why === null;
+    const error = findUnsupportedError(cluster.getState().nodes.byId[address], partOf(wanted.part));
+    if (error !== null) take(address, wanted, { problem: error });
+    return error === null;
   }
 
   /** Returns the node's response, or null if the read was cancelled. */

@@ -78,7 +78,7 @@ export function withoutParts(state: TabsState, keys: readonly string[]): TabsSta
 }
 
 /** Returns an error if the node's Talos lacks the part. If its version is unknown, Talos itself will refuse. */
-export function whyUnknown(node: NodeRecord | undefined, { since, before }: Versions): Failure | null {
+export function findUnsupportedError(node: NodeRecord | undefined, { since, before }: Versions): Failure | null {
   const version = (node && lastValue(node.facts.version)?.talosVersion) ?? null;
   const unknown = (message: string): Failure => ({ kind: 'unimplemented', message, hint: null });
   if (since !== undefined && isFrom(since, version) === false) {

@@ -1,7 +1,7 @@
 import pLimit from 'p-limit';
 import { errorOf, lastValue } from '../../domain/loaded.ts';
 import { isContainer, type NodeRecord, nodeName } from '../../domain/node.ts';
-import { type Allowed, whyNotAllowed } from '../../domain/roles.ts';
+import { type Allowed, findPermissionBlocker } from '../../domain/roles.ts';
 import { parseDmesg } from '../../domain/timeline/boots.ts';
 import { notesByMachine, notesOf, type TimelineNote } from '../../domain/timeline/notes.ts';
 import { bootNoteOf } from '../../domain/timeline/observe.ts';
@@ -107,7 +107,7 @@ async function readDmesg(asked: readonly AskedMachine[], round: Round): Promise<
 
 async function readConfigurations(asked: readonly AskedMachine[], allowed: Allowed, round: Round): Promise<void> {
   const unknown = 'configuration changes made elsewhere are unknown';
-  const refusal = whyNotAllowed(allowed, 'read secrets');
+  const refusal = findPermissionBlocker(allowed, 'read secrets');
   for (const { node } of asked) round.problems.config.delete(node.address);
   if (refusal !== null) {
     for (const { node } of asked) round.problems.config.set(node.address, `${unknown}: ${refusal}`);

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import { lastMomentOf, noteKey, type TimelineNote, timelineMs } from '../../domain/timeline/notes.ts';
-import { whyFailed } from '../../text/file-words.ts';
+import { explainError } from '../../text/file-words.ts';
 import { type NoteFile, readNoteFiles, writeNotes } from './note-files.ts';
 
 /** Holds the notes of one cluster, from this process and from others. */
@@ -59,7 +59,7 @@ export function openNotebook(folder: string, now: () => number): Notebook {
       try {
         writeNotes(folder, name, [...own.values()]);
       } catch (error) {
-        return `the timeline cannot be saved in ${folder}: ${whyFailed(error)}`;
+        return `the timeline cannot be saved in ${folder}: ${explainError(error)}`;
       }
       isSaved = true;
       return null;

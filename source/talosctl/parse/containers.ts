@@ -102,8 +102,8 @@ const podStatus = z.object({
 });
 
 function unmetText({ type, reason, message }: z.infer<typeof condition>): string {
-  const why = [reason, message].filter(Boolean).join(': ');
-  return why === '' ? `not ${type}` : `not ${type}: ${why}`;
+  const detail = [reason, message].filter(Boolean).join(': ');
+  return detail === '' ? `not ${type}` : `not ${type}: ${detail}`;
 }
 
 export const readStaticPods: ResourceReader<readonly StaticPod[]> = (resources) =>

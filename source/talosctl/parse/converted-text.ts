@@ -126,7 +126,7 @@ const sections: readonly FieldPath[] = [
   .concat([[]]);
 
 /** Returns the reason that a file's lines cannot be moved, or null if they can. */
-export function whyFixed(text: string): string | null {
+export function findRewriteBlocker(text: string): string | null {
   if (text.includes('\r\n') && /(?<!\r)\n/.test(text)) return 'the file has mixed line endings';
   const main = [...YAML.parseAllDocuments(text, asWritten)].filter(isMain);
   if (main.length > 1) return 'the file has two main documents';

@@ -62,7 +62,7 @@ function editOf(scalar: YAML.Scalar<string>, text: string, isInline: boolean, se
 }
 
 /** Returns the reason that a value's placeholders cannot be replaced, or null if they can. */
-function whyNot(value: string, secrets: PlaceholderSecrets): string | null {
+function findPlaceholderError(value: string, secrets: PlaceholderSecrets): string | null {
   const unknown = [...value.matchAll(placeholders)].find(([, name = '']) => !secrets.has(name));
   if (unknown) return `${unknown[0]} does not exist: write it as it was, or type the value itself`;
   if (!hasBrokenPlaceholder(value, secrets)) return null;
@@ -85,7 +85,7 @@ export function withSecrets(edited: string, secrets: PlaceholderSecrets): Edited
       Scalar(_, scalar, path) {
         const [start] = scalar.range ?? [0];
         if (typeof scalar.value !== 'string' || !/[<>]/.test(scalar.value)) return undefined;
-        const reason = whyNot(scalar.value, secrets);
+        const reason = findPlaceholderError(scalar.value, secrets);
         if (reason !== null) {
           mistake = { reason, line: counter.linePos(start).line };
           return YAML.visit.BREAK;

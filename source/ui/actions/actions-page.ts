@@ -210,7 +210,7 @@ interface Action {
   readonly key: Key | null;
   readonly binding: Binding;
   /** The reason why the action is unavailable now, or null if it is available. */
-  readonly whyNot: string | null;
+  readonly blocker: string | null;
 }
 
 const idOf = ({ entry: { focus, key } }: Action): string => `${focus} ${key}`;
@@ -221,7 +221,7 @@ function actionsOf(screen: Screen): readonly Action[] {
     if (!binding) return [];
     const { keys } = binding;
     const key = keys.includes(entry.key) ? entry.key : (keys[0] ?? null);
-    return { entry, key, binding, whyNot: binding.unavailable?.(screen) ?? null };
+    return { entry, key, binding, blocker: binding.unavailable?.(screen) ?? null };
   });
 }
 
@@ -231,14 +231,14 @@ function actionAtCursor(screen: Screen): Action | undefined {
   return (
     actions.find((action) => idOf(action) === cursor) ??
     // Pressing Enter on the initial selection must not start a change.
-    actions.find(({ whyNot, entry }) => whyNot === null && entry.group !== 'service') ??
+    actions.find(({ blocker, entry }) => blocker === null && entry.group !== 'service') ??
     actions[0]
   );
 }
 
-export const whyNotAtCursor = (screen: Screen): string | null => {
+export const findSelectedActionBlocker = (screen: Screen): string | null => {
   const action = actionAtCursor(screen);
-  return action ? action.whyNot : 'nothing to do';
+  return action ? action.blocker : 'nothing to do';
 };
 
 /** Runs the action as its own key would. The list closes first, so new pages open on top of the nodes. */
@@ -254,7 +254,7 @@ export function pressAction(screen: Screen, key: Key): boolean {
   const meant = actionsOf(screen).find((action) => action.key === key);
   if (!meant) return false;
   changePage(screen, 'actions', { cursor: idOf(meant) });
-  if (meant.whyNot === null) doAtCursor(screen);
+  if (meant.blocker === null) doAtCursor(screen);
   return true;
 }
 
@@ -290,21 +290,21 @@ function rowsOf(screen: Screen, actions: readonly Action[]): readonly Line[] {
   const titleWidth = width(titles);
   const keyWidth = width(actions.map(({ key }) => keyLabel(key ?? '')));
   const groupWidth = width(actions.map(({ entry }) => entry.group));
-  return actions.map(({ entry, key, whyNot }, index) => {
+  return actions.map(({ entry, key, blocker }, index) => {
     const [first = '', ...others] = entry.commands(screen);
     const command = others.length === 0 ? first : `${first}, …`;
     return [
-      piece(`${toWidth(keyLabel(key ?? ''), keyWidth)}  `, whyNot === null ? 'accent' : 'dim'),
+      piece(`${toWidth(keyLabel(key ?? ''), keyWidth)}  `, blocker === null ? 'accent' : 'dim'),
       piece(`${toWidth(entry.group, groupWidth)}  `, 'dim'),
-      piece(`${toWidth(titles[index] ?? '', titleWidth)}  `, whyNot === null ? 'plain' : 'dim'),
-      piece(whyNot === null ? command : `– ${whyNot}`, 'dim'),
+      piece(`${toWidth(titles[index] ?? '', titleWidth)}  `, blocker === null ? 'plain' : 'dim'),
+      piece(blocker === null ? command : `– ${blocker}`, 'dim'),
     ];
   });
 }
 
-function detailsOf(screen: Screen, { entry, binding, whyNot }: Action, columns: number): readonly Line[] {
+function detailsOf(screen: Screen, { entry, binding, blocker }: Action, columns: number): readonly Line[] {
   return [
-    ...(whyNot === null ? [] : hanging(' – ', `not now: ${whyNot}`, columns, 'warning')),
+    ...(blocker === null ? [] : hanging(' – ', `not now: ${blocker}`, columns, 'warning')),
     ...hanging(' ', `${capital(binding.description)}.`, columns),
     ...entry.commands(screen).flatMap((text, index) => labelled(index === 0 ? 'instead of' : '', text, columns)),
     ...labelled('safer here', entry.safer, columns),

@@ -3,8 +3,8 @@ import type { ActionRequest, ActionState, ServiceTarget } from '../../domain/act
 import { lastValue } from '../../domain/loaded.ts';
 import { serviceLog } from '../../domain/logs/source.ts';
 import { userKey } from '../../domain/own-keys.ts';
-import { whyNotAllowed } from '../../domain/roles.ts';
-import { type ServiceVerb, whyTalosDoesNot } from '../../domain/service-verbs.ts';
+import { findPermissionBlocker } from '../../domain/roles.ts';
+import { explainUnsupportedVerb, type ServiceVerb } from '../../domain/service-verbs.ts';
 import { planned, type Screen } from '../core/screen.ts';
 import { noServicesText } from '../core/services.ts';
 import { changePage, openPage, openPageField } from '../pages/commands.ts';
@@ -14,7 +14,7 @@ import { sheetRowAtCursor } from '../tabs/tab-state.ts';
 import { logOfStep, openRequest, stepAtCursor, stepAtTurn, stepsOf } from './action-view.ts';
 import { serviceAtCursor, targetNodes } from './marks.ts';
 
-export function whyBusy(screen: Screen): string | null {
+export function findRunningActionBlocker(screen: Screen): string | null {
   const state = openRequest(screen);
   return state === null ? null : `${state.plan.title} is in progress; press ${userKey('actions', 'a')} to see it`;
 }
@@ -45,7 +45,7 @@ const notAsked = {
   skipped: 'skipped',
 } as const;
 
-export function whyNoActionConfirm(screen: Screen): string | null {
+export function findActionConfirmBlocker(screen: Screen): string | null {
   const state = screen.everyday.actions.getState();
   const turn = state && stepAtTurn(state);
   if (!turn) return 'nothing to confirm';
@@ -64,21 +64,21 @@ export function openActionConfirm(screen: Screen): void {
 
 /** Opens the confirmation field only if the question already accepts keys. */
 export function openAskedActionConfirm(screen: Screen): void {
-  if (whyNoActionConfirm(screen) === null) openActionConfirm(screen);
+  if (findActionConfirmBlocker(screen) === null) openActionConfirm(screen);
 }
 
 /** Enter either confirms or, if the action has finished, closes the page. */
-export function whyNoEnter(screen: Screen): string | null {
-  return openRequest(screen) === null ? null : whyNoActionConfirm(screen);
+export function findActionEnterBlocker(screen: Screen): string | null {
+  return openRequest(screen) === null ? null : findActionConfirmBlocker(screen);
 }
 
 /** Builds the behaviour of a key that retries or skips the current step and shows its details. */
-const toTurn = (act: 'retry' | 'skip', whyNot: (screen: Screen, state: ActionState) => string | null) =>
+const toTurn = (act: 'retry' | 'skip', findBlocker: (screen: Screen, state: ActionState) => string | null) =>
   planned((screen) => {
     const state = openRequest(screen);
     if (!state) return 'nothing left to do';
     return (
-      whyNot(screen, state) ??
+      findBlocker(screen, state) ??
       (() => {
         changePage(screen, 'action', { cursor: null });
         screen.everyday.actions[act]();
@@ -153,12 +153,12 @@ function serviceTargets(screen: Screen): readonly ServiceTarget[] {
 }
 
 /** Returns null if the verb can be applied to at least one of the services. */
-export function whyNoService(screen: Screen, verb: ServiceVerb): string | null {
-  const forbidden = whyNotAllowed(screen.cluster(), 'service') ?? whyBusy(screen);
+export function findServiceActionBlocker(screen: Screen, verb: ServiceVerb): string | null {
+  const forbidden = findPermissionBlocker(screen.cluster(), 'service') ?? findRunningActionBlocker(screen);
   if (forbidden !== null) return forbidden;
   const services = [...new Set(serviceTargets(screen).map(({ service }) => service))];
   if (services.length === 0) return noServicesText(screen, targetNodes(screen)[0]);
-  const reasons = services.map((service) => whyTalosDoesNot(service, verb));
+  const reasons = services.map((service) => explainUnsupportedVerb(service, verb));
   return reasons.includes(null) ? null : (reasons[0] ?? null);
 }
 

@@ -1,6 +1,6 @@
 import { certificateText, validityText } from '../../domain/age.ts';
 import { userKey } from '../../domain/own-keys.ts';
-import { whyNotAllowed } from '../../domain/roles.ts';
+import { findPermissionBlocker } from '../../domain/roles.ts';
 import { newFile } from '../../domain/talosconfig.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
@@ -46,10 +46,10 @@ export function commandsShown(screen: Screen): readonly string[] {
   return command === null ? [] : [screen.upgrade.shown(command)];
 }
 
-export function whyNoRenewal(screen: Screen): string | null {
+export function findRenewalBlocker(screen: Screen): string | null {
   const { certificate } = screen.everyday;
-  const why = certificate.whyNot() ?? whyNotAllowed(screen.cluster(), 'new talosconfig');
-  if (why !== null) return why;
+  const blocker = certificate.blocker() ?? findPermissionBlocker(screen.cluster(), 'new talosconfig');
+  if (blocker !== null) return blocker;
   if (isExpired(screen)) return 'the certificate has expired';
   const { kind } = certificate.getState();
   if (kind === 'running') return 'already renewing it';
@@ -69,7 +69,7 @@ export function openCertificatePage(screen: Screen): void {
   const { certificate } = screen.everyday;
   certificate.reset();
   openPage(screen, 'certificate');
-  if (whyNoRenewal(screen) === null) openConfirm(screen);
+  if (findRenewalBlocker(screen) === null) openConfirm(screen);
 }
 
 function validityLine(screen: Screen): Line {
@@ -96,7 +96,7 @@ const expiredLines = (screen: Screen, columns: number): readonly Line[] => [
 
 function questionLines(screen: Screen, columns: number): readonly Line[] {
   const { certificate } = screen.everyday;
-  const why = whyNoRenewal(screen);
+  const blocker = findRenewalBlocker(screen);
   const commands = shownLines(screen, columns);
   return [
     ...(commands.length === 0 ? [] : [lineOf(' Will run:', 'dim'), ...commands, blank]),
@@ -106,7 +106,7 @@ function questionLines(screen: Screen, columns: number): readonly Line[] {
       `The certificate goes into ${sanitizeLine(certificate.file)}.`,
       'Its other contexts stay as they are, and a backup is kept next to it.',
     ].flatMap((text) => hanging(' • ', text, columns)),
-    ...(why === null ? [] : [blank, ...hanging(` ${statusGlyphs.blocked} `, why, columns, 'blocked')]),
+    ...(blocker === null ? [] : [blank, ...hanging(` ${statusGlyphs.blocked} `, blocker, columns, 'blocked')]),
   ];
 }
 
@@ -147,7 +147,7 @@ export const certificatePage: PageDefinition = {
   content,
   field: confirmField('certificate', {
     ask: (screen) => ({ word: confirmationOf(screen), purpose: 'renew the certificate' }),
-    confirmed: (screen) => whyNoRenewal(screen) ?? screen.everyday.certificate.renew(),
+    confirmed: (screen) => findRenewalBlocker(screen) ?? screen.everyday.certificate.renew(),
   }),
 };
 
@@ -166,7 +166,7 @@ export const certificateBindings: readonly Binding[] = [
     focus: ['certificate'],
     footer: 'confirm',
     description: 'open the confirmation field',
-    unavailable: whyNoRenewal,
+    unavailable: findRenewalBlocker,
     run: openConfirm,
   },
 ];

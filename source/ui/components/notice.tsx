@@ -8,7 +8,13 @@ import { userKey } from '../../domain/own-keys.ts';
 import { andMore } from '../../domain/words.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { selectOtherReasons, selectUnavailable } from '../../state/findings.ts';
-import { selectEtcd, selectIsVirtual, selectNodes, selectVerdict, selectWhyIncomplete } from '../../state/selectors.ts';
+import {
+  selectEtcd,
+  selectIncompleteReason,
+  selectIsVirtual,
+  selectNodes,
+  selectVerdict,
+} from '../../state/selectors.ts';
 import { clip, wrapWords } from '../../text/width.ts';
 
 /** With more nodes than this, some are off-screen, so the notice names an unhealthy one. */
@@ -57,7 +63,7 @@ function jumpNotice({ jump }: ClusterState): string | null {
 }
 
 function tipOf(state: ClusterState): string | null {
-  const incomplete = selectWhyIncomplete(state);
+  const incomplete = selectIncompleteReason(state);
   if (incomplete !== null) return `! nodes may be missing: ${incomplete} → add them to config.json`;
   if (!selectIsVirtual(state)) return null;
   return `! endpoint ${state.endpoint} is a virtual IP, which can move between nodes → set the control planes as endpoints`;

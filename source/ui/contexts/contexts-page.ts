@@ -12,7 +12,7 @@ import { viewPage } from '../views/view-page.ts';
 const contextAtCursor = (screen: Screen): ContextEntry | undefined =>
   viewRowAtCursor(screen, 'contexts') as ContextEntry | undefined;
 
-function whyNoSwitch(screen: Screen): string | null {
+function findSwitchBlocker(screen: Screen): string | null {
   const entry = contextAtCursor(screen);
   if (!entry) return 'no context selected';
   if (entry.isCurrent) return null;
@@ -53,7 +53,7 @@ export const contextsBindings: readonly Binding[] = [
     focus: ['contexts'],
     footer: 'switch',
     description: 'switch to the selected cluster',
-    unavailable: whyNoSwitch,
+    unavailable: findSwitchBlocker,
     run: switchContext,
   },
   {

@@ -19,7 +19,7 @@ export function changeShare(screen: Screen, direction: 1 | -1): void {
   screen.view.setState({ tableShare: nextShare(screen.layout(), direction) });
 }
 
-export function whyNoShare(screen: Screen, direction: 1 | -1): string | null {
+export function findTableResizeBlocker(screen: Screen, direction: 1 | -1): string | null {
   const layout = screen.layout();
   if (layout.table === 0 || layout.log === 0) return 'only one pane fits';
   const { table } = layoutScreen({ ...layout.needs, tableShare: nextShare(layout, direction) });

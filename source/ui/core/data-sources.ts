@@ -167,7 +167,7 @@ export interface CertificateSource extends DataSource<RenewalState> {
   /** The abbreviated path of the talosconfig. */
   readonly file: string;
   /** Returns the reason why the certificate cannot be renewed from here, or null. */
-  whyNot(): string | null;
+  blocker(): string | null;
   /** Returns the command that creates a new certificate, or null if no control plane responds. */
   command(): PlannedCommand | null;
   /** Replaces the certificate in the talosconfig. */

@@ -88,5 +88,5 @@ export function noServicesText(screen: Screen, address = screen.selectedId()): s
 }
 
 /** Returns the reason why the services pane is empty, or null if it has rows. */
-export const whyNoServices = (screen: Screen): string | null =>
+export const findServicesBlocker = (screen: Screen): string | null =>
   screen.shownServices().length === 0 ? noServicesText(screen) : null;

@@ -33,7 +33,7 @@ export const isDeploymentWhole = (screen: Screen): boolean => {
 };
 
 /** No key can act while an operation is running or the page's rows are hidden. */
-export function whyNotNow(screen: Screen): string | null {
+export function findDeployKeyBlocker(screen: Screen): string | null {
   const { busy } = stateOf(screen);
   if (busy !== null) return `${busy} …`;
   return isDeploymentWhole(screen) ? `press ${userKey('details', 'd')} first to go back to the list` : null;
@@ -70,7 +70,7 @@ const waitingMachines = ({ addresses, seen, machines }: DeployState): readonly B
   addresses.flatMap((address) => (seen[address]?.situation === 'waiting' ? (machines[address] ?? []) : []));
 
 /** All machines must have been read first, or the unread ones would be left out. */
-export function whyNoChoices(screen: Screen): string | null {
+export function findChoicesPageBlocker(screen: Screen): string | null {
   const state = stateOf(screen);
   const { addresses, seen, machines } = state;
   const isRead = addresses.every((one) => seen[one] && (seen[one].situation !== 'waiting' || machines[one]));
@@ -185,7 +185,7 @@ export function deployQuestions(screen: Screen): AskingPage {
 
 export const isFinished = (screen: Screen): boolean => deployOf(screen).source.step().kind === 'finished';
 
-export function whyNoAnswer(screen: Screen): string | null {
+export function findDeployConfirmBlocker(screen: Screen): string | null {
   return isFinished(screen) || deployQuestion(screen) ? null : 'nothing to confirm yet';
 }
 
@@ -203,13 +203,13 @@ export function machineAt(screen: Screen): DeployedMachine | undefined {
   return machines.find(({ address }) => address === selected) ?? machines[0];
 }
 
-export function whyNoExclusion(screen: Screen): string | null {
+export function findExcludeMachineBlocker(screen: Screen): string | null {
   const machine = machineAt(screen);
   if (!machine || machine.isLeftOut) return 'this machine is already excluded';
   return machine.isReady ? 'this machine is already running' : null;
 }
 
-export function whyNoRetry(screen: Screen): string | null {
+export function findRetryMachineBlocker(screen: Screen): string | null {
   const machine = machineAt(screen);
   return machine?.isLeftOut || machine?.situation === 'returned'
     ? null
@@ -228,7 +228,7 @@ export function quit(screen: Screen): void {
   else screen.quit();
 }
 
-export function whyNoWayBack(screen: Screen): string | null {
+export function findDeployBackBlocker(screen: Screen): string | null {
   return isDeploymentWhole(screen) || screen.view.getState().pages.length > 1
     ? null
     : `this is the first page; press ${userKey('quit', 'q')} to quit`;

@@ -12,10 +12,10 @@ import {
   type BareMachine,
   dataOn,
   diskText,
+  findReadFailureText,
   installDisks,
   type NamedPatch,
   ownAddress,
-  whyUnread,
 } from '../../domain/deploy/machine.ts';
 import type { ChoiceProblem } from '../../domain/deploy/problems.ts';
 import type { ReleaseTable } from '../../domain/releases.ts';
@@ -50,7 +50,7 @@ function diskRow(choice: MachineChoices, machine: BareMachine, change: Change): 
   const disks = installDisks(machine);
   const disk = disks.find(({ id }) => id === choice.disk);
   const data = disk ? dataOn(disk) : null;
-  const unread = whyUnread(machine, 'disks');
+  const unread = findReadFailureText(machine, 'disks');
   const ids = disks.map(({ id }) => id);
   return {
     label: 'disk for Talos',
@@ -103,7 +103,7 @@ function describeImage(machine: BareMachine, extensions: readonly string[]): Ima
 function extensionsRow({ extensions }: MachineChoices, machine: BareMachine, change: Change): RowParts {
   const { help, risk } = describeImage(machine, extensions);
   const { isSigned } = machine.image;
-  const none = whyUnread(machine, 'extensions') ? 'unknown' : 'none';
+  const none = findReadFailureText(machine, 'extensions') ? 'unknown' : 'none';
   const boot = isSigned === null ? ' It is unknown whether it uses Secure Boot: the image will not be signed.' : '';
   return {
     label: 'extensions',

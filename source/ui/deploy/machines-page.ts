@@ -3,11 +3,11 @@ import {
   type BareMachine,
   dataOn,
   diskText,
+  findInstallDiskBlocker,
   hasTalos,
   installDisks,
   ownAddress,
   unreadText,
-  whyNoSystem,
 } from '../../domain/deploy/machine.ts';
 import { deployStateTexts } from '../../domain/deploy/next-step.ts';
 import { userKey } from '../../domain/own-keys.ts';
@@ -63,7 +63,9 @@ function machineLines(machine: BareMachine, fingerprint: string | null, columns:
       ),
     ),
     ...line('memory', memoryText(machine)),
-    ...disks.flatMap((disk) => line('disk', joined(diskText(disk), dataOn(disk) ?? 'empty', whyNoSystem(disk)))),
+    ...disks.flatMap((disk) =>
+      line('disk', joined(diskText(disk), dataOn(disk) ?? 'empty', findInstallDiskBlocker(disk))),
+    ),
     ...links
       .filter((link) => !isVirtualLink(link))
       .flatMap((link) =>

@@ -8,7 +8,7 @@ import type { DriftRow } from '../../views/drift/drift-rows.ts';
 import { planned, type Screen } from '../core/screen.ts';
 import { openPage } from '../pages/commands.ts';
 import { nodeAtCursor, viewRowAtCursor } from '../pages/view-table.ts';
-import { openPowerFor, whyNotOpen } from '../power/commands.ts';
+import { findPowerPageBlocker, openPowerFor } from '../power/commands.ts';
 import { applyTask } from '../power/tasks.ts';
 import { openNode } from '../tabs/commands.ts';
 
@@ -29,15 +29,15 @@ interface RowPatch {
 }
 
 /** A patch is unsafe in these states, because talosctl patches the active configuration and saves it to disk. */
-const pendingWhy = {
+const patchBlockerByPendingState = {
   trial: 'on trial: a patch would make the whole trial permanent',
   staged: 'a configuration is staged: a patch would drop it',
 } as const;
 
-function whyNoPatch(comparison: NodeComparison | undefined, { kind }: Difference): string | null {
+function findPatchBlocker(comparison: NodeComparison | undefined, { kind }: Difference): string | null {
   if (comparison?.kind !== 'compared') return null;
   const { drift, missing, oldForm } = comparison;
-  if (drift.pending !== null) return pendingWhy[drift.pending];
+  if (drift.pending !== null) return patchBlockerByPendingState[drift.pending];
   if (missing) return 'only part of the folder was read';
   // Talos refuses both forms of one setting together.
   return oldForm?.includes(kind)
@@ -56,8 +56,8 @@ export function patchAtCursor(screen: Screen): RowPatch | { readonly problem: st
   const { difference } = row.finding;
   const { nodes } = drift.getState();
   // The patch must be allowed on every node of the row.
-  const [why] = row.addresses.flatMap((one) => whyNoPatch(nodes[one], difference) ?? []);
-  if (why !== undefined) return { problem: why };
+  const [blocker] = row.addresses.flatMap((one) => findPatchBlocker(nodes[one], difference) ?? []);
+  if (blocker !== undefined) return { problem: blocker };
   const patch = drift.patch(difference);
   if ('problem' in patch) return patch;
   const command = tabs.command(patchCommandArgs, address);
@@ -103,7 +103,7 @@ export const copyForFolder = planned((screen) => {
 export const applyFolder = planned((screen) => {
   const { addresses = [] } = rowOf(screen) ?? {};
   if (addresses.length === 0) return 'this row has no node';
-  return whyNotOpen(screen, 'apply') ?? (() => openPowerFor(screen, applyTask, addresses));
+  return findPowerPageBlocker(screen, 'apply') ?? (() => openPowerFor(screen, applyTask, addresses));
 });
 
 /** This opens the configuration of the row's node, with its differences marked. */
@@ -155,7 +155,7 @@ async function editFile(screen: Screen): Promise<void> {
 }
 
 /** Installer images and disks differ per node, so no shared value can be written for them. */
-export function whyNoValues(screen: Screen): string | null {
+export function findWriteValuesBlocker(screen: Screen): string | null {
   const { folder } = screen.everyday.drift.getState();
   return folder.kind === 'read' && folder.lacksValues ? null : 'the folder lacks no values';
 }

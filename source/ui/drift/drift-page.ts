@@ -92,7 +92,7 @@ const patchDetails = ({ proposal }: DriftState): readonly Detail[] =>
     ...assignmentLines(proposal?.patches ?? []),
   ].map((text) => ({ label: null, text: sanitizeLine(text), tone: 'plain' }));
 
-export const whyNoConversion = (screen: Screen): string | null =>
+export const findConversionBlocker = (screen: Screen): string | null =>
   screen.everyday.drift.getState().oldForm?.files
     ? null
     : 'no file of the folder can get the documents of Talos 1.14 now';
@@ -100,9 +100,9 @@ export const whyNoConversion = (screen: Screen): string | null =>
 /** Plans the conversion, and asks whether to write the files. */
 export async function openConversionPage(screen: Screen): Promise<void> {
   screen.tell('checking what can move to the documents of Talos 1.14 …');
-  const why = await screen.everyday.conversion.find();
-  screen.tell(why ?? '');
-  if (why === null) openPageField(screen, 'drift', 'conversion', '', scrolls);
+  const blocker = await screen.everyday.conversion.find();
+  screen.tell(blocker ?? '');
+  if (blocker === null) openPageField(screen, 'drift', 'conversion', '', scrolls);
 }
 
 const isBehind = memoize(({ nodes }: DriftState): boolean =>
@@ -111,14 +111,14 @@ const isBehind = memoize(({ nodes }: DriftState): boolean =>
   ),
 );
 
-export const whyNoVersions = (screen: Screen): string | null =>
+export const findWriteVersionsBlocker = (screen: Screen): string | null =>
   isBehind(screen.everyday.drift.getState()) ? null : 'the folder has no older version than the nodes';
 
 /** Finds the outdated version lines, and asks whether to update them. */
 export async function openVersions(screen: Screen): Promise<void> {
-  const why = await screen.everyday.drift.findVersions();
-  if (why === null) openPageField(screen, 'drift', 'versions', '', scrolls);
-  else screen.tell(why);
+  const blocker = await screen.everyday.drift.findVersions();
+  if (blocker === null) openPageField(screen, 'drift', 'versions', '', scrolls);
+  else screen.tell(blocker);
 }
 
 /** Shows each line before and after the change. */

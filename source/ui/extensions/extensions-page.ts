@@ -131,12 +131,12 @@ export const extensionsPage = viewPage(page, {
 });
 
 /** Marks must not change while their schematics are being sent to the factory. */
-const whyNoMark = (screen: Screen): string | null =>
+const findMarkBlocker = (screen: Screen): string | null =>
   readOnly(screen) ?? (draftOf(screen).isAsking ? 'waiting for the Image Factory' : null);
 
-function whyNoReview(screen: Screen): string | null {
+function findReviewBlocker(screen: Screen): string | null {
   if (isRunUnderWay(screen.upgrade.run.getState())) return 'a run is in progress';
-  return whyNoMark(screen) ?? (draftOf(screen).edits.length > 0 ? null : 'first mark what to add or remove');
+  return findMarkBlocker(screen) ?? (draftOf(screen).edits.length > 0 ? null : 'first mark what to add or remove');
 }
 
 export const extensionsBindings: readonly Binding[] = [
@@ -145,7 +145,7 @@ export const extensionsBindings: readonly Binding[] = [
     focus: [page],
     footer: 'continue',
     description: 'show the new schematics, then plan the upgrade to them',
-    unavailable: whyNoReview,
+    unavailable: findReviewBlocker,
     run: (screen) => void review(screen),
   },
   {
@@ -154,7 +154,7 @@ export const extensionsBindings: readonly Binding[] = [
     focus: [page],
     footer: 'add',
     description: 'add an extension; searches the list of the Image Factory',
-    unavailable: whyNoMark,
+    unavailable: findMarkBlocker,
     run(screen) {
       if (draftOf(screen).official === null) void screen.everyday.extensions.list(nodesOf(screen));
       openPageField(screen, page, 'search');
@@ -167,7 +167,7 @@ export const extensionsBindings: readonly Binding[] = [
     description: 'mark the selected row to add or remove it',
     ...planned((screen) => {
       const row = rowAtCursor(screen);
-      return whyNoMark(screen) ?? (row ? () => toggle(screen, row) : 'no row selected');
+      return findMarkBlocker(screen) ?? (row ? () => toggle(screen, row) : 'no row selected');
     }),
   },
   {
@@ -176,7 +176,7 @@ export const extensionsBindings: readonly Binding[] = [
     focus: [page],
     footer: 'kernel argument',
     description: 'add a kernel argument',
-    unavailable: whyNoMark,
+    unavailable: findMarkBlocker,
     run: (screen) => openPageField(screen, page, 'argument'),
   },
 ];

@@ -1,28 +1,28 @@
 import type { ActionRequest } from '../../domain/actions/types.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import { type NodeRecord, nodeName } from '../../domain/node.ts';
-import { whyNotAllowed } from '../../domain/roles.ts';
+import { findPermissionBlocker } from '../../domain/roles.ts';
 import type { ServiceVerb } from '../../domain/service-verbs.ts';
 import { openRequest } from '../actions/action-view.ts';
-import { doAtCursor, whyNotAtCursor } from '../actions/actions-page.ts';
+import { doAtCursor, findSelectedActionBlocker } from '../actions/actions-page.ts';
 import {
   beginAction,
   beginService,
   copyCommand,
+  findActionConfirmBlocker,
+  findActionEnterBlocker,
+  findRunningActionBlocker,
+  findServiceActionBlocker,
   openActionConfirm,
   openActionsPage,
   retryStep,
   showActionLog,
   skipStep,
-  whyBusy,
-  whyNoActionConfirm,
-  whyNoEnter,
-  whyNoService,
 } from '../actions/commands.ts';
 import { markAllShown, onlyTarget, toggleNodeMark, toggleServiceMark } from '../actions/marks.ts';
 import { tabPages } from '../core/page-names.ts';
 import { type Binding, planned, type Screen } from '../core/screen.ts';
-import { whyNoServices } from '../core/services.ts';
+import { findServicesBlocker } from '../core/services.ts';
 import type { Key } from '../input/keys.ts';
 import { closePage } from '../pages/commands.ts';
 
@@ -32,7 +32,7 @@ const isCordoned = (node: NodeRecord | undefined): boolean =>
 /** Builds the key behaviour of an action that applies to only one node at a time. */
 const toOneNode = (kind: 'cordon' | 'drain', requestFor: (node: NodeRecord) => ActionRequest) =>
   planned((screen) => {
-    const reason = whyNotAllowed(screen.cluster(), kind) ?? whyBusy(screen) ?? noNodes(screen);
+    const reason = findPermissionBlocker(screen.cluster(), kind) ?? findRunningActionBlocker(screen) ?? noNodes(screen);
     const node = onlyTarget(screen);
     if (reason !== null) return reason;
     return node ? () => beginAction(screen, requestFor(node)) : `several nodes are marked; ${kind} one at a time`;
@@ -46,7 +46,7 @@ const cordonRequest = (node: NodeRecord): ActionRequest =>
 
 /** This deletes the Node object of a machine that is gone. */
 const deleteNode = planned((screen) => {
-  const reason = whyNotAllowed(screen.cluster(), 'delete node') ?? whyBusy(screen);
+  const reason = findPermissionBlocker(screen.cluster(), 'delete node') ?? findRunningActionBlocker(screen);
   if (reason !== null) return reason;
   // If the cluster cannot be read, it is impossible to know which node is gone.
   if (screen.cluster().trouble !== null) return 'the cluster cannot be read now';
@@ -128,7 +128,7 @@ function onServices(keys: readonly Key[], verb: ServiceVerb): Binding {
     footer: verb,
     isOfRow: true,
     description: `${verb} the service, or all marked ones on all marked nodes; asks before each`,
-    unavailable: (screen) => whyNoService(screen, verb),
+    unavailable: (screen) => findServiceActionBlocker(screen, verb),
     run: (screen) => beginService(screen, verb),
   };
 }
@@ -139,7 +139,7 @@ const servicesKeys: readonly Binding[] = [
     focus: ['services'],
     footer: null,
     description: 'mark the service and move down',
-    unavailable: whyNoServices,
+    unavailable: findServicesBlocker,
     run: toggleServiceMark,
   },
   // The list of actions uses `T` for this, because `R` means reboot there.
@@ -154,7 +154,7 @@ const onActions: readonly Binding[] = [
     focus: ['actions'],
     footer: 'run',
     description: 'run the selected action, like its own key',
-    unavailable: whyNotAtCursor,
+    unavailable: findSelectedActionBlocker,
     run: doAtCursor,
   },
 ];
@@ -166,8 +166,8 @@ const onAction: readonly Binding[] = [
     focus: ['action'],
     footer: 'confirm',
     description: 'open the confirmation field',
-    urgent: (screen) => whyNoActionConfirm(screen) === null,
-    unavailable: whyNoActionConfirm,
+    urgent: (screen) => findActionConfirmBlocker(screen) === null,
+    unavailable: findActionConfirmBlocker,
     run: openActionConfirm,
   },
   {
@@ -175,7 +175,7 @@ const onAction: readonly Binding[] = [
     focus: ['action'],
     footer: null,
     description: 'open the confirmation field; when everything is finished, go back',
-    unavailable: whyNoEnter,
+    unavailable: findActionEnterBlocker,
     run: (screen) => (openRequest(screen) === null ? closePage(screen) : openActionConfirm(screen)),
   },
   {

@@ -4,25 +4,25 @@ import { onlyTarget, targetNodes } from '../actions/marks.ts';
 import { tabPages } from '../core/page-names.ts';
 import { type Binding, planned, type Screen } from '../core/screen.ts';
 import { readOnly } from '../pages/upgrade-view.ts';
-import { openPowerFor, whyNotOpen } from '../power/commands.ts';
+import { findPowerPageBlocker, openPowerFor } from '../power/commands.ts';
 import { applyTask } from '../power/tasks.ts';
 
 function afterEdit(screen: Screen, address: string, file: string): void {
-  const why = whyNotOpen(screen, 'apply');
-  if (why === null) openPowerFor(screen, { ...applyTask, source: 'edit' }, [address]);
-  else tellWhole(screen, why, sanitizeLine(file));
+  const reason = findPowerPageBlocker(screen, 'apply');
+  if (reason === null) openPowerFor(screen, { ...applyTask, source: 'edit' }, [address]);
+  else tellWhole(screen, reason, sanitizeLine(file));
 }
 
 const isKept = '; your edit is kept';
 
 /** The message always says that the edit is kept. The path can be dropped, as the next edit finds the file. */
-export function fitting(why: string, keptIn: string, columns: number): string {
-  const whole = `${why}${isKept} in ${keptIn}`;
-  return displayWidth(whole) <= columns ? whole : clip(why, columns - displayWidth(isKept)) + isKept;
+export function fitting(reason: string, keptIn: string, columns: number): string {
+  const whole = `${reason}${isKept} in ${keptIn}`;
+  return displayWidth(whole) <= columns ? whole : clip(reason, columns - displayWidth(isKept)) + isKept;
 }
 
-const tellWhole = (screen: Screen, why: string, keptIn: string | undefined): void =>
-  screen.tell(keptIn === undefined ? why : fitting(why, keptIn, screen.layout().needs.columns - 2));
+const tellWhole = (screen: Screen, reason: string, keptIn: string | undefined): void =>
+  screen.tell(keptIn === undefined ? reason : fitting(reason, keptIn, screen.layout().needs.columns - 2));
 
 async function editOf(screen: Screen, address: string): Promise<void> {
   const name = screen.nodeName(address);
@@ -35,8 +35,8 @@ async function editOf(screen: Screen, address: string): Promise<void> {
 const editNode = planned((screen) => {
   if (targetNodes(screen).length === 0) return 'no nodes to show';
   const node = onlyTarget(screen);
-  const whyNot = node ? readOnly(screen) : 'several nodes are marked; edit one at a time';
-  return whyNot ?? (() => node && editOf(screen, node.address));
+  const blocker = node ? readOnly(screen) : 'several nodes are marked; edit one at a time';
+  return blocker ?? (() => node && editOf(screen, node.address));
 });
 
 export const applyBindings: readonly Binding[] = [

@@ -57,7 +57,7 @@ function ofFault({ view }: Screen): string {
 }
 
 /** Secrets must never reach the clipboard or the file that holds the copied text. */
-function whySecret({ view }: Screen, text: string): string | null {
+function findSecretBlocker({ view }: Screen, text: string): string | null {
   const { configuration, resources } = view.getState().node.choices;
   if (configuration.showsSecrets || resources.showsSecrets) {
     return `press ${userKey('secrets', 'v')} to hide the secrets first`;
@@ -84,7 +84,7 @@ function copying(focus: readonly Focus[], description: string, textOf: (screen: 
     description,
     unavailable(screen) {
       const text = textOf(screen);
-      return text === '' ? 'nothing to copy here' : whySecret(screen, text);
+      return text === '' ? 'nothing to copy here' : findSecretBlocker(screen, text);
     },
     run: (screen) => void copy(screen, textOf(screen)),
   };

@@ -5,6 +5,12 @@ import {
   addressAt,
   answer,
   back,
+  findChoicesPageBlocker,
+  findDeployBackBlocker,
+  findDeployConfirmBlocker,
+  findDeployKeyBlocker,
+  findExcludeMachineBlocker,
+  findRetryMachineBlocker,
   hasProblem,
   isDeploymentWhole,
   isFinished,
@@ -13,16 +19,10 @@ import {
   removeMachine,
   toChoices,
   toFiles,
-  whyNoAnswer,
-  whyNoChoices,
-  whyNoExclusion,
-  whyNoRetry,
-  whyNotNow,
-  whyNoWayBack,
   writeDeployment,
 } from '../deploy/commands.ts';
 import { deployOf } from '../deploy/deploy-view.ts';
-import { changeChoice, whyNoChoice } from '../pages/choice-rows.ts';
+import { changeChoice, findChoiceBlocker } from '../pages/choice-rows.ts';
 import { openPageField } from '../pages/commands.ts';
 import { movePage } from '../router/content.ts';
 import { everything } from './move.ts';
@@ -31,7 +31,7 @@ import { everything } from './move.ts';
 const on = (page: DeployPage, binding: Omit<Binding, 'focus'>): Binding => ({
   ...binding,
   focus: [page],
-  unavailable: (screen) => whyNotNow(screen) ?? binding.unavailable?.(screen) ?? null,
+  unavailable: (screen) => findDeployKeyBlocker(screen) ?? binding.unavailable?.(screen) ?? null,
 });
 
 function changeRow(screen: Screen): void {
@@ -45,7 +45,7 @@ export const deployBindings: readonly Binding[] = [
     keys: ['c', 'enter'],
     footer: 'continue',
     description: 'choose what the machines become',
-    unavailable: whyNoChoices,
+    unavailable: findChoicesPageBlocker,
     run: toChoices,
   }),
   on('deploy-machines', {
@@ -67,7 +67,7 @@ export const deployBindings: readonly Binding[] = [
     keys: ['enter', ' '],
     footer: 'change',
     description: 'edit this row, or switch its value',
-    unavailable: (screen) => whyNoChoice(choiceAt(screen)),
+    unavailable: (screen) => findChoiceBlocker(choiceAt(screen)),
     run: changeRow,
   }),
   on('deploy-choices', {
@@ -91,7 +91,7 @@ export const deployBindings: readonly Binding[] = [
     footer: 'confirm',
     footerNow: (screen) => (isFinished(screen) ? 'live view' : 'confirm'),
     description: 'answer the question; once the cluster runs, open the live view',
-    unavailable: whyNoAnswer,
+    unavailable: findDeployConfirmBlocker,
     run: answer,
   }),
   on('deploy-run', {
@@ -99,7 +99,7 @@ export const deployBindings: readonly Binding[] = [
     keys: ['x'],
     footer: 'exclude',
     description: 'exclude this machine and continue',
-    unavailable: whyNoExclusion,
+    unavailable: findExcludeMachineBlocker,
     run: (screen) => deployOf(screen).source.leaveOut(machineAt(screen)?.address ?? ''),
   }),
   on('deploy-run', {
@@ -108,7 +108,7 @@ export const deployBindings: readonly Binding[] = [
     footer: 'include',
     footerNow: (screen) => (machineAt(screen)?.isLeftOut ? 'include' : 'try again'),
     description: 'include the machine again, or send it its configuration again',
-    unavailable: whyNoRetry,
+    unavailable: findRetryMachineBlocker,
     run: (screen) => deployOf(screen).source.again(machineAt(screen)?.address ?? ''),
   }),
   on('deploy-run', {
@@ -132,7 +132,7 @@ export const deployBindings: readonly Binding[] = [
     focus: deployPages,
     footer: 'back',
     description: 'go back one page',
-    unavailable: whyNoWayBack,
+    unavailable: findDeployBackBlocker,
     run: back,
   },
   {

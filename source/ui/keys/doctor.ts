@@ -5,18 +5,18 @@ import { findingNames } from '../../domain/finding-kinds.ts';
 import { kernelLog, serviceLog } from '../../domain/logs/source.ts';
 import { userKey } from '../../domain/own-keys.ts';
 import { isDue } from '../../domain/releases/notices.ts';
-import { type GuardedCommand, whyNotAllowed } from '../../domain/roles.ts';
+import { findPermissionBlocker, type GuardedCommand } from '../../domain/roles.ts';
 import { selectReleaseNotices } from '../../state/release-notices.ts';
 import { selectNodeNames } from '../../state/selectors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { DoctorRow } from '../../views/doctor.ts';
-import { beginAction, whyBusy } from '../actions/commands.ts';
-import { openCertificatePage, whyNoRenewal } from '../certificate/certificate-page.ts';
+import { beginAction, findRunningActionBlocker } from '../actions/commands.ts';
+import { findRenewalBlocker, openCertificatePage } from '../certificate/certificate-page.ts';
 import { type Binding, planned, type Screen } from '../core/screen.ts';
 import { closeAllPages, openPage } from '../pages/commands.ts';
 import { changeChoices, changeUpgrade } from '../pages/upgrade-view.ts';
 import { nodeAtCursor, viewRowAtCursor } from '../pages/view-table.ts';
-import { openPowerFor, whyNotOpen } from '../power/commands.ts';
+import { findPowerPageBlocker, openPowerFor } from '../power/commands.ts';
 import { defaultTasks } from '../power/tasks.ts';
 import { chooseInTab, openNode, showTabLog } from '../tabs/commands.ts';
 import { openAnew } from '../upgrade/commands.ts';
@@ -45,7 +45,7 @@ function openPlace(screen: Screen): void {
   }
 }
 
-const whyNothing = (screen: Screen): string | null =>
+const findNoFindingBlocker = (screen: Screen): string | null =>
   findingAtCursor(screen) === undefined ? 'nothing is wrong' : null;
 
 /** Opens the upgrade wizard for only these nodes, on the page where the image is chosen. */
@@ -77,11 +77,15 @@ const fixAtCursor = planned((screen) => {
   const short = requestOf(fix, addresses);
   if (short) {
     const [needs, request] = short;
-    return whyNotAllowed(screen.cluster(), needs) ?? whyBusy(screen) ?? (() => beginAction(screen, request));
+    return (
+      findPermissionBlocker(screen.cluster(), needs) ??
+      findRunningActionBlocker(screen) ??
+      (() => beginAction(screen, request))
+    );
   }
-  if (fix.does === 'renew') return whyNoRenewal(screen) ?? (() => openCertificatePage(screen));
+  if (fix.does === 'renew') return findRenewalBlocker(screen) ?? (() => openCertificatePage(screen));
   if (fix.does === 'upgrade') return () => openUpgradeOf(screen, addresses);
-  return whyNotOpen(screen, 'reboot') ?? (() => openPowerFor(screen, defaultTasks.reboot, addresses));
+  return findPowerPageBlocker(screen, 'reboot') ?? (() => openPowerFor(screen, defaultTasks.reboot, addresses));
 });
 
 async function saveMuted(screen: Screen, id: string | null, done: string): Promise<void> {
@@ -126,7 +130,7 @@ export const doctorBindings: readonly Binding[] = [
     focus: ['doctor'],
     footer: 'open',
     description: 'open the related log or tab',
-    unavailable: whyNothing,
+    unavailable: findNoFindingBlocker,
     run: openPlace,
   },
   {
@@ -135,7 +139,7 @@ export const doctorBindings: readonly Binding[] = [
     focus: ['doctor'],
     footer: 'copy command',
     description: 'copy the suggested command, or the problem',
-    unavailable: whyNothing,
+    unavailable: findNoFindingBlocker,
     async run(screen) {
       const finding = findingAtCursor(screen);
       if (!finding) return;

@@ -3,20 +3,20 @@ import {
   applyFolder,
   copyForFolder,
   copyPatch,
+  findWriteValuesBlocker,
   openConfiguration,
   openDriftOfNode,
   openFile,
-  whyNoValues,
 } from '../drift/commands.ts';
 import {
   assignmentsOf,
+  findConversionBlocker,
+  findWriteVersionsBlocker,
   openConversionPage,
   openPatchesField,
   openTrustField,
   openVersions,
   programOf,
-  whyNoConversion,
-  whyNoVersions,
 } from '../drift/drift-page.ts';
 
 export const driftBindings: readonly Binding[] = [
@@ -67,8 +67,8 @@ export const driftBindings: readonly Binding[] = [
     focus: ['drift'],
     footer: 'write versions',
     description: 'update the versions in your files; shows the changes first',
-    urgent: (screen) => whyNoVersions(screen) === null,
-    unavailable: whyNoVersions,
+    urgent: (screen) => findWriteVersionsBlocker(screen) === null,
+    unavailable: findWriteVersionsBlocker,
     run: (screen) => void openVersions(screen),
   },
   {
@@ -77,8 +77,8 @@ export const driftBindings: readonly Binding[] = [
     focus: ['drift'],
     footer: 'convert',
     description: 'convert your files to Talos 1.14; shows the changes first',
-    urgent: (screen) => whyNoConversion(screen) === null,
-    unavailable: whyNoConversion,
+    urgent: (screen) => findConversionBlocker(screen) === null,
+    unavailable: findConversionBlocker,
     run: (screen) => void openConversionPage(screen),
   },
   {
@@ -95,8 +95,8 @@ export const driftBindings: readonly Binding[] = [
     focus: ['drift'],
     footer: 'write values',
     description: 'write missing values to cluster.yaml, taken from the nodes',
-    urgent: (screen) => whyNoValues(screen) === null,
-    unavailable: whyNoValues,
+    urgent: (screen) => findWriteValuesBlocker(screen) === null,
+    unavailable: findWriteValuesBlocker,
     run: (screen) => void screen.everyday.drift.writeDown().then(screen.tell),
   },
   {

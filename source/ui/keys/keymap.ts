@@ -1,10 +1,17 @@
 import { viewNames } from '../../views/views.ts';
 import { endNodeMarks, endServiceMarks, openedNode } from '../actions/marks.ts';
 import { certificateBindings } from '../certificate/certificate-page.ts';
-import { changeShare, cyclePane, focusPane, openFaults, switchFault, whyNoShare } from '../core/commands.ts';
+import {
+  changeShare,
+  cyclePane,
+  findTableResizeBlocker,
+  focusPane,
+  openFaults,
+  switchFault,
+} from '../core/commands.ts';
 import { pageNames, tabPages } from '../core/page-names.ts';
 import { type Binding, planned, type Screen } from '../core/screen.ts';
-import { whyNoServices } from '../core/services.ts';
+import { findServicesBlocker } from '../core/services.ts';
 import { type Focus, focusOf } from '../core/view-state.ts';
 import { nextSort, reversedSort } from '../format/rows.ts';
 import { isText, type Key } from '../input/keys.ts';
@@ -100,7 +107,7 @@ const ownBindings: readonly Binding[] = [
     focus: ['services'],
     footer: 'log',
     description: 'open the selected service’s log',
-    unavailable: whyNoServices,
+    unavailable: findServicesBlocker,
     run: (screen) => {
       changeLog(screen, { picked: null });
       focusPane(screen, 'log');
@@ -216,7 +223,7 @@ const ownBindings: readonly Binding[] = [
     focus: panes,
     footer: null,
     description: 'make the table taller',
-    unavailable: (screen) => whyNoShare(screen, 1),
+    unavailable: (screen) => findTableResizeBlocker(screen, 1),
     run: (screen) => changeShare(screen, 1),
   },
   {
@@ -225,7 +232,7 @@ const ownBindings: readonly Binding[] = [
     focus: panes,
     footer: null,
     description: 'make the table shorter',
-    unavailable: (screen) => whyNoShare(screen, -1),
+    unavailable: (screen) => findTableResizeBlocker(screen, -1),
     run: (screen) => changeShare(screen, -1),
   },
   {

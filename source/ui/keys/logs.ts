@@ -8,6 +8,10 @@ import {
   copyLines,
   cycleLevel,
   cycleTimes,
+  findCopyLinesBlocker,
+  findLineActionBlocker,
+  findNoMarksBlocker,
+  findScrollRightBlocker,
   followAgain,
   goToHit,
   goToMark,
@@ -21,10 +25,6 @@ import {
   toggleMark,
   toggleRange,
   toggleWrap,
-  whyNoCopy,
-  whyNoLine,
-  whyNoMark,
-  whyNoShift,
 } from '../logs/commands.ts';
 import { openField } from '../logs/fields.ts';
 import { isEarlierBootShown, togglePreviousBoot } from '../logs/open-at.ts';
@@ -60,7 +60,7 @@ const withLog =
 
 /** The action applies to the selected line, or to the newest one if none is selected. */
 const ofLine = (act: (screen: Screen) => void): Pick<Binding, 'unavailable' | 'run'> => ({
-  unavailable: whyNoLine,
+  unavailable: findLineActionBlocker,
   run(screen) {
     pauseAtNewest(screen);
     act(screen);
@@ -165,7 +165,7 @@ const reading: readonly Binding[] = [
     focus: logs,
     footer: null,
     description: 'scroll long lines right',
-    unavailable: (screen) => wraps(screen) ?? whyNoShift(screen),
+    unavailable: (screen) => wraps(screen) ?? findScrollRightBlocker(screen),
     run: (screen) => shiftLines(screen, 1),
   },
   {
@@ -226,7 +226,7 @@ const taking: readonly Binding[] = [
     focus: logs,
     footer: null,
     description: 'go to the next mark',
-    unavailable: whyNoMark,
+    unavailable: findNoMarksBlocker,
     run: goToMark,
   },
   {
@@ -247,7 +247,7 @@ const taking: readonly Binding[] = [
     footerNow: whilePaused('copy'),
     urgent: isPaused,
     description: 'copy lines: the selection, the marked ones or the current one',
-    unavailable: whyNoCopy,
+    unavailable: findCopyLinesBlocker,
     run: (screen) => void copyLines(screen),
   },
   {

@@ -5,23 +5,23 @@ import {
   beginPower,
   changeOption,
   copyPower,
+  findOpenRunBlocker,
+  findPowerCopyBlocker,
+  findPowerFindingBlocker,
+  findPowerOptionBlocker,
+  findPowerPageBlocker,
+  findPowerStartBlocker,
   goToPowerFinding,
   openPower,
   refreshPower,
   showRun,
   targetOfUpgrade,
-  whyNoPowerBegin,
-  whyNoPowerChange,
-  whyNoPowerCommands,
-  whyNoPowerFinding,
-  whyNoRun,
-  whyNotOpen,
 } from '../power/commands.ts';
 import {
+  findPowerOverrideBlocker,
+  findPowerUndoBlocker,
   openPowerOverride,
   takeBackPowerOverride,
-  whyNoPowerOverride,
-  whyNoPowerTakingBack,
 } from '../power/override.ts';
 import type { PowerKind } from '../power/tasks.ts';
 import { chooseTarget } from '../upgrade/commands.ts';
@@ -35,19 +35,19 @@ function opening(key: Key, kind: PowerKind, description: string): Binding {
     footer: null,
     isOfRow: true,
     description,
-    unavailable: (screen) => whyNotOpen(screen, kind),
+    unavailable: (screen) => findPowerPageBlocker(screen, kind),
     run: (screen) => openPower(screen, kind),
   };
 }
 
-export function whyNoUpgrade(screen: Screen): string | null {
-  const reason = whyNoRun(screen);
+export function findNeededUpgradeBlocker(screen: Screen): string | null {
+  const reason = findOpenRunBlocker(screen);
   return reason === null || targetOfUpgrade(screen) ? null : reason;
 }
 
 /** Opens the run in progress or, if there is none, the wizard with the image that the config folder names. */
 export function openNeededUpgrade(screen: Screen): void {
-  if (whyNoRun(screen) === null) {
+  if (findOpenRunBlocker(screen) === null) {
     showRun(screen);
     return;
   }
@@ -70,8 +70,8 @@ export const powerBindings: readonly Binding[] = [
     focus: ['power'],
     footer: 'start',
     description: 'start the run; asks before each node',
-    urgent: (screen) => whyNoPowerBegin(screen) === null,
-    unavailable: whyNoPowerBegin,
+    urgent: (screen) => findPowerStartBlocker(screen) === null,
+    unavailable: findPowerStartBlocker,
     run: beginPower,
   },
   {
@@ -79,7 +79,7 @@ export const powerBindings: readonly Binding[] = [
     focus: ['power'],
     footer: 'change',
     description: 'change the selected option',
-    unavailable: whyNoPowerChange,
+    unavailable: findPowerOptionBlocker,
     run: (screen) => changeOption(screen, 1),
   },
   {
@@ -87,7 +87,7 @@ export const powerBindings: readonly Binding[] = [
     focus: ['power'],
     footer: null,
     description: 'change it to the previous value',
-    unavailable: whyNoPowerChange,
+    unavailable: findPowerOptionBlocker,
     run: (screen) => changeOption(screen, -1),
   },
   {
@@ -96,8 +96,8 @@ export const powerBindings: readonly Binding[] = [
     focus: ['action'],
     footer: 'open run',
     description: 'open the run in progress, which blocks everything else',
-    urgent: (screen) => whyNoRun(screen) === null,
-    unavailable: whyNoRun,
+    urgent: (screen) => findOpenRunBlocker(screen) === null,
+    unavailable: findOpenRunBlocker,
     run: showRun,
   },
   {
@@ -106,8 +106,8 @@ export const powerBindings: readonly Binding[] = [
     focus: ['power'],
     footer: 'upgrade',
     description: 'open the run in progress, or the upgrade to the image that the folder names',
-    urgent: (screen) => whyNoUpgrade(screen) === null,
-    unavailable: whyNoUpgrade,
+    urgent: (screen) => findNeededUpgradeBlocker(screen) === null,
+    unavailable: findNeededUpgradeBlocker,
     run: openNeededUpgrade,
   },
   {
@@ -116,7 +116,7 @@ export const powerBindings: readonly Binding[] = [
     focus: ['power'],
     footer: 'next finding',
     description: 'go to the next blocker or warning',
-    unavailable: whyNoPowerFinding,
+    unavailable: findPowerFindingBlocker,
     run: goToPowerFinding,
   },
   {
@@ -125,7 +125,7 @@ export const powerBindings: readonly Binding[] = [
     focus: ['power'],
     footer: 'override',
     description: 'override the selected check by typing a confirmation',
-    unavailable: whyNoPowerOverride,
+    unavailable: findPowerOverrideBlocker,
     run: openPowerOverride,
   },
   {
@@ -134,7 +134,7 @@ export const powerBindings: readonly Binding[] = [
     focus: ['power'],
     footer: 'undo',
     description: 'undo the override of the selected check',
-    unavailable: whyNoPowerTakingBack,
+    unavailable: findPowerUndoBlocker,
     run: takeBackPowerOverride,
   },
   {
@@ -143,7 +143,7 @@ export const powerBindings: readonly Binding[] = [
     focus: ['power'],
     footer: 'copy',
     description: 'copy the commands',
-    unavailable: whyNoPowerCommands,
+    unavailable: findPowerCopyBlocker,
     run: (screen) => void copyPower(screen),
   },
   {

@@ -5,7 +5,7 @@ import type { RecoveryTask } from '../../domain/recovery/guide.ts';
 import { nextReplacement, nothingReplaced } from '../../domain/recovery/replacement.ts';
 import { recoveryNouns } from '../../domain/recovery/session.ts';
 import { remainsIn, selectEtcd } from '../../state/selectors.ts';
-import { whyBusy } from '../actions/commands.ts';
+import { findRunningActionBlocker } from '../actions/commands.ts';
 import { onlyTarget } from '../actions/marks.ts';
 import { type Binding, planned, type Screen } from '../core/screen.ts';
 import { changeChoice } from '../pages/choice-rows.ts';
@@ -46,7 +46,8 @@ function taskKey(task: RecoveryTask, start: (screen: Screen) => string | (() => 
 /** Reports at once any blocker that the live view knows of. The session checks everything again. */
 function planReplacement(screen: Screen, node: NodeRecord | string): string | (() => void) {
   const cluster = screen.cluster();
-  const reason = whyBusy(screen) ?? (cluster.trouble === null ? null : 'the cluster cannot be read now');
+  const reason =
+    findRunningActionBlocker(screen) ?? (cluster.trouble === null ? null : 'the cluster cannot be read now');
   if (reason !== null) return reason;
   if (typeof node === 'string') return node;
   const name = nodeName(node);

@@ -8,26 +8,26 @@ import {
   collectSupport,
   copyReport,
   dismissRun,
+  findDismissBlocker,
+  findPauseBlocker,
+  findReportBlocker,
+  findRunChoiceBlocker,
+  findRunConfirmBlocker,
+  findRunSupportBlocker,
+  findRunUncordonBlocker,
   isPaused,
   openChoice,
   openConfirm,
   openSaveReport,
   switchLog,
   togglePause,
-  whyNoConfirm,
-  whyNoDismiss,
-  whyNoPause,
-  whyNoReport,
-  whyNoRunChoice,
-  whyNoSupport,
-  whyNoUncordon,
 } from '../run/commands.ts';
 import { outdatedFolder } from '../run/end-lines.ts';
 import { openView } from '../views/commands.ts';
 
 /** A choice that takes effect at once explains the result and needs a typed confirmation. Others need only the key. */
 function chosen(choice: Choice, footer: string, description: string): Binding {
-  const isOffered = (screen: Screen): boolean => whyNoRunChoice(screen, choice) === null;
+  const isOffered = (screen: Screen): boolean => findRunChoiceBlocker(screen, choice) === null;
   return {
     name: choiceName(choice),
     keys: [choiceKeys[choice]],
@@ -35,7 +35,7 @@ function chosen(choice: Choice, footer: string, description: string): Binding {
     footer,
     description: isTyped(choice) ? `${description}; explains the result and asks first` : description,
     ...(!isTyped(choice) && { urgent: isOffered }),
-    unavailable: (screen) => whyNoRunChoice(screen, choice),
+    unavailable: (screen) => findRunChoiceBlocker(screen, choice),
     run: (screen) => (isTyped(choice) ? openChoice(screen, choice) : choose(screen, choice)),
   };
 }
@@ -47,8 +47,8 @@ const onRun: readonly Binding[] = [
     focus: ['run'],
     footer: 'confirm',
     description: 'open the confirmation field for the node',
-    urgent: (screen) => whyNoConfirm(screen) === null,
-    unavailable: whyNoConfirm,
+    urgent: (screen) => findRunConfirmBlocker(screen) === null,
+    unavailable: findRunConfirmBlocker,
     run: openConfirm,
   },
   chosen('retry', 'retry', 'retry this node; checks and asks first'),
@@ -69,7 +69,7 @@ const onRun: readonly Binding[] = [
     footerNow: (screen) => (isPaused(screen) ? 'continue' : 'pause'),
     description: 'pause before the next node, or continue',
     urgent: (screen) => runOf(screen.upgrade.run.getState())?.state.phase === 'paused',
-    unavailable: whyNoPause,
+    unavailable: findPauseBlocker,
     run: togglePause,
   },
   chosen('abort', 'abort', 'end the run here'),
@@ -101,7 +101,7 @@ const onBoth: readonly Binding[] = [
     focus: ['run'],
     footer: null,
     description: 'collect a support bundle of the node; changes nothing',
-    unavailable: whyNoSupport,
+    unavailable: findRunSupportBlocker,
     run: (screen) => void collectSupport(screen),
   },
 ];
@@ -114,7 +114,7 @@ const onReport: readonly Binding[] = [
     footerNow: (screen) => (pageView(screen, 'report').isWhole ? 'summary' : 'report'),
     description: 'switch between the summary and the full report',
     yields: true,
-    unavailable: whyNoReport,
+    unavailable: findReportBlocker,
     run: toggleWhole,
   },
   {
@@ -133,8 +133,8 @@ const onReport: readonly Binding[] = [
     focus: ['report'],
     footer: 'uncordon',
     description: 'uncordon nodes that a run left cordoned; asks for each by name',
-    urgent: (screen) => whyNoUncordon(screen) === null,
-    unavailable: whyNoUncordon,
+    urgent: (screen) => findRunUncordonBlocker(screen) === null,
+    unavailable: findRunUncordonBlocker,
     run: beginUncordon,
   },
   {
@@ -143,7 +143,7 @@ const onReport: readonly Binding[] = [
     focus: ['report'],
     footer: 'write',
     description: 'write the report to a file (the state directory keeps a copy)',
-    unavailable: whyNoReport,
+    unavailable: findReportBlocker,
     run: openSaveReport,
   },
   {
@@ -152,7 +152,7 @@ const onReport: readonly Binding[] = [
     focus: ['report'],
     footer: 'copy',
     description: 'copy the report',
-    unavailable: whyNoReport,
+    unavailable: findReportBlocker,
     run: (screen) => void copyReport(screen),
   },
   {
@@ -161,7 +161,7 @@ const onReport: readonly Binding[] = [
     focus: ['report'],
     footer: 'new plan',
     description: 'close the run and plan the next step, or the remaining nodes',
-    unavailable: whyNoDismiss,
+    unavailable: findDismissBlocker,
     run: dismissRun,
   },
 ];

@@ -33,7 +33,7 @@ async function openPager(screen: Screen): Promise<void> {
 }
 
 /** A pager needs a file, and secrets must never be written to one. */
-function whyNoPager(screen: Screen): string | null {
+function findPagerBlocker(screen: Screen): string | null {
   if (screen.view.getState().node.choices.configuration.showsSecrets)
     return `press ${userKey('secrets', 'v')} to hide the secrets first, because a pager reads a file`;
   return shownLines(screen).length === 0 ? 'nothing to open' : null;
@@ -54,7 +54,7 @@ export const configurationBindings: readonly Binding[] = [
     focus: ['node-configuration'],
     footer: 'pager',
     description: 'open the shown text in $PAGER',
-    unavailable: whyNoPager,
+    unavailable: findPagerBlocker,
     run: (screen) => void openPager(screen),
   },
 ];
@@ -120,7 +120,7 @@ function showConnections(screen: Screen): void {
   changePage(screen, 'node-network', { cursor: connectionRows(screen)[0]?.key ?? null });
 }
 
-function whyNoConnections(screen: Screen): string | null {
+function findConnectionsBlocker(screen: Screen): string | null {
   const isFiltered = pageView(screen, 'node-network').filter !== '';
   return isFiltered || connectionRows(screen).length > 0 ? null : 'no connections found yet';
 }
@@ -132,7 +132,7 @@ export const networkBindings: readonly Binding[] = [
     focus: ['node-network'],
     footer: 'connections',
     description: 'go to the connections; again: group by port, by machine, or list each',
-    unavailable: whyNoConnections,
+    unavailable: findConnectionsBlocker,
     run: showConnections,
   },
   {
@@ -203,7 +203,7 @@ function leaveResource(screen: Screen): void {
   else showResources(screen, { type: null, isWatched: false }, type);
 }
 
-function whyNotWatched(screen: Screen): string | null {
+function findWatchBlocker(screen: Screen): string | null {
   const { type, id } = resourceChoices(screen);
   if (type === null) return 'only a type can be watched; press Enter to open one';
   return id === null ? null : `only a type can be watched; press ${userKey('parent', '-')} to go back to it`;
@@ -239,7 +239,7 @@ export const resourcesBindings: readonly Binding[] = [
     focus: ['node-resources'],
     footer: 'watch',
     description: 'watch for changes, or stop watching',
-    unavailable: whyNotWatched,
+    unavailable: findWatchBlocker,
     run: (screen) => showResources(screen, { isWatched: !resourceChoices(screen).isWatched }),
   },
   {

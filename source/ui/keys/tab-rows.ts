@@ -1,7 +1,7 @@
 import { containerLog, serviceLog } from '../../domain/logs/source.ts';
 import type { ServiceVerb } from '../../domain/service-verbs.ts';
 import type { Opens, SheetRow } from '../../views/sheet.ts';
-import { beginService, whyNoService } from '../actions/commands.ts';
+import { beginService, findServiceActionBlocker } from '../actions/commands.ts';
 import { type Binding, planned, type Screen } from '../core/screen.ts';
 import { noServicesText } from '../core/services.ts';
 import { changePage, pageView } from '../pages/commands.ts';
@@ -33,7 +33,7 @@ function order(key: string, verb: ServiceVerb): Binding {
     focus: ['node-services'],
     footer: verb,
     description: `${verb} the selected service; asks first`,
-    unavailable: (screen) => whyNoService(screen, verb),
+    unavailable: (screen) => findServiceActionBlocker(screen, verb),
     run: (screen) => beginService(screen, verb),
   };
 }

@@ -3,13 +3,13 @@ import { tabPages } from '../core/page-names.ts';
 import type { Binding, Screen } from '../core/screen.ts';
 import {
   copyTabCommands,
+  findNextNodeBlocker,
   openFilter,
   openNode,
   readAgain,
   showTab,
   stepNode,
   stepTab,
-  whyNoOtherNode,
 } from '../tabs/commands.ts';
 import { filesBindings } from '../tabs/files-bindings.ts';
 import { keyOfTab } from '../tabs/tab-bar.ts';
@@ -91,7 +91,7 @@ export const nodeBindings: readonly Binding[] = [
     focus: [...tabPages],
     footer: 'next node',
     description: 'open this tab of the next node',
-    unavailable: whyNoOtherNode,
+    unavailable: findNextNodeBlocker,
     run: (screen) => stepNode(screen, 1),
   },
   {
@@ -100,7 +100,7 @@ export const nodeBindings: readonly Binding[] = [
     focus: [...tabPages],
     footer: null,
     description: 'open this tab of the previous node',
-    unavailable: whyNoOtherNode,
+    unavailable: findNextNodeBlocker,
     run: (screen) => stepNode(screen, -1),
   },
   {

@@ -4,45 +4,45 @@ import { stepPages, type WizardPage, wizardPages } from '../core/page-names.ts';
 import { type Binding, planned, type Screen } from '../core/screen.ts';
 import { changeChoice } from '../pages/choice-rows.ts';
 import { closePage, leavePage, openPage } from '../pages/commands.ts';
-import { goToPage, upgradeViewOf, whyNoBegin } from '../pages/upgrade-view.ts';
-import { beginPower, refreshPower, wantTask, whyNoPowerBegin } from '../power/commands.ts';
-import { beginUncordon, startPlannedRun, whyNoUncordon } from '../run/commands.ts';
+import { findRunStartBlocker, goToPage, upgradeViewOf } from '../pages/upgrade-view.ts';
+import { beginPower, findPowerStartBlocker, refreshPower, wantTask } from '../power/commands.ts';
+import { beginUncordon, findRunUncordonBlocker, startPlannedRun } from '../run/commands.ts';
 import {
+  findCanaryBlocker,
+  findCheckOverrideBlocker,
+  findExcludeBlocker,
+  findMoveBlocker,
+  findRoleOrderBlocker,
+  findUndoOverrideBlocker,
   moveInOrder,
   openOverride,
   switchOrder,
   takeBack,
   toggleCanary,
   toggleLeftOut,
-  whyNoCanary,
-  whyNoMove,
-  whyNoOrder,
-  whyNoOverride,
-  whyNoTakingBack,
-  whyNotLeftOut,
 } from '../upgrade/choose.ts';
 import {
   chooseAtCursor,
   confirmPull,
+  findCopyCommandsBlocker,
+  findImagePullBlocker,
+  findNextFindingBlocker,
+  findPageTurnBlocker,
+  findReleaseUpdateBlocker,
+  findTargetChoiceBlocker,
   goToFinding,
   openSaveField,
   stepPage,
   updateReleases,
-  whyNoCommands,
-  whyNoFinding,
-  whyNoPage,
-  whyNoPull,
-  whyNoUpdate,
-  whyNoUpgradeChoice,
 } from '../upgrade/commands.ts';
 import { copyCommands } from '../upgrade/commands-page.ts';
 import { chosenKubernetes, forgetKubernetes } from '../upgrade/kubernetes/chosen.ts';
 import {
   chooseKubernetes,
+  findKubernetesBlocker,
   openKubernetes,
   showKubernetes,
   upgradeTowards,
-  whyNoKubernetes,
 } from '../upgrade/kubernetes/commands.ts';
 import { manifestsBindings } from '../upgrade/kubernetes/manifests-page.ts';
 import { optionAtCursor } from '../upgrade/kubernetes/plan-pages.ts';
@@ -56,7 +56,7 @@ const descriptionByPage: Readonly<Record<WizardPage, string>> = {
   run: 'go to page 5: run',
 };
 
-const next = (screen: Screen): string | null => whyNoPage(screen, 1);
+const next = (screen: Screen): string | null => findPageTurnBlocker(screen, 1);
 
 /** Returns the Kubernetes upgrade that must come before the Talos upgrade, or null if there is none. */
 function kubernetesFirst(screen: Screen): KubernetesStep | null {
@@ -64,9 +64,9 @@ function kubernetesFirst(screen: Screen): KubernetesStep | null {
   return first?.kind === 'kubernetes' ? first : null;
 }
 
-function whyNoStart(screen: Screen): string | null {
-  if (chosenKubernetes(screen)) return whyNoPowerBegin(screen);
-  return kubernetesFirst(screen) ? whyNoKubernetes(screen) : whyNoBegin(screen);
+function findWizardStartBlocker(screen: Screen): string | null {
+  if (chosenKubernetes(screen)) return findPowerStartBlocker(screen);
+  return kubernetesFirst(screen) ? findKubernetesBlocker(screen) : findRunStartBlocker(screen);
 }
 
 /** Starts the run, or plans the Kubernetes upgrade that Talos needs first. */
@@ -81,9 +81,9 @@ function start(screen: Screen): void {
 
 /** Disables a key that changes the nodes or their order while a Kubernetes upgrade is being planned. */
 const ofTalos =
-  (whyNot: (screen: Screen) => string | null) =>
+  (findBlocker: (screen: Screen) => string | null) =>
   (screen: Screen): string | null =>
-    chosenKubernetes(screen) ? 'Kubernetes is upgraded on all nodes, in a fixed order' : whyNot(screen);
+    chosenKubernetes(screen) ? 'Kubernetes is upgraded on all nodes, in a fixed order' : findBlocker(screen);
 
 const ownBindings: readonly Binding[] = [
   {
@@ -91,7 +91,7 @@ const ownBindings: readonly Binding[] = [
     focus: ['target'],
     footer: 'choose',
     description: 'choose the target and continue',
-    unavailable: whyNoUpgradeChoice,
+    unavailable: findTargetChoiceBlocker,
     run: (screen) => chooseKubernetes(screen) || chooseAtCursor(screen, true),
   },
   {
@@ -99,7 +99,7 @@ const ownBindings: readonly Binding[] = [
     focus: ['target'],
     footer: null,
     description: 'choose the target',
-    unavailable: whyNoUpgradeChoice,
+    unavailable: findTargetChoiceBlocker,
     run: (screen) => chooseKubernetes(screen) || chooseAtCursor(screen, false),
   },
   {
@@ -118,7 +118,7 @@ const ownBindings: readonly Binding[] = [
     focus: ['target'],
     footer: 'update releases',
     description: 'check for the latest releases, now and every six hours',
-    unavailable: whyNoUpdate,
+    unavailable: findReleaseUpdateBlocker,
     run: (screen) => void updateReleases(screen),
   },
   {
@@ -134,7 +134,7 @@ const ownBindings: readonly Binding[] = [
     focus: ['plan'],
     footer: 'later',
     description: 'move the node down, to upgrade it later',
-    unavailable: ofTalos((screen) => whyNoMove(screen, 1)),
+    unavailable: ofTalos((screen) => findMoveBlocker(screen, 1)),
     run: (screen) => moveInOrder(screen, 1),
   },
   {
@@ -143,7 +143,7 @@ const ownBindings: readonly Binding[] = [
     focus: ['plan'],
     footer: 'sooner',
     description: 'move the node up, to upgrade it sooner',
-    unavailable: ofTalos((screen) => whyNoMove(screen, -1)),
+    unavailable: ofTalos((screen) => findMoveBlocker(screen, -1)),
     run: (screen) => moveInOrder(screen, -1),
   },
   {
@@ -152,7 +152,7 @@ const ownBindings: readonly Binding[] = [
     focus: ['plan'],
     footer: 'exclude',
     description: 'exclude or include the node',
-    unavailable: ofTalos(whyNotLeftOut),
+    unavailable: ofTalos(findExcludeBlocker),
     run: toggleLeftOut,
   },
   {
@@ -161,7 +161,7 @@ const ownBindings: readonly Binding[] = [
     focus: ['plan'],
     footer: 'canary',
     description: 'toggle the canary, which is upgraded first',
-    unavailable: ofTalos(whyNoCanary),
+    unavailable: ofTalos(findCanaryBlocker),
     run: toggleCanary,
   },
   {
@@ -170,7 +170,7 @@ const ownBindings: readonly Binding[] = [
     focus: ['plan'],
     footer: 'order',
     description: 'switch between control planes first and workers first',
-    unavailable: ofTalos(whyNoOrder),
+    unavailable: ofTalos(findRoleOrderBlocker),
     run: switchOrder,
   },
   {
@@ -190,7 +190,7 @@ const ownBindings: readonly Binding[] = [
     focus: ['preflight'],
     footer: 'pull',
     description: 'pull the images on all nodes to upgrade; shows the commands and asks first',
-    unavailable: whyNoPull,
+    unavailable: findImagePullBlocker,
     run: (screen) => openPage(screen, 'pull'),
   },
   {
@@ -199,7 +199,7 @@ const ownBindings: readonly Binding[] = [
     focus: ['preflight'],
     footer: 'override',
     description: 'override a blocker by typing the node’s name',
-    unavailable: whyNoOverride,
+    unavailable: findCheckOverrideBlocker,
     run: openOverride,
   },
   {
@@ -208,7 +208,7 @@ const ownBindings: readonly Binding[] = [
     focus: ['preflight'],
     footer: 'undo',
     description: 'undo the override of this check',
-    unavailable: whyNoTakingBack,
+    unavailable: findUndoOverrideBlocker,
     run: takeBack,
   },
   {
@@ -217,8 +217,8 @@ const ownBindings: readonly Binding[] = [
     focus: ['preflight'],
     footer: 'uncordon',
     description: 'uncordon nodes that an interrupted run left cordoned; asks for each by name',
-    urgent: (screen) => checkAtCursor(screen)?.id === 'cordons' && whyNoUncordon(screen) === null,
-    unavailable: whyNoUncordon,
+    urgent: (screen) => checkAtCursor(screen)?.id === 'cordons' && findRunUncordonBlocker(screen) === null,
+    unavailable: findRunUncordonBlocker,
     run: beginUncordon,
   },
   {
@@ -227,7 +227,7 @@ const ownBindings: readonly Binding[] = [
     focus: ['preflight'],
     footer: 'next finding',
     description: 'go to the next blocker or warning',
-    unavailable: whyNoFinding,
+    unavailable: findNextFindingBlocker,
     run: goToFinding,
   },
   {
@@ -248,8 +248,8 @@ const ownBindings: readonly Binding[] = [
     focus: ['commands'],
     footer: 'start run',
     description: 'start the run; asks before each node',
-    urgent: (screen) => whyNoStart(screen) === null,
-    unavailable: whyNoStart,
+    urgent: (screen) => findWizardStartBlocker(screen) === null,
+    unavailable: findWizardStartBlocker,
     run: start,
   },
   {
@@ -265,7 +265,7 @@ const ownBindings: readonly Binding[] = [
     focus: ['commands'],
     footer: 'copy',
     description: 'copy all commands',
-    unavailable: whyNoCommands,
+    unavailable: findCopyCommandsBlocker,
     run: (screen) => void copyCommands(screen),
   },
   {
@@ -274,7 +274,7 @@ const ownBindings: readonly Binding[] = [
     focus: ['commands'],
     footer: 'write',
     description: 'write all commands to a file',
-    unavailable: whyNoCommands,
+    unavailable: findCopyCommandsBlocker,
     run: openSaveField,
   },
   {
@@ -282,7 +282,7 @@ const ownBindings: readonly Binding[] = [
     focus: ['pull'],
     footer: 'pull',
     description: 'pull the images',
-    unavailable: whyNoPull,
+    unavailable: findImagePullBlocker,
     run: confirmPull,
   },
   {
@@ -324,7 +324,7 @@ const ways: readonly Binding[] = [
     focus: stepPages,
     footer: null,
     description: 'go to the previous page',
-    unavailable: (screen) => whyNoPage(screen, -1),
+    unavailable: (screen) => findPageTurnBlocker(screen, -1),
     run: (screen) => stepPage(screen, -1),
   },
   ...wizardPages.map(

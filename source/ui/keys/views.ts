@@ -8,7 +8,7 @@ import { panes } from '../format/layout.ts';
 import { openFilterField, pageView } from '../pages/commands.ts';
 import { readingsOf, tableOf, viewRowAtCursor } from '../pages/view-table.ts';
 import { snapshotBinding } from '../tabs/etcd-snapshot.ts';
-import { beginViewAction, copyRow, openView, outlookOf, showViewLog, whyNoLog } from '../views/commands.ts';
+import { beginViewAction, copyRow, findViewLogBlocker, openView, outlookOf, showViewLog } from '../views/commands.ts';
 import { doctorBindings } from './doctor.ts';
 import { driftBindings } from './drift.ts';
 import { isTimelineOffered, timelineBindings } from './timeline.ts';
@@ -71,7 +71,7 @@ function declaredBindings(name: ViewName): readonly Binding[] {
             focus: places,
             footer: 'log',
             description: `open the ${log} log of this row’s node`,
-            unavailable: (screen) => whyNoLog(screen, name),
+            unavailable: (screen) => findViewLogBlocker(screen, name),
             run: (screen) => showViewLog(screen, name, log),
           } satisfies Binding,
         ]),

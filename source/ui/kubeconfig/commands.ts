@@ -1,7 +1,7 @@
 import { nameProblem } from '../../domain/kubeconfig/plan-kubeconfig.ts';
 import type { Wishes } from '../../domain/kubeconfig/types.ts';
 import { describeWrittenFile } from '../../domain/kubeconfig/words.ts';
-import { whyNotAllowed } from '../../domain/roles.ts';
+import { findPermissionBlocker } from '../../domain/roles.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { KubeconfigWanted } from '../core/data-sources.ts';
 import { initialKubeconfig, type KubeconfigView, type PageField } from '../core/page-states.ts';
@@ -31,7 +31,7 @@ function currentText(screen: Screen): string {
 }
 
 /** Returns the reason why this context must be the current one, or null if the user can choose. */
-function whyNoOther(screen: Screen): string | null {
+function findCurrentContextBlocker(screen: Screen): string | null {
   const plan = screen.everyday.files.kubeconfig.getState().look?.plan;
   const isForced = plan?.currentBefore === null && plan.currentAfter !== null;
   const { makesCurrent } = screen.view.getState().kubeconfig.wishes;
@@ -91,7 +91,7 @@ export function settingsOf(screen: Screen): readonly ChoiceRow<Partial<Kubeconfi
       label: 'Current context',
       value: sanitizeLine(currentText(screen)),
       help: 'The context that kubectl uses by default. Enter switches between changing and keeping it.',
-      whyNot: whyNoOther(screen),
+      blocker: findCurrentContextBlocker(screen),
       next: () => wish({ makesCurrent: !makesCurrent }),
     },
     {
@@ -110,9 +110,9 @@ export function settingAtCursor(screen: Screen): ChoiceRow<Partial<KubeconfigVie
   return settings.find(({ key }) => key === cursor) ?? settings[0];
 }
 
-export function whyNoKubeconfig(screen: Screen): string | null {
+export function findKubeconfigBlocker(screen: Screen): string | null {
   const state = screen.cluster();
-  return state.nodes.ids.length === 0 ? 'no nodes found yet' : whyNotAllowed(state, 'kubeconfig');
+  return state.nodes.ids.length === 0 ? 'no nodes found yet' : findPermissionBlocker(state, 'kubeconfig');
 }
 
 export function openKubeconfigPage(screen: Screen): void {
@@ -123,7 +123,7 @@ export function openKubeconfigPage(screen: Screen): void {
   kubeconfig.open(wantedOf(view));
 }
 
-export function whyNoWrite(screen: Screen): string | null {
+export function findKubeconfigWriteBlocker(screen: Screen): string | null {
   const { isReading, failure, look: found } = screen.everyday.files.kubeconfig.getState();
   if (isReading) return 'still loading';
   if (failure) return failure.message;

@@ -11,19 +11,19 @@ import type { KubeconfigState } from '../../state/kubeconfig/kubeconfig.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { type Binding, clusterTitle, type Screen } from '../core/screen.ts';
-import { changeChoice, choiceLines, whyNoChoice } from '../pages/choice-rows.ts';
+import { changeChoice, choiceLines, findChoiceBlocker } from '../pages/choice-rows.ts';
 import { fieldByKind, pageView } from '../pages/commands.ts';
 import { confirmField } from '../pages/confirm-field.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
 import { hanging, type Line, labelled, lineOf, paragraphs, piece, statusGlyphs, type Tone } from '../text/lines.ts';
 import {
   changeKubeconfigView,
+  findKubeconfigBlocker,
+  findKubeconfigWriteBlocker,
   openKubeconfigPage,
   settingAtCursor,
   settingsOf,
   submitField,
-  whyNoKubeconfig,
-  whyNoWrite,
   writeKubeconfig,
   writeKubeconfigNow,
 } from './commands.ts';
@@ -158,7 +158,7 @@ export const kubeconfigBindings: readonly Binding[] = [
     focus: ['table'],
     footer: null,
     description: 'get a kubeconfig: merge it into yours, or write a separate file',
-    unavailable: whyNoKubeconfig,
+    unavailable: findKubeconfigBlocker,
     run: openKubeconfigPage,
   },
   {
@@ -166,7 +166,7 @@ export const kubeconfigBindings: readonly Binding[] = [
     focus: ['kubeconfig'],
     footer: 'change',
     description: 'edit this row, or switch its value',
-    unavailable: (screen) => whyNoChoice(settingAtCursor(screen)),
+    unavailable: (screen) => findChoiceBlocker(settingAtCursor(screen)),
     run(screen) {
       const setting = settingAtCursor(screen);
       if (setting) changeChoice(screen, 'kubeconfig', setting, (change) => changeKubeconfigView(screen, change));
@@ -178,7 +178,7 @@ export const kubeconfigBindings: readonly Binding[] = [
     focus: ['kubeconfig'],
     footer: 'write',
     description: 'write the file; asks before replacing anything',
-    unavailable: whyNoWrite,
+    unavailable: findKubeconfigWriteBlocker,
     run: writeKubeconfig,
   },
 ];

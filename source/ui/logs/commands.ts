@@ -28,7 +28,7 @@ export function pauseAtNewest(screen: Screen): void {
   if (!log.pause) changeLog(screen, { pause: screen.reader.atEnd(log, screen.logSize()) });
 }
 
-export function whyNoLine(screen: Screen): string | null {
+export function findLineActionBlocker(screen: Screen): string | null {
   return screen.reader.lines(logOf(screen)).before(null, 1).length > 0 ? null : 'no lines here yet';
 }
 
@@ -42,10 +42,10 @@ export function goToHit(screen: Screen, direction: 1 | -1): void {
     goTo(screen, hit);
     return;
   }
-  screen.tell(whyNoHit(screen, way));
+  screen.tell(explainNoMatch(screen, way));
 }
 
-export function whyNoHit(screen: Screen, way: 1 | -1): string {
+export function explainNoMatch(screen: Screen, way: 1 | -1): string {
   const log = logOf(screen);
   const { count, progress } = screen.reader.hits(log) ?? { count: 0, progress: 1 };
   if (progress < 1) return 'still searching; press the key again';
@@ -82,7 +82,7 @@ export function toggleWrap(screen: Screen): void {
 
 const shiftStep = 20;
 
-export function whyNoShift(screen: Screen): string | null {
+export function findScrollRightBlocker(screen: Screen): string | null {
   const log = logOf(screen);
   const { places } = screen.reader.page(log, screen.logSize());
   const start = log.shift + shiftStep;
@@ -118,7 +118,7 @@ export function toggleMark(screen: Screen): void {
   if (cursor) changeLog(screen, { marks: toggled(keptMarks(screen.reader.archive, log), cursor) });
 }
 
-export function whyNoMark(screen: Screen): string | null {
+export function findNoMarksBlocker(screen: Screen): string | null {
   return keptMarks(screen.reader.archive, logOf(screen)).length > 0
     ? null
     : `no marked lines; press ${userKey('mark-line', 'm')} to mark one`;
@@ -140,7 +140,7 @@ export function stepBack(screen: Screen): boolean {
   if (rangeFrom) changeLog(screen, { rangeFrom: null });
   else if (search !== '') changeLog(screen, { search: '' });
   else if (filter !== '' || level > 0) changeLog(screen, { filter: '', level: initialLogView.level });
-  else if (whyNoMark(screen) === null) changeLog(screen, { marks: [] });
+  else if (findNoMarksBlocker(screen) === null) changeLog(screen, { marks: [] });
   else return false;
   return true;
 }
@@ -168,7 +168,7 @@ function* textsOf(screen: Screen, places: Iterable<LinePlace>): Generator<string
 
 /** If this is true, only the selected or marked lines are copied or saved. */
 export function hasChosen(screen: Screen): boolean {
-  return logOf(screen).rangeFrom !== null || whyNoMark(screen) === null;
+  return logOf(screen).rangeFrom !== null || findNoMarksBlocker(screen) === null;
 }
 
 /**
@@ -183,8 +183,8 @@ export async function* linesToTake(screen: Screen, everything: boolean): AsyncGe
   else yield* textsOf(screen, linePlacesIn(await reader.allLines(log)));
 }
 
-export function whyNoCopy(screen: Screen): string | null {
-  return whyNoMark(screen) === null ? null : whyNoLine(screen);
+export function findCopyLinesBlocker(screen: Screen): string | null {
+  return findNoMarksBlocker(screen) === null ? null : findLineActionBlocker(screen);
 }
 
 /** Copying holds all lines in memory at once, and clipboards have a size limit. */

@@ -6,7 +6,7 @@ import type { Screen } from '../core/screen.ts';
 import { fileName } from '../format/file-name.ts';
 import { textField } from '../input/text-field.ts';
 import type { FieldDefinition } from '../pages/page.ts';
-import { changeLog, goTo, linesToTake, takenTitle, whyNoHit } from './commands.ts';
+import { changeLog, explainNoMatch, goTo, linesToTake, takenTitle } from './commands.ts';
 
 function firstText(screen: Screen, kind: LogFieldKind): string {
   const { filter } = screen.view.getState().log;
@@ -53,7 +53,7 @@ export function seekTyped(screen: Screen): void {
   // The search stays pending while the field is open, because a new line may still match.
   else if (field === null && screen.reader.hits(log)?.progress === 1) {
     changeLog(screen, { seeking: null });
-    screen.tell(whyNoHit(screen, -1));
+    screen.tell(explainNoMatch(screen, -1));
   }
 }
 

@@ -14,7 +14,7 @@ interface ChoiceValue<T> {
   /** This explains the value's meaning and effects in full. */
   readonly means?: string;
   /** This is the reason why the value is unavailable, or null if it is available. */
-  readonly whyNot?: string | null;
+  readonly blocker?: string | null;
   /** Choosing the value applies this change to the settings. */
   readonly change: Partial<T>;
 }
@@ -37,7 +37,7 @@ export interface ChoiceRow<T> {
   /** This is true if the current value causes data loss. */
   readonly isRisky?: boolean;
   /** This is the reason why the setting cannot be changed now, or null if it can. */
-  readonly whyNot?: string | null;
+  readonly blocker?: string | null;
   /** Returns the settings with this row's next or previous value applied. */
   readonly next?: (direction: 1 | -1) => T;
   readonly typed?: {
@@ -67,21 +67,21 @@ export function choiceOf<T extends object>(
   const values = choices.map((one) => ({ ...one, isCurrent: isCurrent(one) }));
   const at = values.findIndex((one) => one.isCurrent);
   const others = [...values.slice(at + 1), ...values.slice(0, Math.max(0, at))];
-  const open = others.filter(({ whyNot = null }) => whyNot === null);
+  const open = others.filter(({ blocker = null }) => blocker === null);
   const change = (direction: 1 | -1): T => ({ ...all, ...open.at(direction === 1 ? 0 : -1)?.change });
-  const whyNot = others.find((one) => one.whyNot)?.whyNot ?? 'no other choice';
+  const blocker = others.find((one) => one.blocker)?.blocker ?? 'no other choice';
   const current = values[at];
   return {
     help: '',
     ...row,
     value: current ? withShort(current) : '',
     values,
-    ...(open.length === 0 ? { whyNot } : { next: change }),
+    ...(open.length === 0 ? { blocker } : { next: change }),
   };
 }
 
-export function whyNoChoice<T>(row: ChoiceRow<T> | undefined): string | null {
-  return row?.whyNot ?? (row?.next || row?.typed ? null : 'nothing to change in this row');
+export function findChoiceBlocker<T>(row: ChoiceRow<T> | undefined): string | null {
+  return row?.blocker ?? (row?.next || row?.typed ? null : 'nothing to change in this row');
 }
 
 /** Selects the next or previous value, or opens the text field if the row has one. */
@@ -143,7 +143,7 @@ export function choiceDetails<T>(
         one.isCurrent ? 'bold' : 'plain',
       ),
       ...paragraphs('   ', one.means ?? '', 'dim'),
-      ...(one.whyNot ? hanging('   – ', `not now: ${one.whyNot}`, columns) : []),
+      ...(one.blocker ? hanging('   – ', `not now: ${one.blocker}`, columns) : []),
     ]),
     paragraphs(' ', help),
   ].filter((lines) => lines.length > 0);

@@ -52,8 +52,8 @@ function stepText(step: PathStep, isOnly = false): string {
   if (step.kind === 'kubernetes') return `Kubernetes ${step.from} → ${step.to}: ${step.why}`;
   if (step.from === step.to) return `Talos ${step.to} again, with another image`;
   const etcd = step.etcd === null ? '' : `; etcd ${step.etcd.from} → ${step.etcd.to}`;
-  const why = isDowngrade(step) ? ': a downgrade' : isOnly ? '' : `: ${whys[step.why]}`;
-  return `Talos ${step.from} → ${step.to}${why}${etcd}`;
+  const reason = isDowngrade(step) ? ': a downgrade' : isOnly ? '' : `: ${whys[step.why]}`;
+  return `Talos ${step.from} → ${step.to}${reason}${etcd}`;
 }
 
 export function pathLines({ steps, problems }: UpgradePath, columns: number): readonly Line[] {
@@ -138,7 +138,7 @@ function numberText({ path }: Plan): string | null {
 
 const readyGlyph = statusGlyphs.passed;
 
-export function whyNotReady(verdict: Plan['verdict']): string | null {
+export function findVerdictBlocker(verdict: Plan['verdict']): string | null {
   if (verdict === 'blocked') return 'a check blocks it';
   if (verdict === 'reading') return 'still reading the cluster';
   return verdict === 'ready' ? null : 'there is nothing to do';

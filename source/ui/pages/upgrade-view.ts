@@ -7,7 +7,7 @@ import { initialPageView, type UpgradeView } from '../core/page-states.ts';
 import type { Screen, UpgradeSource } from '../core/screen.ts';
 import type { ClusterSource } from '../core/stores.tsx';
 import type { ViewState } from '../core/view-state.ts';
-import { whyNotReady } from './plan-lines.ts';
+import { findVerdictBlocker } from './plan-lines.ts';
 import { isRunThere, isRunUnderWay, manifestsUnderWay, pageOfRun } from './run-view.ts';
 
 export const isWizardOpen = ({ pages }: Pick<ViewState, 'pages'>): boolean => pages.some(isWizardPage);
@@ -74,7 +74,7 @@ export function createPlanReader(
   };
 }
 
-export function whyNoBegin(screen: Screen): string | null {
+export function findRunStartBlocker(screen: Screen): string | null {
   const reason = readOnly(screen) ?? manifestsUnderWay(screen);
   if (reason !== null) return reason;
   const view = screen.upgrade.run.getState();
@@ -85,7 +85,7 @@ export function whyNoBegin(screen: Screen): string | null {
       ? 'a run is already in progress; press 5 to see it'
       : `a run has ended; press 5, then ${userKey('new-plan', 'n')} to close it`;
   }
-  return upgradeViewOf(screen).unknownNodes?.reason ?? whyNotReady(screen.plan().verdict);
+  return upgradeViewOf(screen).unknownNodes?.reason ?? findVerdictBlocker(screen.plan().verdict);
 }
 
 /**

@@ -24,7 +24,7 @@ export interface PaletteEntry extends Findable {
   /** This is the pane or page on which the key works. */
   readonly place: Focus;
   /** This is the reason why the entry is unavailable, or null if it is available. */
-  readonly whyNot: string | null;
+  readonly blocker: string | null;
   /** This is set if the entry only opens a page, and names the page and the key to press there. */
   readonly there?: { readonly page: string; readonly key: string };
   /** An entry without a page copies this command line. */
@@ -64,7 +64,7 @@ function tabEntries(screen: Screen, below: Focus): readonly PaletteEntry[] {
     context: '',
     isHere: true,
     place: isNode ? below : 'table',
-    whyNot: address === null ? 'no nodes to show' : null,
+    blocker: address === null ? 'no nodes to show' : null,
     run() {
       goTo(screen, isNode ? below : 'table');
       if (address !== null) openNode(screen, address, tab);
@@ -84,7 +84,7 @@ function keylessEntries(screen: Screen, below: Focus): readonly PaletteEntry[] {
     context: '',
     isHere: true,
     place,
-    whyNot: null,
+    blocker: null,
     run() {
       goTo(screen, place);
       run();
@@ -156,7 +156,7 @@ function nearEntries(screen: Screen, below: Focus, actions: readonly Binding[]):
         context: commands.get(binding) ?? '',
         isHere: true,
         place,
-        whyNot: binding.unavailable?.(screen) ?? null,
+        blocker: binding.unavailable?.(screen) ?? null,
         ...(leads ? { there: thereOf(binding, place) } : {}),
         run() {
           goTo(screen, binding.isOfRow && isSame ? below : place);
@@ -188,7 +188,7 @@ function farEntry(screen: Screen, below: Focus, binding: Binding): PaletteEntry 
     context: place,
     isHere: binding.isPage === true,
     place,
-    whyNot: tab === null ? (opener.unavailable?.(screen) ?? null) : null,
+    blocker: tab === null ? (opener.unavailable?.(screen) ?? null) : null,
     run() {
       if (tab === null) {
         goTo(screen, 'table');

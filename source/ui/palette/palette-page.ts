@@ -16,8 +16,8 @@ export function openPalette(screen: Screen): void {
 function runEntry(screen: Screen, field: PageField): void {
   const entry = entryAtCursor(screen, listedEntries(screen));
   if (!entry) return;
-  if (entry.whyNot !== null) {
-    keepField(screen, 'palette', field, entry.whyNot);
+  if (entry.blocker !== null) {
+    keepField(screen, 'palette', field, entry.blocker);
     return;
   }
   entry.run();
@@ -26,25 +26,25 @@ function runEntry(screen: Screen, field: PageField): void {
 /** The widths are fixed so that nothing moves while the user types. */
 const widths = { mark: 3, name: 26, keys: 10 };
 
-function rowOf({ names: [name], keys, description, whyNot, there, line }: PaletteEntry, columns: number): Line {
+function rowOf({ names: [name], keys, description, blocker, there, line }: PaletteEntry, columns: number): Line {
   const page = there ? `${there.page.replace(/.*: /, '')}: ` : '';
   const room = Math.max(1, columns - widths.mark - widths.name - widths.keys - 4);
-  const refused = `${description.split(/[;:,]/)[0]} – ${whyNot}`;
+  const refused = `${description.split(/[;:,]/)[0]} – ${blocker}`;
   // The reason can be left out if it does not fit, because the details also show it.
-  const text = whyNot !== null && displayWidth(refused) <= room ? refused : briefly(description, null, room);
+  const text = blocker !== null && displayWidth(refused) <= room ? refused : briefly(description, null, room);
   return [
     piece(` ${page}`, 'dim'),
-    piece(`${toWidth(name, Math.max(1, widths.name - page.length))} `, whyNot === null ? 'plain' : 'dim'),
+    piece(`${toWidth(name, Math.max(1, widths.name - page.length))} `, blocker === null ? 'plain' : 'dim'),
     line === undefined
-      ? piece(`${toWidth(there?.key ?? keys, widths.keys)} `, whyNot === null ? 'accent' : 'dim')
+      ? piece(`${toWidth(there?.key ?? keys, widths.keys)} `, blocker === null ? 'accent' : 'dim')
       : piece(`${toWidth('shell', widths.keys)} `, 'dim'),
     piece(text, 'dim'),
   ];
 }
 
-function detailsOf({ description, there, whyNot, line }: PaletteEntry, columns: number): readonly Line[] {
+function detailsOf({ description, there, blocker, line }: PaletteEntry, columns: number): readonly Line[] {
   const what = hanging(' ', `${capital(description)}.`, columns);
-  if (whyNot !== null) return [...what, ...hanging(' ▲ ', `not now: ${whyNot}`, columns, 'warning')];
+  if (blocker !== null) return [...what, ...hanging(' ▲ ', `not now: ${blocker}`, columns, 'warning')];
   if (line !== undefined) {
     return [
       ...what,

@@ -1,13 +1,13 @@
 import type { UpgradeTarget } from '../../domain/image-reference.ts';
 import { userKey } from '../../domain/own-keys.ts';
 import type { PowerTask } from '../../domain/power/types.ts';
-import { whyNotAllowed } from '../../domain/roles.ts';
+import { findPermissionBlocker } from '../../domain/roles.ts';
 import { targetNodes } from '../actions/marks.ts';
 import type { PageField } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
-import { changeChoice, submitChoice, whyNoChoice } from '../pages/choice-rows.ts';
+import { changeChoice, findChoiceBlocker, submitChoice } from '../pages/choice-rows.ts';
 import { changePage, openPage, pageView } from '../pages/commands.ts';
-import { whyNotReady } from '../pages/plan-lines.ts';
+import { findVerdictBlocker } from '../pages/plan-lines.ts';
 import { isRunUnderWay, manifestsUnderWay, runOf } from '../pages/run-view.ts';
 import { goToPage, isWizardOpen, openWizard } from '../pages/upgrade-view.ts';
 import { listUnfolded } from '../text/check-lines.ts';
@@ -23,8 +23,8 @@ function otherRun(screen: Screen): string | null {
   return isRunUnderWay(view) ? `a run is in progress; press ${userKey('upgrade', 'u')} to see it` : null;
 }
 
-export function whyNotOpen(screen: Screen, kind: PowerKind): string | null {
-  const reason = whyNotAllowed(screen.cluster(), kind) ?? otherRun(screen);
+export function findPowerPageBlocker(screen: Screen, kind: PowerKind): string | null {
+  const reason = findPermissionBlocker(screen.cluster(), kind) ?? otherRun(screen);
   if (reason !== null) return reason;
   return targetNodes(screen).length === 0 ? 'no nodes to show' : null;
 }
@@ -68,9 +68,9 @@ export function refreshPower(screen: Screen): void {
   screen.refresh();
 }
 
-export function whyNoPowerChange(screen: Screen): string | null {
+export function findPowerOptionBlocker(screen: Screen): string | null {
   if (pageView(screen, 'power').isWhole) return `press ${userKey('details', 'd')} first to go back to the list`;
-  return whyNoChoice(currentOption(screen));
+  return findChoiceBlocker(currentOption(screen));
 }
 
 /** Generating the configurations is slow, so it is skipped if only the length of the trial changed. */
@@ -103,16 +103,16 @@ export function submitOption(screen: Screen, field: PageField): void {
   submitChoice(screen, 'power', options, field, (wanted) => wantTask(screen, wanted));
 }
 
-export function whyNoPowerBegin(screen: Screen): string | null {
+export function findPowerStartBlocker(screen: Screen): string | null {
   const now = powerNow(screen);
   if (!now) return 'nothing to start';
   const reason =
-    whyNotAllowed(screen.cluster(), now.request.task.kind) ?? otherRun(screen) ?? manifestsUnderWay(screen);
+    findPermissionBlocker(screen.cluster(), now.request.task.kind) ?? otherRun(screen) ?? manifestsUnderWay(screen);
   if (reason !== null) return reason;
   if (screen.upgrade.run.getState().kind === 'looking') {
     return 'still looking for an unfinished run of this cluster';
   }
-  return whyNotReady(now.plan.verdict);
+  return findVerdictBlocker(now.plan.verdict);
 }
 
 /** Starts the run and shows it. Each node still needs its own confirmation. */
@@ -127,7 +127,7 @@ export function beginPower(screen: Screen): void {
   showRun(screen);
 }
 
-export function whyNoRun(screen: Screen): string | null {
+export function findOpenRunBlocker(screen: Screen): string | null {
   return isRunUnderWay(screen.upgrade.run.getState()) ? null : 'no run in progress';
 }
 
@@ -141,7 +141,7 @@ function commandTexts(screen: Screen): readonly string[] {
   return nodes.flatMap(({ command }) => (command ? [screen.upgrade.shown(command)] : []));
 }
 
-export function whyNoPowerCommands(screen: Screen): string | null {
+export function findPowerCopyBlocker(screen: Screen): string | null {
   return commandTexts(screen).length === 0 ? 'no commands yet' : null;
 }
 
@@ -166,7 +166,7 @@ function nextFinding(screen: Screen): string | null {
   return found ? `check ${found.id}` : null;
 }
 
-export function whyNoPowerFinding(screen: Screen): string | null {
+export function findPowerFindingBlocker(screen: Screen): string | null {
   return nextFinding(screen) === null ? 'no other blockers or warnings' : null;
 }
 

@@ -8,7 +8,7 @@ import type { Abilities } from './plan.ts';
 export type PowerOption = ChoiceRow<PowerTask>;
 type Task<K extends PowerTask['kind']> = Extract<PowerTask, { readonly kind: K }>;
 
-const rebootOptions = (task: Task<'reboot'>, { whyNoForce, whyNoDrain }: Abilities) => [
+const rebootOptions = (task: Task<'reboot'>, { forceBlocker, drainBlocker }: Abilities) => [
   choiceOf(task, { key: 'mode', label: 'mode' }, [
     {
       value: 'default',
@@ -26,7 +26,7 @@ const rebootOptions = (task: Task<'reboot'>, { whyNoForce, whyNoDrain }: Abiliti
       value: 'force',
       short: 'no clean stop',
       means: 'Cuts off pods, etcd and disks. Use it only for a node that hangs.',
-      whyNot: whyNoForce,
+      blocker: forceBlocker,
       change: { mode: 'force' },
     },
   ]),
@@ -35,7 +35,7 @@ const rebootOptions = (task: Task<'reboot'>, { whyNoForce, whyNoDrain }: Abiliti
       value: 'yes',
       short: 'its pods move to other nodes',
       means: 'Cordons, drains, reboots and uncordons the node. A disruption budget (PDB) can delay this.',
-      whyNot: whyNoDrain,
+      blocker: drainBlocker,
       change: { drain: true },
     },
     {
@@ -108,21 +108,21 @@ const modeOption = (task: Reset) =>
       value: 'system-disk',
       short: 'the system disk only',
       means: 'No user disk is wiped.',
-      whyNot: task.userDisks.length > 0 ? 'user disks are listed' : null,
+      blocker: task.userDisks.length > 0 ? 'user disks are listed' : null,
       change: { wipeMode: 'system-disk' },
     },
     {
       value: 'user-disks',
       short: 'the listed user disks only',
       means: 'Keeps Talos, its configuration, and the pod and etcd data on the system disk.',
-      whyNot: task.labels.length > 0 ? 'system disk partitions are chosen' : null,
+      blocker: task.labels.length > 0 ? 'system disk partitions are chosen' : null,
       change: { wipeMode: 'user-disks' },
     },
   ]);
 
 function partitionsOption(task: Reset) {
   const isOut = task.wipeMode === 'user-disks';
-  const whyNot = isOut ? 'only user disks are wiped' : null;
+  const blocker = isOut ? 'only user disks are wiped' : null;
   return choiceOf(task, { key: 'labels', label: 'system disk' }, [
     {
       ...(isOut
@@ -138,7 +138,7 @@ function partitionsOption(task: Reset) {
       value: 'STATE and EPHEMERAL',
       short: 'keeps the OS',
       means: 'Keeps Talos but not its configuration. The node boots into maintenance mode and waits for one.',
-      whyNot,
+      blocker,
       change: { labels: ['STATE', 'EPHEMERAL'] },
     },
     {
@@ -147,7 +147,7 @@ function partitionsOption(task: Reset) {
       means:
         'Wipes pod data, images and etcd data. The node rejoins the cluster under the same name.\n' +
         'Does not wipe a separate etcd volume (Talos 1.14 and newer).',
-      whyNot,
+      blocker,
       change: { labels: ['EPHEMERAL'] },
     },
   ]);
@@ -169,7 +169,7 @@ function disksOption(task: Reset): PowerOption {
       'Talos refuses a disk that is missing, read-only or the system disk.',
       ...(isOut ? ['Only the system disk is wiped, so you cannot list any.'] : []),
     ].join('\n'),
-    whyNot: isOut ? 'only the system disk is wiped, so user disks cannot be chosen' : null,
+    blocker: isOut ? 'only the system disk is wiped, so user disks cannot be chosen' : null,
     typed: {
       text: task.userDisks.join(', '),
       refuses(text) {

@@ -51,7 +51,7 @@ function setOverrides(screen: Screen, overrides: readonly PowerOverride[]): void
 
 const chosen = (screen: Screen): readonly PowerOverride[] => screen.view.getState().power?.request.overrides ?? [];
 
-export function whyNoPowerOverride(screen: Screen): string | null {
+export function findPowerOverrideBlocker(screen: Screen): string | null {
   const check = checkAtCursor(screen);
   if (!check) return `no check selected; press ${userKey('next-finding', 'n')} for the next blocker or warning`;
   return overridableFindings(check).length > 0 ? null : 'this check cannot be overridden';
@@ -78,7 +78,7 @@ export function overrideTyped(screen: Screen, { state }: PageField, check = chec
 const overridesOf = (screen: Screen, here: PowerCheck | undefined): readonly PowerOverride[] =>
   chosen(screen).filter(({ check }) => check === here?.id);
 
-export function whyNoPowerTakingBack(screen: Screen): string | null {
+export function findPowerUndoBlocker(screen: Screen): string | null {
   return overridesOf(screen, checkAtCursor(screen)).length > 0 ? null : 'no override to undo in this row';
 }
 

@@ -14,9 +14,9 @@ import type { Screen } from '../core/screen.ts';
 /** Describes what the target nodes and their talosctl support, as far as is known. */
 export interface Abilities {
   /** This is the reason why the nodes cannot be drained before a reboot, or null if none is known. */
-  readonly whyNoDrain: string | null;
+  readonly drainBlocker: string | null;
   /** This is the reason why the nodes cannot reboot without a clean shutdown, or null if none is known. */
-  readonly whyNoForce: string | null;
+  readonly forceBlocker: string | null;
   /** This is true if any of the nodes may be a control plane, in which case etcd is affected. */
   readonly hasControlPlane: boolean;
 }
@@ -36,7 +36,7 @@ function talosctlFor(screen: Screen, node: NodeRecord): string | null {
   return lastValue(programFor(version, programs).version);
 }
 
-function whyNoDrain(screen: Screen, nodes: readonly NodeRecord[]): string | null {
+function findDrainBlocker(screen: Screen, nodes: readonly NodeRecord[]): string | null {
   const versions = nodes.map((node) => talosctlFor(screen, node));
   const old = versions.find((version) => isBefore(version, firstMinor.drain));
   if (old != null) return `talosctl ${old} cannot drain before a reboot, ${firstMinor.drain} can`;
@@ -50,7 +50,7 @@ function whyNoDrain(screen: Screen, nodes: readonly NodeRecord[]): string | null
   return nodes.length === 1 && nodes.every((node) => isOnlyControlPlane(node, all)) ? nobodyToUncordon : null;
 }
 
-function whyNoForce(screen: Screen, nodes: readonly NodeRecord[]): string | null {
+function findForceBlocker(screen: Screen, nodes: readonly NodeRecord[]): string | null {
   const { force } = firstMinor;
   const program = nodes.map((node) => talosctlFor(screen, node)).find((one) => isBefore(one, force));
   if (program != null) return `talosctl ${program} does not support it, ${force} does`;
@@ -64,8 +64,8 @@ function abilitiesOf(screen: Screen, addresses: readonly string[]): Abilities {
   const { byId } = screen.cluster().nodes;
   const nodes = addresses.flatMap((address) => byId[address] ?? []);
   return {
-    whyNoDrain: whyNoDrain(screen, nodes),
-    whyNoForce: whyNoForce(screen, nodes),
+    drainBlocker: findDrainBlocker(screen, nodes),
+    forceBlocker: findForceBlocker(screen, nodes),
     hasControlPlane: nodes.some((node) => roleOfNode(node) !== 'worker'),
   };
 }
@@ -84,10 +84,10 @@ interface Made {
 const made = new WeakMap<Screen, Made>();
 
 /** Unless the user chose otherwise, a reboot drains if possible. */
-function requestOf({ request, isDrainChosen }: PowerView, { whyNoDrain }: Abilities): PowerRequest {
+function requestOf({ request, isDrainChosen }: PowerView, { drainBlocker }: Abilities): PowerRequest {
   const { task } = request;
   if (task.kind !== 'reboot' || isDrainChosen) return request;
-  return { ...request, task: { ...task, drain: whyNoDrain === null } };
+  return { ...request, task: { ...task, drain: drainBlocker === null } };
 }
 
 /** Returns the request with its plan, or null if there is no request. The result is cached until an input changes. */

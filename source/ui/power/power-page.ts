@@ -11,7 +11,7 @@ import { findingLines } from '../pages/plan-lines.ts';
 import { foldedText, formatChecks } from '../text/check-lines.ts';
 import { exactCommandLines, quieted } from '../text/commands.ts';
 import { hanging, type Line, labelled, paragraphs, piece, statusGlyphs } from '../text/lines.ts';
-import { closePower, submitOption, targetOfUpgrade, whyNoPowerBegin } from './commands.ts';
+import { closePower, findPowerStartBlocker, submitOption, targetOfUpgrade } from './commands.ts';
 import { askOverride, listPowerOverrideWords, overrideHint, overrideTyped } from './override.ts';
 import { findingsAbout, overridden, type PowerNow, powerNow } from './plan.ts';
 import { type PowerRow, powerRowAtCursor, powerRows } from './rows.ts';
@@ -58,7 +58,7 @@ const askedFor: Readonly<Record<PowerNode['confirmation'], string>> = {
 };
 
 /** If the node has no description yet, its new configuration is still being generated. */
-const whyNoCommand = ({ does }: PowerNode): string =>
+const explainMissingCommand = ({ does }: PowerNode): string =>
   does.length === 0 ? 'unknown until the new configuration is ready' : 'unknown, because no endpoint reaches this node';
 
 /** Only the first sentence gets the label. */
@@ -73,7 +73,7 @@ function nodeLines(screen: Screen, plan: PowerPlan, node: PowerNode, columns: nu
     ...listedBelow('does', does, columns),
     ...(command
       ? labelled('command', screen.upgrade.shown(command), columns).map(quieted)
-      : labelled('command', whyNoCommand(node), columns, 'dim')),
+      : labelled('command', explainMissingCommand(node), columns, 'dim')),
     ...listedBelow('while down', meanwhile, columns),
     ...(place === null ? [] : labelled('place', place, columns)),
     ...labelled('to confirm', askedFor[confirmation], columns, confirmation === 'cluster' ? 'warning' : 'dim'),
@@ -139,9 +139,9 @@ function verdictOf({ plan }: PowerNow): Line {
 function nextText(screen: Screen, { plan, request }: PowerNow): string | null {
   // While a field is open, keys would only type into it.
   if (pageView(screen, 'power').field) return 'answer below, or press Esc';
-  const why = whyNoPowerBegin(screen);
+  const startBlocker = findPowerStartBlocker(screen);
   const isApply = request.task.kind === 'apply';
-  if (why === null) {
+  if (startBlocker === null) {
     const which = plan.nodes.length === 1 ? 'the' : 'each';
     return `${userKey('start-run', 'R')} starts the run; you confirm ${which} node before it ${isApply ? 'changes' : 'goes down'}`;
   }
@@ -152,14 +152,14 @@ function nextText(screen: Screen, { plan, request }: PowerNow): string | null {
   if (plan.verdict === 'nothing to do') return null;
   // The blocking check is named because its row may be off screen.
   const blocker = plan.checks.find(({ status }) => status === 'blocked');
-  if (!blocker) return why;
+  if (!blocker) return startBlocker;
   const way =
     listPowerOverrideWords(screen, blocker).length > 0 ? `, then ${userKey('override', 'o')} overrides it` : '';
   return `blocked by the check "${blocker.title}"; ${userKey('next-finding', 'n')} shows why${way}`;
 }
 
 /** Explains why no node gets a new configuration. */
-const whyNothing = ({ checks }: PowerPlan, columns: number): readonly Line[] =>
+const nothingToApplyLines = ({ checks }: PowerPlan, columns: number): readonly Line[] =>
   (checks.find(({ id }) => id === 'configuration')?.findings ?? []).flatMap(({ reason, remedy }) => [
     ...hanging(' ', reason, columns),
     ...(remedy === null ? [] : hanging('   → ', remedy, columns)),
@@ -175,7 +175,7 @@ function headOf(screen: Screen, now: PowerNow, columns: number): readonly Line[]
   return [
     [piece(` ${heading} · `, 'bold'), ...verdictOf(now)],
     ...(next === null ? [] : [[piece(` ${next}`)]]),
-    ...(now.plan.verdict === 'nothing to do' ? whyNothing(now.plan, columns) : []),
+    ...(now.plan.verdict === 'nothing to do' ? nothingToApplyLines(now.plan, columns) : []),
   ];
 }
 

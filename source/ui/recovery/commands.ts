@@ -1,6 +1,6 @@
 import { guardOfTask, type RecoveryTask } from '../../domain/recovery/guide.ts';
 import { keyOfTask, type RecoveryRequest, type RecoverySession, recoveryNouns } from '../../domain/recovery/session.ts';
-import { whyNotAllowed } from '../../domain/roles.ts';
+import { findPermissionBlocker } from '../../domain/roles.ts';
 import { readSnapshotName } from '../../domain/snapshot-names.ts';
 import type { RecoveriesState } from '../../state/recovery/recoveries.ts';
 import { notAsked } from '../core/page-states.ts';
@@ -53,7 +53,7 @@ export function planTask(
   if (sessionOf(screen)?.request.task === task) return () => openPage(screen, 'recovery');
   const other = openSession(screen)?.request.task;
   if (other) return `the ${recoveryNouns[other]} is in progress; press ${keyOfTask(other)} to see it`;
-  return whyNotAllowed(screen.cluster(), guardOfTask[task]) ?? start();
+  return findPermissionBlocker(screen.cluster(), guardOfTask[task]) ?? start();
 }
 
 function firstDraft({ everyday: { files } }: Screen, task: RecoveryDraft['task']): RecoveryDraft {

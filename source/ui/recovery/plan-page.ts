@@ -15,7 +15,7 @@ type Row = ChoiceRow<RecoveryDraft>;
 type DraftOf<Task> = Extract<RecoveryDraft, { readonly task: Task }>;
 
 /** A secret key is rejected here because later messages would print it as a path. */
-const whyNoPath = (text: string): string | null => (hasSecretKey(text) ? 'this is a secret key, not a path' : null);
+const getPathError = (text: string): string | null => (hasSecretKey(text) ? 'this is a secret key, not a path' : null);
 
 const keysIn = (text: string): readonly string[] => text.split(/[\s,]+/).filter(Boolean);
 
@@ -27,7 +27,7 @@ const backupRows = (draft: DraftOf<'backup'>): readonly Row[] => [
     help: 'A file, or a directory (end it with /). In a directory, the name has the date and the revision. No file is overwritten.',
     typed: {
       text: draft.path,
-      refuses: (text) => (text === '' ? 'type a path' : whyNoPath(text)),
+      refuses: (text) => (text === '' ? 'type a path' : getPathError(text)),
       take: (path) => ({ ...draft, path }),
     },
   },
@@ -62,7 +62,7 @@ const restoreRows = (draft: DraftOf<'restore'>): readonly Row[] => [
     label: 'snapshot',
     value: sanitizeLine(draft.path) || 'none chosen',
     help: 'A snapshot, or a directory with snapshots of this cluster. To continue a restore, choose the same one again.',
-    typed: { text: draft.path, refuses: whyNoPath, take: (path) => ({ ...draft, path }) },
+    typed: { text: draft.path, refuses: getPathError, take: (path) => ({ ...draft, path }) },
   },
   {
     key: 'identity',
@@ -71,7 +71,7 @@ const restoreRows = (draft: DraftOf<'restore'>): readonly Row[] => [
     help: 'The path of the key file, if the snapshot is encrypted.',
     typed: {
       text: draft.ageIdentity ?? '',
-      refuses: whyNoPath,
+      refuses: getPathError,
       take: (text) => ({ ...draft, ageIdentity: text || null }),
     },
   },

@@ -33,7 +33,7 @@ export function moveRehearsal(screen: Screen, steps: number): void {
   change(screen, moveCursor(viewOf(screen), steps));
 }
 
-function whyNoPlace(screen: Screen): string | null {
+function findMoveFaultBlocker(screen: Screen): string | null {
   const row = faultAtCursor(viewOf(screen));
   if (row?.fault === null) return 'this row sets no fault';
   if (!row?.isOfNode) return 'this fault affects the whole cluster';
@@ -92,7 +92,7 @@ export const rehearsalBindings: readonly Binding[] = [
     footer: 'node',
     description: 'move the fault to the next node',
     practice: true,
-    unavailable: whyNoPlace,
+    unavailable: findMoveFaultBlocker,
     run: (screen) => changePlace(screen, 1),
   },
   {
@@ -101,7 +101,7 @@ export const rehearsalBindings: readonly Binding[] = [
     footer: null,
     description: 'move the fault to the previous node',
     practice: true,
-    unavailable: whyNoPlace,
+    unavailable: findMoveFaultBlocker,
     run: (screen) => changePlace(screen, -1),
   },
   {

@@ -1,11 +1,11 @@
 import { lastValue } from '../../domain/loaded.ts';
 import { userKey } from '../../domain/own-keys.ts';
-import { whyNotAllowed } from '../../domain/roles.ts';
+import { findPermissionBlocker } from '../../domain/roles.ts';
 import { choicesOf } from '../../domain/run/choices.ts';
 import { isInFinalCheck } from '../../domain/run/turn.ts';
 import type { Choice, Phase } from '../../domain/run/types.ts';
 import { getRunConfirmationText } from '../../domain/run/words.ts';
-import { beginAction, whyBusy } from '../actions/commands.ts';
+import { beginAction, findRunningActionBlocker } from '../actions/commands.ts';
 import type { RunPageView } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
 import { fileName } from '../format/file-name.ts';
@@ -27,7 +27,7 @@ export function startPlannedRun(screen: Screen): void {
   else screen.tell(`${userKey('start-run', 'R')}: ${problem}`);
 }
 
-export function whyNoChange(screen: Screen): string | null {
+export function findRunControlBlocker(screen: Screen): string | null {
   const view = screen.upgrade.run.getState();
   if (view.kind === 'looking') return 'still looking for an unfinished run of this cluster';
   if (view.kind === 'none') return `no run yet; press ${userKey('start-run', 'R')} on page 4 to start one`;
@@ -49,10 +49,10 @@ const noQuestion: Readonly<Record<Phase, string>> = {
   ended: 'the run has ended',
 };
 
-export function whyNoConfirm(screen: Screen): string | null {
+export function findRunConfirmBlocker(screen: Screen): string | null {
   const state = stateOf(screen);
-  const why = whyNoChange(screen);
-  if (why !== null || !state) return why;
+  const blocker = findRunControlBlocker(screen);
+  if (blocker !== null || !state) return blocker;
   const { question, isHeld } = upgradeViewOf(screen).run;
   return question !== null && !isHeld ? null : noQuestion[state.phase];
 }
@@ -70,7 +70,7 @@ export function openConfirm(screen: Screen): void {
 
 /** Opens the field once the prompt accepts keys, unless the user is typing something else. */
 export function openAskedConfirm(screen: Screen): void {
-  if (whyNoConfirm(screen) === null && pageView(screen, 'run').field === null) openConfirm(screen);
+  if (findRunConfirmBlocker(screen) === null && pageView(screen, 'run').field === null) openConfirm(screen);
 }
 
 /** Returns what the user must type to confirm the current node, or null if there is no prompt. */
@@ -94,10 +94,10 @@ const notOffered: Readonly<Record<Choice, string>> = {
   abort: 'nothing to abort',
 };
 
-export function whyNoRunChoice(screen: Screen, choice: Choice): string | null {
-  const why = whyNoChange(screen);
+export function findRunChoiceBlocker(screen: Screen, choice: Choice): string | null {
+  const blocker = findRunControlBlocker(screen);
   const state = stateOf(screen);
-  if (why !== null || !state) return why;
+  if (blocker !== null || !state) return blocker;
   return choicesOf(state).includes(choice) ? null : notOffered[choice];
 }
 
@@ -119,7 +119,7 @@ export function openSaveReport(screen: Screen): void {
   openPageField(screen, 'report', 'save', fileName(title, 'md', new Date(screen.now())));
 }
 
-export function whyNoReport(screen: Screen): string | null {
+export function findReportBlocker(screen: Screen): string | null {
   return runOf(screen.upgrade.run.getState())?.report == null ? 'the report is still being written' : null;
 }
 
@@ -134,9 +134,9 @@ export function isPaused(screen: Screen): boolean {
   return state?.phase === 'paused' || (state?.phase === 'working' && state.pauseWanted !== null);
 }
 
-export function whyNoPause(screen: Screen): string | null {
-  const why = whyNoChange(screen);
-  if (why !== null) return why;
+export function findPauseBlocker(screen: Screen): string | null {
+  const blocker = findRunControlBlocker(screen);
+  if (blocker !== null) return blocker;
   const state = stateOf(screen);
   if (state && isInFinalCheck(state)) return 'every node has had its turn';
   return state?.phase === 'failed' ? 'a node failed; the run is already waiting for you' : null;
@@ -147,7 +147,7 @@ export function togglePause(screen: Screen): void {
   else screen.upgrade.run.pause();
 }
 
-export function whyNoSupport(screen: Screen): string | null {
+export function findRunSupportBlocker(screen: Screen): string | null {
   const view = screen.upgrade.run.getState();
   if (view.kind !== 'ours') return 'this talos-tui has no run';
   return nodeAtTurn(view) ? null : 'every node has had its turn';
@@ -175,7 +175,7 @@ export function dismissRun(screen: Screen): void {
   goToPage(screen, 'target');
 }
 
-export function whyNoDismiss(screen: Screen): string | null {
+export function findDismissBlocker(screen: Screen): string | null {
   return screen.upgrade.run.getState().kind === 'ours' ? null : 'not a run of this talos-tui';
 }
 
@@ -188,9 +188,9 @@ function stillCordoned(screen: Screen): readonly string[] {
   });
 }
 
-export function whyNoUncordon(screen: Screen): string | null {
+export function findRunUncordonBlocker(screen: Screen): string | null {
   if (stillCordoned(screen).length === 0) return 'no node was left cordoned by a talos-tui run';
-  return whyNotAllowed(screen.cluster(), 'uncordon') ?? whyBusy(screen);
+  return findPermissionBlocker(screen.cluster(), 'uncordon') ?? findRunningActionBlocker(screen);
 }
 
 /** Uncordons the nodes one at a time. The user confirms each by its name. */

@@ -13,7 +13,7 @@ import { cellText, columnGap, placeColumns } from '../text/columns.ts';
 import { quieted } from '../text/commands.ts';
 import { blank, hanging, type Line, lineOf } from '../text/lines.ts';
 import { resultLines, type Summary } from '../text/summary.ts';
-import { whyNoDismiss, whyNoUncordon } from './commands.ts';
+import { findDismissBlocker, findRunUncordonBlocker } from './commands.ts';
 
 /** Returns the config folder if its files may still name the versions from before the run, or null. */
 export function outdatedFolder(screen: Screen): string | null {
@@ -28,9 +28,9 @@ function nextSteps(screen: Screen, { state, report }: RunProgress): Summary['nex
   const isOnPath = isComplete(state) && nextOf(state) !== null;
   const isKubernetes = upgradeIn(state.plan.task) !== null;
   const isUnfinished = !isComplete(state) && (state.plan.task.kind === 'upgrade' || isKubernetes);
-  const canPlan = whyNoDismiss(screen) === null;
+  const canPlan = findDismissBlocker(screen) === null;
   const steps = [
-    [whyNoUncordon(screen) === null, userKey('uncordon', 'U'), 'uncordon the nodes that a run left cordoned'],
+    [findRunUncordonBlocker(screen) === null, userKey('uncordon', 'U'), 'uncordon the nodes that a run left cordoned'],
     [
       canPlan && isKubernetes && isComplete(state),
       userKey('manifests', 'm'),

@@ -24,7 +24,7 @@ import { formatChecks, formatFoldedRow } from '../text/check-lines.ts';
 import { exactCommandLines } from '../text/commands.ts';
 import { blank, hanging, type Line, lineOf, type Piece, paragraphs, piece, statusGlyphs } from '../text/lines.ts';
 import { nextKeyLines } from '../text/summary.ts';
-import { whyNoChange } from './commands.ts';
+import { findRunControlBlocker } from './commands.ts';
 import { endedRunLines } from './end-lines.ts';
 
 export interface BodyInput {
@@ -39,7 +39,7 @@ export const items = (texts: readonly string[], columns: number, sign: string, t
 
 /** Lists each available choice with its key, name and effect. */
 function choiceLines({ screen, run, columns }: BodyInput): readonly Line[] {
-  if (whyNoChange(screen) !== null) return [];
+  if (findRunControlBlocker(screen) !== null) return [];
   const { state, step } = run;
   const told = step?.ticket === state.step?.ticket ? (step?.told ?? null) : null;
   const choices = choicesOf(state).map((choice) => {
@@ -194,7 +194,7 @@ function finalCheck(input: BodyInput): readonly Line[] {
 function between(input: BodyInput): readonly Line[] {
   const { screen, run, columns } = input;
   if (isInFinalCheck(run.state)) return finalCheck(input);
-  const canOverride = whyNoChange(screen) === null && choicesOf(run.state).includes('override');
+  const canOverride = findRunControlBlocker(screen) === null && choicesOf(run.state).includes('override');
   const override = `${userKey(choiceName('override'), choiceKeys.override)} overrides the wait, at the risk of losing data.`;
   const awaited = awaitedNow(run.state);
   // A talos-tui that only watches the run reads its journal, which has no live progress.

@@ -1,5 +1,5 @@
 import { userKey } from '../../domain/own-keys.ts';
-import { whyNotAllowed } from '../../domain/roles.ts';
+import { findPermissionBlocker } from '../../domain/roles.ts';
 import { aboutEncryption, beforeItIsGivenAway, whatBundlesHold } from '../../domain/support/about.ts';
 import { describeBundle } from '../../domain/support/words.ts';
 import { counted } from '../../domain/words.ts';
@@ -11,7 +11,7 @@ import { targetNodes } from '../actions/marks.ts';
 import type { SupportPlan, SupportWanted } from '../core/data-sources.ts';
 import { type Binding, clusterTitle, type Screen } from '../core/screen.ts';
 import { fitNames } from '../format/cells.ts';
-import { type ChoiceRow, changeChoice, choiceLines, submitChoice, whyNoChoice } from '../pages/choice-rows.ts';
+import { type ChoiceRow, changeChoice, choiceLines, findChoiceBlocker, submitChoice } from '../pages/choice-rows.ts';
 import { openPage, pageView } from '../pages/commands.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
 import { exactCommandLines } from '../text/commands.ts';
@@ -42,14 +42,14 @@ function settingsOf(screen: Screen): readonly ChoiceRow<SupportWanted>[] {
   const wanted = wantedOf(screen);
   const { folder, encrypts } = wanted;
   const { support } = screen.everyday.files;
-  const whyNot = support.getState().isRunning ? 'still collecting' : null;
+  const blocker = support.getState().isRunning ? 'still collecting' : null;
   return [
     {
       key: 'folder',
       label: 'Directory',
       value: sanitizeLine(folder),
       help: '',
-      whyNot,
+      blocker,
       typed: {
         text: folder,
         refuses: (text) => (text === '' ? 'type a directory' : null),
@@ -63,7 +63,7 @@ function settingsOf(screen: Screen): readonly ChoiceRow<SupportWanted>[] {
             label: 'Encrypted',
             value: encrypts ? 'yes; only Sidero Labs can read it' : 'no; you can open it',
             help: '',
-            whyNot,
+            blocker,
             next: () => ({ ...wanted, encrypts: !encrypts }),
           },
         ]
@@ -232,7 +232,7 @@ export const supportBindings: readonly Binding[] = [
     isOfRow: true,
     description: 'collect support bundles: logs and resources, one file per node; changes nothing',
     unavailable: (screen) =>
-      targetNodes(screen).length === 0 ? 'no node is selected' : whyNotAllowed(screen.cluster(), 'support'),
+      targetNodes(screen).length === 0 ? 'no node is selected' : findPermissionBlocker(screen.cluster(), 'support'),
     run: openSupport,
   },
   {
@@ -240,7 +240,7 @@ export const supportBindings: readonly Binding[] = [
     focus: ['support'],
     footer: 'change',
     description: 'edit this row, or switch its value',
-    unavailable: (screen) => whyNoChoice(settingAtCursor(screen)),
+    unavailable: (screen) => findChoiceBlocker(settingAtCursor(screen)),
     run(screen) {
       const setting = settingAtCursor(screen);
       if (setting) changeChoice(screen, 'support', setting, (wanted) => change(screen, wanted));

@@ -66,7 +66,7 @@ export function stepNode(screen: Screen, steps: number): void {
   if (next !== undefined) openNode(screen, next);
 }
 
-export const whyNoOtherNode = (screen: Screen): string | null =>
+export const findNextNodeBlocker = (screen: Screen): string | null =>
   screen.shownIds().length < 2 ? 'no other node in the table' : null;
 
 export function openFilter(screen: Screen): void {

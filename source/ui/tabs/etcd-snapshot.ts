@@ -1,6 +1,6 @@
 import { timeSince } from '../../domain/age.ts';
 import { type MemberView, memberToAsk } from '../../domain/etcd-members.ts';
-import { whyNotAllowed } from '../../domain/roles.ts';
+import { findPermissionBlocker } from '../../domain/roles.ts';
 import { selectMembers } from '../../state/selectors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { PageField, SnapshotProgress } from '../core/page-states.ts';
@@ -16,9 +16,9 @@ function askedMember(screen: Screen): MemberView | undefined {
   return memberToAsk(selectMembers(screen.cluster()), selected);
 }
 
-function whyNoSnapshot(screen: Screen): string | null {
-  const why = whyNotAllowed(screen.cluster(), 'etcd snapshot');
-  if (why !== null) return why;
+function findSnapshotBlocker(screen: Screen): string | null {
+  const blocker = findPermissionBlocker(screen.cluster(), 'etcd snapshot');
+  if (blocker !== null) return blocker;
   if (screen.view.getState().etcdSnapshot?.state === 'taking') return 'a snapshot is already in progress';
   return askedMember(screen) ? null : 'no snapshot, because no etcd member responds';
 }
@@ -54,7 +54,7 @@ export const snapshotBinding: Binding = {
   focus: ['etcd', 'node-etcd'],
   footer: 'snapshot',
   description: 'save an etcd snapshot to a file and verify it',
-  unavailable: whyNoSnapshot,
+  unavailable: findSnapshotBlocker,
   run: (screen) => openPageField(screen, pageOfView(screen, 'etcd'), 'snapshot', screen.everyday.files.snapshotPath()),
 };
 

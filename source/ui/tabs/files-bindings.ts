@@ -8,7 +8,7 @@ import {
   pathFrom,
 } from '../../domain/tabs/files.ts';
 import { readingOf } from '../../state/tabs/tab-store.ts';
-import { keyOfEntry, keyOfName, pathOfEntry, whyNotOpened } from '../../views/tabs/file-entries.ts';
+import { findOpenEntryBlocker, keyOfEntry, keyOfName, pathOfEntry } from '../../views/tabs/file-entries.ts';
 import type { TabChoices } from '../../views/tabs/tab.ts';
 import { type Binding, planned, type Screen } from '../core/screen.ts';
 import { changePage, closePageField, openPageField } from '../pages/commands.ts';
@@ -123,7 +123,7 @@ export const filesBindings: readonly Binding[] = [
     ...planned((screen) => {
       const found = entryAtCursor(screen);
       if (found === null) return 'nothing to open';
-      return whyNotOpened(found.entry) ?? (() => open(screen, found));
+      return findOpenEntryBlocker(found.entry) ?? (() => open(screen, found));
     }),
   },
   {

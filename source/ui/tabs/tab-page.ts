@@ -175,7 +175,7 @@ function headOf(screen: Screen, tab: TabName, sheet: Sheet, columns: number): re
 }
 
 /** Explains why a section is empty and what to do. */
-function whyEmpty(screen: Screen, tab: TabName, at: Row | undefined, columns: number): readonly Line[] {
+function emptyReasonLines(screen: Screen, tab: TabName, at: Row | undefined, columns: number): readonly Line[] {
   const node = shownNode(screen);
   if (at === undefined || node === null || at.section.rows.length > 0) return [];
   const { readings } = screen.everyday.tabs.getState();
@@ -218,7 +218,7 @@ function contentOf(screen: Screen, tab: TabName, columns: number): PageContent {
     title: isWhole ? [name, title].filter(Boolean).join(' · ') : title,
     details:
       told.length === 0
-        ? [...whyEmpty(screen, tab, at, columns), ...commandDetails(screen, tab, columns)]
+        ? [...emptyReasonLines(screen, tab, at, columns), ...commandDetails(screen, tab, columns)]
         : allDetailLines(told, columns),
   };
 }

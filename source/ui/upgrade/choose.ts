@@ -14,7 +14,7 @@ const upgraded = (screen: Screen): readonly string[] =>
     .nodes.filter(({ part }) => part === 'upgrade')
     .map(({ address }) => address);
 
-export function whyNoMove(screen: Screen, direction: 1 | -1): string | null {
+export function findMoveBlocker(screen: Screen, direction: 1 | -1): string | null {
   const node = plannedNode(screen);
   if (node?.part !== 'upgrade') return 'this node is not upgraded, so it has no place in the order';
   const { canary } = upgradeViewOf(screen).choices;
@@ -39,7 +39,7 @@ export function moveInOrder(screen: Screen, direction: 1 | -1): void {
   changePage(screen, 'plan', { cursor: node.address });
 }
 
-export function whyNotLeftOut(screen: Screen): string | null {
+export function findExcludeBlocker(screen: Screen): string | null {
   const node = plannedNode(screen);
   if (!node) return 'no nodes found yet';
   if (upgradeViewOf(screen).choices.leftOut.includes(node.address)) return null;
@@ -59,7 +59,7 @@ export function toggleLeftOut(screen: Screen): void {
   });
 }
 
-export function whyNoCanary(screen: Screen): string | null {
+export function findCanaryBlocker(screen: Screen): string | null {
   if (plannedNode(screen)?.part !== 'upgrade') return 'this node is not upgraded';
   const isSet = upgradeViewOf(screen).choices.canary !== null;
   return isSet || upgraded(screen).length > 1 ? null : 'no other node is upgraded';
@@ -73,7 +73,7 @@ export function toggleCanary(screen: Screen): void {
   changeChoices(screen, { canary: canary === node.address ? null : node.address });
 }
 
-export function whyNoOrder(screen: Screen): string | null {
+export function findRoleOrderBlocker(screen: Screen): string | null {
   const isOwn = upgradeViewOf(screen).choices.sequence.length > 0;
   return isOwn || hasBothRoles(screen.plan()) ? null : 'all nodes to upgrade have the same role';
 }
@@ -88,7 +88,7 @@ export function switchOrder(screen: Screen): void {
   if (sequence.length > 0) screen.tell('your manual order was reset');
 }
 
-export function whyNoOverride(screen: Screen): string | null {
+export function findCheckOverrideBlocker(screen: Screen): string | null {
   const isReadOnly = readOnly(screen);
   if (isReadOnly !== null) return isReadOnly;
   return listCheckOverrideWords(screen).length > 0 ? null : 'this check cannot be overridden';
@@ -107,7 +107,7 @@ const overridesHere = (screen: Screen): boolean => {
   return overrides.some((one) => one.check === check?.id);
 };
 
-export function whyNoTakingBack(screen: Screen): string | null {
+export function findUndoOverrideBlocker(screen: Screen): string | null {
   return overridesHere(screen) ? null : 'no override to undo for this check';
 }
 

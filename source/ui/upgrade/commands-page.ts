@@ -5,8 +5,8 @@ import { isDowngrade } from '../../domain/upgrade/path.ts';
 import type { Screen } from '../core/screen.ts';
 import type { PageContent } from '../pages/page.ts';
 import { overriddenOf, planVerdict } from '../pages/plan-lines.ts';
-import { whyNoBegin } from '../pages/upgrade-view.ts';
-import { whyNoPowerBegin } from '../power/commands.ts';
+import { findRunStartBlocker } from '../pages/upgrade-view.ts';
+import { findPowerStartBlocker } from '../power/commands.ts';
 import { plannedStepLines, type StepText } from '../text/commands.ts';
 import { hanging, type Tone } from '../text/lines.ts';
 import { chosenKubernetes, wizardPlan } from './kubernetes/chosen.ts';
@@ -47,16 +47,16 @@ function startNote(screen: Screen): { readonly text: string; readonly tone: Tone
   if (!isKubernetes && isKubernetesFirst(screen.plan())) {
     return { text: `${start} plans this Kubernetes upgrade. Talos comes after it.`, tone: 'accent' };
   }
-  const why = isKubernetes ? whyNoPowerBegin(screen) : whyNoBegin(screen);
-  if (why !== null && wizardPlan(screen).checks.some(({ status }) => status === 'blocked')) {
-    return { text: `Cannot start a run: ${why}. Press 3 to see the blockers.`, tone: 'plain' };
+  const blocker = isKubernetes ? findPowerStartBlocker(screen) : findRunStartBlocker(screen);
+  if (blocker !== null && wizardPlan(screen).checks.some(({ status }) => status === 'blocked')) {
+    return { text: `Cannot start a run: ${blocker}. Press 3 to see the blockers.`, tone: 'plain' };
   }
-  if (why !== null && wizardPlan(screen).verdict === 'reading') {
-    return { text: `Cannot start a run: ${why}. Press 3 to see the checks.`, tone: 'plain' };
+  if (blocker !== null && wizardPlan(screen).verdict === 'reading') {
+    return { text: `Cannot start a run: ${blocker}. Press 3 to see the checks.`, tone: 'plain' };
   }
-  if (why !== null) {
+  if (blocker !== null) {
     return {
-      text: `Cannot start a run: ${why}. ${copy} copies the commands, ${write} writes them to a file.`,
+      text: `Cannot start a run: ${blocker}. ${copy} copies the commands, ${write} writes them to a file.`,
       tone: 'dim',
     };
   }

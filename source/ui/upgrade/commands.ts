@@ -20,7 +20,7 @@ import { chosenKubernetes, forgetKubernetes } from './kubernetes/chosen.ts';
 import { nextFinding, openPulls, plannedPulls } from './preflight-page.ts';
 import { hasTarget, isReadingVersions, targetCursor, targetRows, targetText } from './target-page.ts';
 
-export function whyNoUpdate(screen: Screen): string | null {
+export function findReleaseUpdateBlocker(screen: Screen): string | null {
   return screen.upgrade.releaseList === null ? 'the practice cluster has no Image Factory' : null;
 }
 
@@ -79,7 +79,7 @@ export function stepPage(screen: Screen, direction: 1 | -1): void {
   if (page) goToPage(screen, page);
 }
 
-export function whyNoPage(screen: Screen, direction: 1 | -1): string | null {
+export function findPageTurnBlocker(screen: Screen, direction: 1 | -1): string | null {
   if (wizardPages[wizardPages.indexOf(upgradeViewOf(screen).page) + direction]) return null;
   return direction === 1 ? 'this is the last page' : 'this is the first page';
 }
@@ -88,7 +88,7 @@ export function goToFinding(screen: Screen): void {
   changePage(screen, 'preflight', { cursor: nextFinding(screen)?.id ?? null });
 }
 
-export function whyNoFinding(screen: Screen): string | null {
+export function findNextFindingBlocker(screen: Screen): string | null {
   return nextFinding(screen) ? null : 'no other blockers or warnings';
 }
 
@@ -104,7 +104,7 @@ export function chooseTarget(screen: Screen, chosen: UpgradeTarget): void {
 }
 
 /** Until there are suggestions, the only row is "another version", which users rarely want. */
-export function whyNoUpgradeChoice(screen: Screen): string | null {
+export function findTargetChoiceBlocker(screen: Screen): string | null {
   return isReadingVersions(screen) ? 'still loading the versions' : null;
 }
 
@@ -119,7 +119,7 @@ export function chooseAtCursor(screen: Screen, goesOn: boolean): void {
   if (goesOn) stepPage(screen, 1);
 }
 
-export function whyNoPull(screen: Screen): string | null {
+export function findImagePullBlocker(screen: Screen): string | null {
   const isReadOnly = readOnly(screen);
   if (isReadOnly !== null) return isReadOnly;
   if (chosenKubernetes(screen)) return 'each node pulls its Kubernetes images during its trial';
@@ -146,7 +146,7 @@ export function startImagePull(screen: Screen): void {
   screen.upgrade.pull(Object.fromEntries(pulls.map(({ node, image }) => [node.address, image])));
 }
 
-export function whyNoCommands(screen: Screen): string | null {
+export function findCopyCommandsBlocker(screen: Screen): string | null {
   return !chosenKubernetes(screen) && screen.plan().steps.length === 0 ? 'no commands' : null;
 }
 

@@ -1,6 +1,6 @@
 import type { ActionPlan, ActionRequest } from '../../domain/actions/types.ts';
 import { serviceLog } from '../../domain/logs/source.ts';
-import { whyNotAllowed } from '../../domain/roles.ts';
+import { findPermissionBlocker } from '../../domain/roles.ts';
 import type { ViewAction } from '../../views/view.ts';
 import { type ViewName, viewOf } from '../../views/views.ts';
 import type { Screen } from '../core/screen.ts';
@@ -25,9 +25,9 @@ interface Outlook {
 }
 
 export function outlookOf(screen: Screen, name: ViewName, action: ViewAction<unknown>): Outlook {
-  const notNow = (why: string): Outlook => ({ request: null, plan: null, why });
-  const why = whyNotAllowed(screen.cluster(), action.needs);
-  if (why !== null) return notNow(why);
+  const notNow = (reason: string): Outlook => ({ request: null, plan: null, why: reason });
+  const reason = findPermissionBlocker(screen.cluster(), action.needs);
+  if (reason !== null) return notNow(reason);
   const row = viewRowAtCursor(screen, name);
   const request = row === undefined ? viewOf(name).none : action.request(row, screen.cluster());
   if (typeof request === 'string') return notNow(request);
@@ -41,13 +41,13 @@ export function outlookOf(screen: Screen, name: ViewName, action: ViewAction<unk
 
 /** The request is checked again and needs a confirmation before anything runs. */
 export function beginViewAction(screen: Screen, name: ViewName, action: ViewAction<unknown>): void {
-  const { request, why } = outlookOf(screen, name, action);
-  const refused = request === null ? (why ?? 'nothing to do') : screen.everyday.actions.begin(request);
+  const { request, why: reason } = outlookOf(screen, name, action);
+  const refused = request === null ? (reason ?? 'nothing to do') : screen.everyday.actions.begin(request);
   if (refused === null) openPage(screen, 'action');
   else screen.tell(refused);
 }
 
-export function whyNoLog(screen: Screen, name: ViewName): string | null {
+export function findViewLogBlocker(screen: Screen, name: ViewName): string | null {
   if (viewRowAtCursor(screen, name) === undefined) return viewOf(name).none;
   return nodeAtCursor(screen, name) === null ? 'its node is unknown' : null;
 }

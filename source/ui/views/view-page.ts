@@ -61,10 +61,12 @@ function actionLines(screen: Screen, name: ViewName, columns: number): readonly 
     footer: action.footer,
     ...outlookOf(screen, name, action),
   }));
-  const { open = [], blocked = [] } = Object.groupBy(outlooks, ({ why }) => (why === null ? 'open' : 'blocked'));
-  const reasons = [...Map.groupBy(blocked, ({ why }) => why)].flatMap(([why, same]) => {
+  const { open = [], blocked = [] } = Object.groupBy(outlooks, ({ why: reason }) =>
+    reason === null ? 'open' : 'blocked',
+  );
+  const reasons = [...Map.groupBy(blocked, ({ why: reason }) => reason)].flatMap(([reason, same]) => {
     const keys = same.map(({ key, words, footer }) => `${key} ${same.length === 1 ? words : footer}`);
-    return hanging(' ', `${keys.join(', ')} · not now: ${why}`, columns, 'dim', 3);
+    return hanging(' ', `${keys.join(', ')} · not now: ${reason}`, columns, 'dim', 3);
   });
   // Identical plans are shown once, e.g. those for "this" and "all" if there is only one member.
   const distinct = [...Map.groupBy(open, ({ key, plan }) => JSON.stringify(plan?.steps ?? key)).values()];

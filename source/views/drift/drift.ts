@@ -70,7 +70,7 @@ export function programDetails(folder: FolderView): readonly Detail[] {
   ];
 }
 
-function whyNoFolder(folder: Exclude<FolderView, { readonly kind: 'read' }>): readonly Detail[] {
+function explainMissingFolder(folder: Exclude<FolderView, { readonly kind: 'read' }>): readonly Detail[] {
   switch (folder.kind) {
     case 'reading':
       return [say('… Looking for a folder with machine configurations.', 'dim')];
@@ -94,7 +94,7 @@ function whyNoFolder(folder: Exclude<FolderView, { readonly kind: 'read' }>): re
 
 function waiting({ own, nodes: addresses, cluster }: DriftInput): readonly Detail[] {
   const { folder, nodes } = own;
-  if (folder.kind !== 'read') return whyNoFolder(folder);
+  if (folder.kind !== 'read') return explainMissingFolder(folder);
   if (isOtherCluster(own)) {
     return [
       say(

@@ -82,7 +82,7 @@ function healthText({ isHealthy, message, temperature, wornPercent, hoursOn }: D
   ].join(', ');
 }
 
-function diskDetails(disk: DiskView, whyNoVolumes: string): readonly Detail[] {
+function diskDetails(disk: DiskView, noVolumesReason: string): readonly Detail[] {
   const { path, bytes, model, serial, wwid, busPath, volumes } = disk;
   const free = unpartitioned(disk);
   return [
@@ -94,7 +94,7 @@ function diskDetails(disk: DiskView, whyNoVolumes: string): readonly Detail[] {
     ...told('bus', busPath),
     ...told('made of', disk.madeOf.join(', ') || null),
     ...(free === null || free < worthTelling ? [] : [{ label: 'left', text: `${sizeText(free)} not partitioned` }]),
-    ...told('on it', volumes === null ? whyNoVolumes : null),
+    ...told('on it', volumes === null ? noVolumesReason : null),
   ];
 }
 
@@ -143,7 +143,7 @@ function fullestOf(volumes: readonly DiskVolume[]): FileSystem | null {
 }
 
 /** Lists each disk with its volumes below it. `noVolumesReason` is shown if they were not reported. */
-export function diskRows(disks: readonly DiskView[], whyNoVolumes: string): readonly SheetRow[] {
+export function diskRows(disks: readonly DiskView[], noVolumesReason: string): readonly SheetRow[] {
   return disks.flatMap((disk) => {
     const { path, id, bytes, model, volumes } = disk;
     const on = volumes ?? [];
@@ -153,7 +153,7 @@ export function diskRows(disks: readonly DiskView[], whyNoVolumes: string): read
         cells: [id, sizeText(bytes), '', typeText(disk), model ?? unknown, ''],
         tone: disk.health?.isHealthy === false ? 'bad' : 'bold',
         ...mountPath(fullestOf(on)),
-        details: () => diskDetails(disk, whyNoVolumes),
+        details: () => diskDetails(disk, noVolumesReason),
       },
       ...on.map((volume, at) => volumeRow(volume, disk, at === on.length - 1)),
     ];

@@ -1,11 +1,11 @@
 import { type DiskView, isNeverThere, isTroubled, type VolumeStatus, viewDisks } from '../../domain/disks.ts';
-import { type FileSystem, fileSystemsOf, whyNotJudged } from '../../domain/file-systems.ts';
+import { type FileSystem, fileSystemsOf, getFullnessExemption } from '../../domain/file-systems.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import { isFrom } from '../../domain/minors.ts';
 import type { NodeRecord } from '../../domain/node.ts';
 import { counted } from '../../domain/words.ts';
 import type { Detail, Section, SheetColumn, SheetRow } from '../sheet.ts';
-import { whyNot } from '../words.ts';
+import { explainMissingValue } from '../words.ts';
 import {
   diskColumns,
   diskRows,
@@ -39,8 +39,8 @@ const unassessedReasonTexts = {
 
 function rowOf(fileSystem: FileSystem): SheetRow {
   const { device, places, totalBytes, availableBytes, fullness } = fileSystem;
-  const why = whyNotJudged(fileSystem);
-  const tone = fullness !== null ? marksOfFullness[fullness].tone : why === null ? null : 'dim';
+  const reason = getFullnessExemption(fileSystem);
+  const tone = fullness !== null ? marksOfFullness[fullness].tone : reason === null ? null : 'dim';
   return {
     key: `mount ${device} ${places[0] ?? ''}`,
     cells: [placesText(places), usedText(fileSystem), sizeText(totalBytes), sizeText(availableBytes), device],
@@ -51,7 +51,7 @@ function rowOf(fileSystem: FileSystem): SheetRow {
       { label: 'mounted', text: places.join(' ') },
       { label: 'device', text: device },
       { label: 'used', text: `${usedText(fileSystem)}, ${roomText(fileSystem)}` },
-      ...(why === null ? [] : [{ label: null, text: unassessedReasonTexts[why] }]),
+      ...(reason === null ? [] : [{ label: null, text: unassessedReasonTexts[reason] }]),
     ],
   };
 }
@@ -118,16 +118,16 @@ function fillingNote(fileSystem: FileSystem): readonly Detail[] {
 }
 
 function failingNote({ id, health }: DiskView): Detail {
-  const why = health?.message ? `: ${health.message}` : '';
-  return { label: null, text: `✖ disk ${id} reports that it is failing (SMART)${why}`, tone: 'bad' };
+  const reason = health?.message ? `: ${health.message}` : '';
+  return { label: null, text: `✖ disk ${id} reports that it is failing (SMART)${reason}`, tone: 'bad' };
 }
 
 function troubleNote(volume: VolumeStatus): Detail {
   const { name, phase, error } = volume;
-  const why = error === null ? '' : `, ${error}`;
+  const reason = error === null ? '' : `, ${error}`;
   return {
     label: null,
-    text: `${troubleMark(volume)} volume ${name}: ${phase}${why}`,
+    text: `${troubleMark(volume)} volume ${name}: ${phase}${reason}`,
     tone: troubleTone(volume),
   };
 }
@@ -155,16 +155,16 @@ const volumeSection = (volumes: readonly VolumeStatus[]): Section => ({
 
 function sectionsOf({ disks, volumes, fileSystems }: Told, { node, read }: TabInput): readonly Section[] {
   const parts = diskParts(node);
-  const whyNoVolumes =
+  const noVolumesReason =
     parts === asTable
       ? 'not reported before Talos 1.8; see the mounts below'
-      : whyNot(read('partitions').loaded, node).text;
+      : explainMissingValue(read('partitions').loaded, node).text;
   return [
     {
       key: 'disks',
       title: 'Disks',
       columns: diskColumns,
-      rows: diskRows(disks ?? [], whyNoVolumes),
+      rows: diskRows(disks ?? [], noVolumesReason),
       from: parts.map(({ part }) => wantedKey(part)),
       none: 'no disks',
     },

@@ -42,7 +42,7 @@ export const keyOfEntry = ({ name, isWhole }: FileEntry, at: number): string =>
 
 export const keyOfName = (name: string): string => `/${name}`;
 
-export function whyNotOpened({ isWhole, kind }: FileEntry): string | null {
+export function findOpenEntryBlocker({ isWhole, kind }: FileEntry): string | null {
   if (!isWhole) return 'its name has characters that cannot be shown, so it cannot be opened';
   if (kind === 'folder' || kind === 'file' || kind === 'link') return null;
   return `a ${fileKindLabels[kind]} has no content to read`;
@@ -53,8 +53,8 @@ export const pathOfEntry = (folder: string, { name, target }: FileEntry): string
   target === null ? pathIn(folder, name) : pathFrom(folder, target);
 
 const enterKeyHint = (entry: FileEntry, path: string): string => {
-  const why = whyNotOpened(entry);
-  if (why !== null) return why;
+  const blocker = findOpenEntryBlocker(entry);
+  if (blocker !== null) return blocker;
   if (entry.kind === 'folder') return '↵ opens it';
   if (entry.kind === 'link') return '↵ follows the link';
   return mayHoldSecrets(path) ? '↵ opens it in $PAGER; it may hold secrets' : '↵ opens it in $PAGER';

@@ -185,8 +185,8 @@ function usageNotes({ read }: TabInput, path: string): readonly Detail[] {
   }
   if (loaded.status === 'failed') {
     const { kind, message } = loaded.error;
-    const why = kind === 'permission' ? 'not allowed' : 'could not be calculated';
-    return [{ label: null, text: `✖ ${why}: ${message}`, tone: 'bad' }];
+    const reason = kind === 'permission' ? 'not allowed' : 'could not be calculated';
+    return [{ label: null, text: `✖ ${reason}: ${message}`, tone: 'bad' }];
   }
   return lastValue(loaded)?.mayLack ? [notAll] : [];
 }

@@ -17,7 +17,7 @@ import {
 import { counted } from '../../domain/words.ts';
 import type { PartReading } from '../../state/tabs/tab-store.ts';
 import type { Detail, Section, SheetColumn, SheetRow } from '../sheet.ts';
-import { linkStateText, rateText, speedText, unknown, whyNot } from '../words.ts';
+import { explainMissingValue, linkStateText, rateText, speedText, unknown } from '../words.ts';
 import { connectionParts, connectionsOf, connectionsSection, statesText } from './network-connections.ts';
 import type { TabDefinition, TabInput } from './tab.ts';
 import { want, wantedKey } from './wanted.ts';
@@ -266,10 +266,12 @@ function notesOf({ read, node, choices }: TabInput, { hidden }: Shown): readonly
   const { loaded } = read('deviceCounters');
   const isMissing = loaded.status === 'failed' && node.contact.state !== 'failing';
   const isDenied = errorOf(loaded)?.kind === 'permission';
-  const why = isDenied ? '– need the role os:admin' : whyNot(loaded, node).text;
+  const reason = isDenied ? '– need the role os:admin' : explainMissingValue(loaded, node).text;
   return [
-    ...(isMissing ? [{ label: 'rates', text: why, tone: 'dim' as const }] : []),
-    ...(isNameless ? [{ label: 'programs', text: whyNot(programs, node).text, tone: 'dim' as const }] : []),
+    ...(isMissing ? [{ label: 'rates', text: reason, tone: 'dim' as const }] : []),
+    ...(isNameless
+      ? [{ label: 'programs', text: explainMissingValue(programs, node).text, tone: 'dim' as const }]
+      : []),
     ...(hidden === 0
       ? []
       : [

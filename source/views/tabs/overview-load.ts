@@ -17,7 +17,7 @@ import { selectMeters } from '../../state/meters/select-meters.ts';
 import type { PartReading } from '../../state/tabs/tab-store.ts';
 import { blockColumn } from '../../text/blocks.ts';
 import type { Section, SheetRow, SheetTone } from '../sheet.ts';
-import { factRow, labelColumn, pairs, type TonedText, toldOf, whyNot } from '../words.ts';
+import { explainMissingValue, factRow, labelColumn, pairs, type TonedText, toldOf } from '../words.ts';
 import type { TabInput } from './tab.ts';
 import { wantedKey } from './wanted.ts';
 
@@ -58,7 +58,7 @@ function percentRow({ label, now, graph = { values: [], minutes: 0 }, tone }: Us
 }
 
 function unread(label: string, node: NodeRecord, name: 'cpu' | 'memory'): Use {
-  const { text, tone } = whyNot(node.facts[name], node);
+  const { text, tone } = explainMissingValue(node.facts[name], node);
   return { label, now: text, ...(tone === undefined ? {} : { tone }) };
 }
 
@@ -152,7 +152,7 @@ function sameRows<T>(
   item: (one: T) => Item,
 ): readonly SheetRow[] {
   const all = lastValue(loaded);
-  if (all === null) return [factRow(label, whyNot(loaded, node))];
+  if (all === null) return [factRow(label, explainMissingValue(loaded, node))];
   if (all.length === 0) return [factRow(label, { text: '– not reported by the firmware', tone: 'dim' })];
   const groups = [...Map.groupBy(all.map(item), ({ text }) => text)];
   return groups.map(([text, same], at) =>

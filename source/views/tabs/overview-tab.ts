@@ -20,6 +20,7 @@ import type { Detail, Section, SheetRow } from '../sheet.ts';
 import {
   clockTime,
   contactText,
+  explainMissingValue,
   factRow,
   linkStateText,
   momentText,
@@ -29,7 +30,6 @@ import {
   stepOfSilence,
   type TonedText,
   unknown,
-  whyNot,
 } from '../words.ts';
 import { hardwareSection, loadSection } from './overview-load.ts';
 import type { TabDefinition, TabInput } from './tab.ts';
@@ -203,10 +203,10 @@ interface Known {
   readonly addresses: readonly string[];
   readonly rate: DeviceRate | undefined;
   /** This explains why there are no counters. It is null if there are. */
-  readonly whyNoRate: string | null;
+  readonly noRateReason: string | null;
 }
 
-function linkDetails({ link, addresses, rate, whyNoRate }: Known): readonly Detail[] {
+function linkDetails({ link, addresses, rate, noRateReason }: Known): readonly Detail[] {
   const { duplex, mtu, mac, product } = link;
   const speed = speedText(link);
   const words = [
@@ -220,7 +220,7 @@ function linkDetails({ link, addresses, rate, whyNoRate }: Known): readonly Deta
   return [
     { label: link.name, text: words.filter((word) => word !== '').join(' · ') },
     { label: 'addresses', text: addresses.join(', ') || 'none' },
-    { label: 'rates', text: whyNoRate ?? (rate === undefined ? 'known after the next refresh' : rates) },
+    { label: 'rates', text: noRateReason ?? (rate === undefined ? 'known after the next refresh' : rates) },
   ];
 }
 
@@ -248,7 +248,7 @@ function linksSection({ read, node }: TabInput): Section {
   const { loaded, at, previous } = read('deviceCounters');
   const value = lastValue(loaded);
   const rates = value === null || at === null ? null : deviceRates({ value, at }, previous);
-  const whyNoRate = value === null ? whyNot(loaded, node).text : null;
+  const noRateReason = value === null ? explainMissingValue(loaded, node).text : null;
   return {
     key: 'links',
     title: 'Links',
@@ -260,7 +260,7 @@ function linksSection({ read, node }: TabInput): Section {
       { title: 'ADDRESSES', grows: true },
     ],
     rows: own.map((link) =>
-      linkRow({ link, addresses: addressesOf(link, sorted), rate: rates?.get(link.name), whyNoRate }),
+      linkRow({ link, addresses: addressesOf(link, sorted), rate: rates?.get(link.name), noRateReason }),
     ),
     from: [wantedKey('links'), wantedKey('addresses'), wantedKey('deviceCounters')],
     none: 'no physical links',

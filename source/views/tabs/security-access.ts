@@ -2,11 +2,11 @@ import { expiryText } from '../../domain/age.ts';
 import { type NodeRecord, roleOfNode } from '../../domain/node.ts';
 import {
   type Allowed,
+  findPermissionBlocker,
   type GuardedCommand,
   roleRules,
   rolesText,
   talosRoles,
-  whyNotAllowed,
 } from '../../domain/roles.ts';
 import { newTalosconfig, talosconfigFromSecrets } from '../../domain/talosconfig.ts';
 import type { ClusterState } from '../../state/cluster.ts';
@@ -152,22 +152,22 @@ const guarded = Object.keys(roleRules) as readonly GuardedCommand[];
 
 /** Shows whether talos-tui allows the action with this talosconfig. */
 function ownCell(allowed: Allowed, what: GuardedCommand): string {
-  if (whyNotAllowed(allowed, what) !== null) return '–';
+  if (findPermissionBlocker(allowed, what) !== null) return '–';
   return allowed.roles === null ? '?' : '✔';
 }
 
 function rowOf(allowed: Allowed, what: GuardedCommand): SheetRow {
   const { noun, roles } = roleRules[what];
-  const why = whyNotAllowed(allowed, what);
+  const blocker = findPermissionBlocker(allowed, what);
   return {
     key: `role:${what}`,
     cells: [noun, ownCell(allowed, what), ...talosRoles.map((role) => (roles.includes(role) ? '✔' : '–'))],
-    ...(why === null ? {} : { tone: 'dim' as const }),
+    ...(blocker === null ? {} : { tone: 'dim' as const }),
     details: () => [
       { label: 'needs', text: rolesText(roles) },
       {
         label: 'you',
-        text: why ?? (allowed.roles === null ? 'your roles are unknown; Talos checks each request' : 'may'),
+        text: blocker ?? (allowed.roles === null ? 'your roles are unknown; Talos checks each request' : 'may'),
       },
     ],
   };
@@ -195,7 +195,7 @@ export function rolesSection({ readOnly, roles }: Allowed): Section {
 export const mayDo = (allowed: Allowed): Readonly<Record<string, boolean | null>> =>
   Object.fromEntries(
     guarded.map((what) => {
-      const isAllowed = whyNotAllowed(allowed, what) === null;
+      const isAllowed = findPermissionBlocker(allowed, what) === null;
       return [what, isAllowed && allowed.roles === null ? null : isAllowed];
     }),
   );

@@ -11,7 +11,7 @@ import {
   withLeftOut,
 } from '../../domain/tabs/security.ts';
 import type { Detail, Section, SheetColumn, SheetRow } from '../sheet.ts';
-import { type TonedText, toldOf, whyNot } from '../words.ts';
+import { explainMissingValue, type TonedText, toldOf } from '../words.ts';
 import type { TabInput } from './tab.ts';
 import { type WantedPart, want, wantedKey } from './wanted.ts';
 
@@ -194,7 +194,7 @@ export function machineSection(input: TabInput, { part }: WantedPart): Section {
     columns: lineColumns,
     rows: [
       ...(state === null
-        ? [{ what: 'security state', told: whyNot(read('securityState').loaded, node), from, details: [] }]
+        ? [{ what: 'security state', told: explainMissingValue(read('securityState').loaded, node), from, details: [] }]
         : stateLines({ state, talosVersion: versionOf(node) })),
       kernelLine(kernel.loaded, node, isFile ? 'read /proc/cmdline' : 'get cmdline'),
     ].map((line) => lineRow(line, node)),

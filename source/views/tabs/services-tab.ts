@@ -7,7 +7,7 @@ import { counted } from '../../domain/words.ts';
 import { exitCodes } from '../../text/errors.ts';
 import type { Detail, SheetColumn, SheetRow, SheetTone } from '../sheet.ts';
 import type { Report, ViewInput } from '../view.ts';
-import { clockTime, contactText, momentText, stepOfSilence, whyNot } from '../words.ts';
+import { clockTime, contactText, explainMissingValue, momentText, stepOfSilence } from '../words.ts';
 import type { TabDefinition, TabInput } from './tab.ts';
 import { want } from './wanted.ts';
 
@@ -162,7 +162,10 @@ export const servicesTab: TabDefinition = {
           key: 'services',
           columns,
           rows: ordered.map((service) => rowOf(service, input)),
-          none: node.facts.services.status === 'ok' ? 'no services found yet' : whyNot(node.facts.services, node).text,
+          none:
+            node.facts.services.status === 'ok'
+              ? 'no services found yet'
+              : explainMissingValue(node.facts.services, node).text,
         },
       ],
       notes: notesOf(node),

@@ -45,7 +45,7 @@ function openPrinter() {
     output: createOutput(pipe.stdout, ending.signal, ({ code = '' }) => lost.push(code)),
     nodeNames,
     note: (text) => notes.push(text),
-    whyDropped: 'nobody reads',
+    dropReason: 'nobody reads',
   });
   const add = (count: number, text = 'line'): void => {
     const bytes = Buffer.from(text);

@@ -116,15 +116,15 @@ describe('a tab without the screen', () => {
       tab: 'resources',
       choices: { ...initialChoices, resources: { ...initialChoices.resources, type: 'nosuch' } },
     };
-    const why = 'resource "nosuch" is not registered';
+    const reason = 'resource "nosuch" is not registered';
     const asked = of(homelabNode('ryzen'), {
-      [wantedKey('resourceTable', 'nosuch')]: notTold('unimplemented', why),
+      [wantedKey('resourceTable', 'nosuch')]: notTold('unimplemented', reason),
     });
     const { text, exitCode } = tabText([asked], get, cluster, readAt);
-    expect(text).toBe(`ryzen: could not be read: ${why}\n`);
+    expect(text).toBe(`ryzen: could not be read: ${reason}\n`);
     expect(exitCode).toBe(2);
     expect(JSON.parse(tabJson([asked], get, cluster, readAt).text).nodes[0].errors).toMatchObject([
-      { part: 'resourceTable nosuch', kind: 'unimplemented', message: why },
+      { part: 'resourceTable nosuch', kind: 'unimplemented', message: reason },
     ]);
   });
 

@@ -4,12 +4,12 @@ import {
   abandoned,
   backupsOf,
   chooseBackup,
+  explainForeignSnapshot,
   hasWholeCopy,
   mayBeSnapshot,
   newerBackup,
   snapshotSources,
   supersededSaves,
-  whyForeign,
 } from '../../../source/domain/recovery/snapshots.ts';
 import { backupName, occasionName, singleName, unfinishedName } from '../../../source/domain/snapshot-names.ts';
 import { homelabNode } from '../../helpers/nodes.ts';
@@ -115,9 +115,9 @@ describe('the snapshot to restore', () => {
       { file: 'etcd-older.db', at: first },
       { file: 'etcd-newer.db', at: now },
     ];
-    const why = chooseBackup(own, unknown, now)?.why;
-    expect(why).toContain('Its name has no CA fingerprint');
-    expect(why).toContain('Newer, but from an unknown cluster: etcd-newer.db.');
+    const reason = chooseBackup(own, unknown, now)?.why;
+    expect(reason).toContain('Its name has no CA fingerprint');
+    expect(reason).toContain('Newer, but from an unknown cluster: etcd-newer.db.');
   });
 
   it('may lack what a control plane had before it was wiped', () => {
@@ -132,11 +132,13 @@ describe('the snapshot to restore', () => {
 
 it('a snapshot without any node of this cluster is probably of another one', () => {
   const nodes = [homelabNode('ryzen'), homelabNode('intel')];
-  expect(whyForeign(['a', 'b', 'c', 'd'], nodes)).toMatch(/no node of this cluster, but a, b, c and 1 more:/);
+  expect(explainForeignSnapshot(['a', 'b', 'c', 'd'], nodes)).toMatch(
+    /no node of this cluster, but a, b, c and 1 more:/,
+  );
   // One was replaced since, or is known by its full name.
-  expect(whyForeign(['a', 'ryzen.example.org'], nodes)).toBeNull();
-  expect(whyForeign([], nodes)).toBeNull();
-  expect(whyForeign(['a'], [])).toBeNull();
+  expect(explainForeignSnapshot(['a', 'ryzen.example.org'], nodes)).toBeNull();
+  expect(explainForeignSnapshot([], nodes)).toBeNull();
+  expect(explainForeignSnapshot(['a'], [])).toBeNull();
 });
 
 describe('what earlier restores have saved', () => {

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import {
   describeTrialCountdown,
+  findConfigChangeBlocker,
   isTrialChanged,
   trialEndOf,
-  whyOtherConfiguration,
 } from '../../../source/domain/run/trial.ts';
 import type { Action, Replacement } from '../../../source/domain/run/types.ts';
 import { replayTrack } from '../../../source/state/run/run-progress.ts';
@@ -72,8 +72,8 @@ describe('the time that a trial has left', () => {
 });
 
 const replacement: Replacement = { method: 'trial', from: 'old', to: 'new' };
-const why = (action: Action, active: string | null, disk: string | null) =>
-  whyOtherConfiguration(action, replacement, { active, disk });
+const reason = (action: Action, active: string | null, disk: string | null) =>
+  findConfigChangeBlocker(action, replacement, { active, disk });
 
 const changed = 'somebody else has changed its configuration since it was checked';
 
@@ -90,27 +90,27 @@ it.each([
 
 describe('right before a configuration is applied or kept', () => {
   it('finds nothing if the node has what was checked', () => {
-    expect(why('apply', 'old', 'old')).toBeNull();
-    expect(why('keep', 'new', 'old')).toBeNull();
-    expect(why('reboot', 'old', 'new')).toBeNull();
+    expect(reason('apply', 'old', 'old')).toBeNull();
+    expect(reason('keep', 'new', 'old')).toBeNull();
+    expect(reason('reboot', 'old', 'new')).toBeNull();
   });
 
   it('believes that a disk that cannot be read (before Talos 1.10) is as it was', () => {
-    expect(why('apply', 'old', null)).toBeNull();
-    expect(why('keep', 'new', null)).toBeNull();
+    expect(reason('apply', 'old', null)).toBeNull();
+    expect(reason('keep', 'new', null)).toBeNull();
   });
 
   it('finds what somebody else has applied meanwhile, which would be lost', () => {
-    expect(why('apply', 'theirs', 'theirs')).toBe(changed);
-    expect(why('apply', 'old', 'staged by them')).toBe(changed);
-    expect(why('keep', 'their trial', 'old')).toBe(changed);
+    expect(reason('apply', 'theirs', 'theirs')).toBe(changed);
+    expect(reason('apply', 'old', 'staged by them')).toBe(changed);
+    expect(reason('keep', 'their trial', 'old')).toBe(changed);
   });
 
   it('finds that a trial has reverted', () => {
-    expect(why('keep', 'old', 'old')).toBe('the new configuration is no longer active');
+    expect(reason('keep', 'old', 'old')).toBe('the new configuration is no longer active');
   });
 
   it('starts nothing on a node that cannot be read', () => {
-    expect(whyOtherConfiguration('apply', replacement, undefined)).toBe('its configuration cannot be read');
+    expect(findConfigChangeBlocker('apply', replacement, undefined)).toBe('its configuration cannot be read');
   });
 });

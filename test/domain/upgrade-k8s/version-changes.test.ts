@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { changesKubernetes } from '../../../source/domain/upgrade-k8s/images.ts';
 import {
   checkVersions,
+  findJoinVersionBlocker,
   type VersionQuestion,
-  whyNotJoining,
 } from '../../../source/domain/upgrade-k8s/version-changes.ts';
 import { documentsOf } from '../../helpers/configurations.ts';
 
@@ -63,7 +63,7 @@ describe('a configuration that changes the Kubernetes version', () => {
 });
 
 it('a machine joins only with the minor of its cluster', () => {
-  const whyNot = (text: string) => whyNotJoining(documentsOf(text), 'worker', 'v1.34.1');
+  const whyNot = (text: string) => findJoinVersionBlocker(documentsOf(text), 'worker', 'v1.34.1');
   expect(whyNot(kubelet('v1.34.0'))).toBeNull();
   expect(whyNot(kubelet('v1.33.5'))).toMatch(/kubelet v1\.33\.5/);
   expect(whyNot('machine: {}')).toMatch(/no image for kubelet/);

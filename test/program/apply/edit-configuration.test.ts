@@ -203,10 +203,10 @@ describe('editing the configuration of a node', () => {
     ['read-only', { readOnly: true }],
     ['not responding', { isSilent: true }],
     ['staged for the next reboot', { active: otherDisk(whole) }],
-  ])('is refused: %s', async (why, given) => {
+  ])('is refused: %s', async (reason, given) => {
     expect(await editor(given).edit(address, 'ryzen', typist().open)).toEqual({
       kind: 'ended',
-      sentence: expect.stringContaining(why),
+      sentence: expect.stringContaining(reason),
     });
     expect(existsSync(join(folder, 'edits'))).toBe(false);
   });

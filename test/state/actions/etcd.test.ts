@@ -31,9 +31,9 @@ it('is planned once for what is known, however often a page asks; what is at wor
   expect(lab.actions.plan({ ...all }).steps).toEqual(first.steps);
   expect(lab.actions.plan({ ...all }).steps[0]).toBe(first.steps[0]);
   expect(lab.actions.plan(defragment(intel)).steps).toHaveLength(1);
-  lab.whyBusy = (address) => (address === intel ? 'a run is at work on it' : null);
+  lab.getBusyReason = (address) => (address === intel ? 'a run is at work on it' : null);
   expect(lab.actions.plan(all).steps.map(({ blocked }) => blocked.length)).toContain(1);
-  lab.whyBusy = () => null;
+  lab.getBusyReason = () => null;
   update(lab.store, (state) => ({ ...state, readOnly: true }));
   expect(lab.actions.plan(all).steps.every(({ blocked }) => blocked.length === 1)).toBe(true);
 });
@@ -195,7 +195,7 @@ describe('remove a member', () => {
     const memberId = memberOn(lab, m1mac);
     lab.runner.fault({ name: 'node-refused', node: m1mac });
     await vi.advanceTimersByTimeAsync(60_000);
-    lab.whyBusy = (address) => (address === m1mac ? 'the reboot of m1mac is under way: u shows it' : null);
+    lab.getBusyReason = (address) => (address === m1mac ? 'the reboot of m1mac is under way: u shows it' : null);
     const words = 'the reboot of m1mac is under way: u shows it';
     expect(lab.actions.plan({ kind: 'remove member', memberId }).steps[0]?.blocked).toEqual([words]);
     expect(lab.actions.begin({ kind: 'remove member', memberId })).toBe(words);

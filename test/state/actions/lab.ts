@@ -42,7 +42,7 @@ export interface ActionsLab extends FeedLab {
   intercept: (call: Call, answer: () => Promise<Answer>) => Promise<Answer>;
   /** Keeps the audit log from being written. */
   noteProblem: Error | null;
-  whyBusy: (address: string) => string | null;
+  getBusyReason: (address: string) => string | null;
   /** The clock goes on until the step whose turn it is stands so; or the request is over. */
   until(state: ActionProgress['state'] | 'over', longestMs?: number): Promise<ActionState>;
   /** Begins, and answers every question with its word, until it is over. */
@@ -102,7 +102,7 @@ export async function startActionsLab(given: FeedLabOptions = {}): Promise<Actio
     readKubernetes,
     evictPods,
     note,
-    whyBusy: (address) => lab.whyBusy(address),
+    getBusyReason: (address) => lab.getBusyReason(address),
     limits: actionLimits,
     now: Date.now,
   });
@@ -125,7 +125,7 @@ export async function startActionsLab(given: FeedLabOptions = {}): Promise<Actio
     evictPods,
     intercept: (_, answer) => answer(),
     noteProblem: null,
-    whyBusy: () => null,
+    getBusyReason: () => null,
     request,
     async until(wished, longestMs = 600_000) {
       const isThere = (): boolean => {

@@ -277,7 +277,7 @@ describe('refused', () => {
     expect(lab.actions.begin(restart)).toBe('this context is read-only');
     update(lab.store, (state) => ({ ...state, readOnly: false }));
     expect(lab.actions.begin(serviceRequest('kubelet', 'restart'))).toBe('nothing is selected');
-    lab.whyBusy = (address) => (address === intel ? 'intel is being upgraded' : null);
+    lab.getBusyReason = (address) => (address === intel ? 'intel is being upgraded' : null);
     expect(lab.actions.begin(restart)).toBe('intel is being upgraded');
     expect(lab.actions.plan(restart).steps[0]?.blocked).toEqual(['intel is being upgraded']);
     expect(lab.actions.getState()).toBeNull();

@@ -4,7 +4,7 @@ import type { FolderReading } from '../../../source/domain/drift/drift-state.ts'
 import { factsOf } from '../../../source/domain/drift/facts-of.ts';
 import { type Kept, matchFolder, type NewText, textFromFolder } from '../../../source/state/apply/from-folder.ts';
 import { makeChange } from '../../../source/state/apply/make-change.ts';
-import { whyPending } from '../../../source/state/apply/node-has.ts';
+import { findPendingConfigBlocker } from '../../../source/state/apply/node-has.ts';
 import { documentsOf, publicKeyOf } from '../../helpers/configurations.ts';
 import { makeNode } from '../../helpers/nodes.ts';
 
@@ -188,7 +188,9 @@ describe('a configuration that is pending', () => {
     ['staged', { active: has(own, 1), disk: has(other, 2) }, 'a staged configuration would be lost'],
     ['unknown before Talos 1.10', { active: has(own, 1), disk: null }, null],
   ])('%s', (_, there, reason) => {
-    expect(whyPending(there)).toEqual(reason === null ? null : expect.objectContaining({ kind: 'blocked', reason }));
+    expect(findPendingConfigBlocker(there)).toEqual(
+      reason === null ? null : expect.objectContaining({ kind: 'blocked', reason }),
+    );
   });
 });
 

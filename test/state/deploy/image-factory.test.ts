@@ -36,9 +36,9 @@ it.each([
   [307, '', 'HTTP status 307'],
   [201, '{"id":"other"}', 'another ID'],
   [201, '<html>', 'not valid JSON'],
-])('says why it did not work: %i %j', async (status, answer, why) => {
+])('says why it did not work: %i %j', async (status, answer, reason) => {
   const { url } = await factory(status, answer);
-  await expect(registerSchematic(at(url), '', 'abc')).rejects.toThrow(why);
+  await expect(registerSchematic(at(url), '', 'abc')).rejects.toThrow(reason);
 });
 
 it.each([

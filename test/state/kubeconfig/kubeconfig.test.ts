@@ -180,10 +180,10 @@ describe('what is left alone', () => {
     ['what is no text', () => writeFileSync(at('config'), Buffer.from([0xff, 0xfe, 0])), 'is not valid UTF-16'],
     ['what is too big', () => writeFileSync(at('config'), Buffer.alloc(5 * 1024 * 1024)), 'larger than 4 MiB'],
     ['what is broken', () => writeFileSync(at('config'), `a: [${secret}`), 'is not valid YAML'],
-  ])('%s', async (_, make, why) => {
+  ])('%s', async (_, make, reason) => {
     make();
     const { look, result, files } = await write('config');
-    expect(look).toMatchObject({ plan: null, problem: expect.stringContaining(why) });
+    expect(look).toMatchObject({ plan: null, problem: expect.stringContaining(reason) });
     expect(JSON.stringify([look, result, files.getState()])).not.toContain(secret);
     expect(result).toHaveProperty('problem');
     expect(existsSync(at('gone'))).toBe(false);

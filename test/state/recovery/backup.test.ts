@@ -104,9 +104,9 @@ describe('into a folder', () => {
 describe('what this machine cannot write is no fault of the control plane', () => {
   /** As talosctl says it, of the file that it writes to. */
   const fails =
-    (why: string): BackupJob['take'] =>
+    (reason: string): BackupJob['take'] =>
     async (file) => {
-      const message = `error reading: write ${file}.part: ${why}`;
+      const message = `error reading: write ${file}.part: ${reason}`;
       return {
         values: new Map(),
         errors: new Map([[node, { message }]]),

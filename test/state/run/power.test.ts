@@ -297,7 +297,7 @@ describe('a node that is drained for its new kubelet', () => {
   /** @param answers - why another machine answers, each time that it is asked */
   async function refused(...answers: readonly (string | null)[]) {
     const left = [...answers];
-    lab.hands.whyOtherMachine = async () => left.shift() ?? null;
+    lab.hands.findMachineMismatch = async () => left.shift() ?? null;
     lab.hands.drain = async ({ plan: { nodes }, at }) => {
       lab.hands.calls.push(`drain ${nodes[at]?.address}`);
       return null;

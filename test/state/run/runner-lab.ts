@@ -74,9 +74,9 @@ export function createHands(world: World, watches: Set<(reasons: readonly string
       calls.push(`askMembers ${address}`);
       return { blocker: null, isHeard: true };
     },
-    whyOtherMachine: async () => null,
-    whyOtherConfiguration: async () => null,
-    whyNoRestart: async () => null,
+    findMachineMismatch: async () => null,
+    findConfigMismatch: async () => null,
+    findRestartBlocker: async () => null,
     findRegressions: async () => [],
     findNewProblems: async () => [],
     isTrialChanged: async () => false,

@@ -200,7 +200,7 @@ describe('a run', () => {
     const runner = begun();
     const { ticket } = await until(runner, 'confirming');
     const moved = '10.0.0.3 now points to intel, not to m1mac';
-    lab.hands.whyOtherMachine = async (node, command) =>
+    lab.hands.findMachineMismatch = async (node, command) =>
       node.name === 'm1mac' && command.node === '10.0.0.3' ? moved : null;
     expect(runner.confirm(ticket, 'm1mac')).toBe(true);
     await until(runner, 'failed');

@@ -130,8 +130,8 @@ describe('a bundle', () => {
 
   it('says once why a node does not answer, as talosctl 1.14 repeats it', async () => {
     const dial = 'dial tcp 10.0.0.4:50000: connect: no route to host';
-    const why = `rpc error: code = Unavailable desc = connection error: desc = "transport: Error while dialing: ${dial}"`;
-    const rows = [why, `failed to create kubernetes client: ${why}`, `error creating collectors: ${why}`];
+    const reason = `rpc error: code = Unavailable desc = connection error: desc = "transport: Error while dialing: ${dial}"`;
+    const rows = [reason, `failed to create kubernetes client: ${reason}`, `error creating collectors: ${reason}`];
     const { options } = talosctl((call) => {
       writeFileSync(fileOf(call), zipOf([]));
       return answer({

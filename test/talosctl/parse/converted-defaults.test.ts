@@ -3,7 +3,7 @@ import { gunzipSync } from 'node:zlib';
 import { expect, it } from 'vitest';
 import { planConversion } from '../../../source/domain/convert/plan.ts';
 import { converted } from '../../../source/domain/convert/result.ts';
-import { rewrite, whyFixed } from '../../../source/talosctl/parse/converted-text.ts';
+import { findRewriteBlocker, rewrite } from '../../../source/talosctl/parse/converted-text.ts';
 import { documentsOf } from '../../helpers/configurations.ts';
 
 const generated = JSON.parse(
@@ -23,7 +23,7 @@ it.each(Object.entries(staying).flatMap(([version, stays]) => roles.map((role) =
     const machine = { name: 'ryzen', role, version: 'v1.14.0', files: ['a.yaml'] };
     const [plan] = planConversion([{ file: 'a.yaml', documents }], [machine], null);
     if (!plan) throw new Error('no plan');
-    expect(whyFixed(text)).toBeNull();
+    expect(findRewriteBlocker(text)).toBeNull();
     expect(plan.moves.length).toBeGreaterThan(9);
     expect(plan.stays.map(({ subsystem }) => subsystem)).toEqual(stays);
     const after = rewrite(text, plan);

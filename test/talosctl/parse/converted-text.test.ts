@@ -6,7 +6,7 @@ import type { ConvertedRole } from '../../../source/domain/convert/subsystem.ts'
 import { compareConfigurations } from '../../../source/domain/drift/compare.ts';
 import { type Difference, placeText } from '../../../source/domain/drift/difference.ts';
 import { readDocuments } from '../../../source/talosctl/parse/configuration-documents.ts';
-import { rewrite, whyFixed } from '../../../source/talosctl/parse/converted-text.ts';
+import { findRewriteBlocker, rewrite } from '../../../source/talosctl/parse/converted-text.ts';
 import { documentsOf, publicKeyOf, recorded } from '../../helpers/configurations.ts';
 
 function converted(text: string, role: ConvertedRole = 'worker', only: readonly string[] | null = null): string {
@@ -144,7 +144,7 @@ hostDNS:
       'machine: {type: worker}\n---\nkind: HostnameConfig\nhostname: e\n---\nkind: SysctlConfig\nparams: {a: b}\n---\nkind: SysfsConfig\nparams: {c: d}\n',
     ],
   ])('handles %s', (_, text, result) => {
-    expect(whyFixed(text)).toBeNull();
+    expect(findRewriteBlocker(text)).toBeNull();
     expect(converted(text).replaceAll('apiVersion: v1alpha1\n', '')).toBe(result);
   });
 
@@ -163,7 +163,7 @@ hostDNS:
     ['machine:\n  kernel: {modules: [{name: zfs}]}', null],
     [whole, null],
   ])('does not touch %j', (text, reason) => {
-    expect(whyFixed(text)).toBe(reason);
+    expect(findRewriteBlocker(text)).toBe(reason);
   });
 });
 

@@ -30,7 +30,7 @@ async function open(options: Options = {}) {
     getState: store.getState,
     subscribe: store.subscribe,
     file: '~/.talos/config',
-    whyNot: () => null,
+    blocker: () => null,
     command: () => ({
       program: 'talosctl',
       command: ['config', 'new', '--roles', 'os:admin', '--crt-ttl', '8760h', 'NEW-TALOSCONFIG'],

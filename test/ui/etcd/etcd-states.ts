@@ -136,8 +136,8 @@ export function fakeActions(
   const begun: ActionRequest[] = [];
   const plan = (request: ActionRequest): ActionPlan => {
     const keys = request.kind === 'defragment' ? request.addresses : ['192.168.1.101'];
-    const why = blocked[request.kind];
-    const steps = keys.map((key) => stepFor(key, request, why === undefined ? [] : [why]));
+    const reason = blocked[request.kind];
+    const steps = keys.map((key) => stepFor(key, request, reason === undefined ? [] : [reason]));
     return { request, title: request.kind, steps };
   };
   return {

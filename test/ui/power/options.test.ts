@@ -5,7 +5,7 @@ import { optionsOf } from '../../../source/ui/power/options.ts';
 import type { Abilities } from '../../../source/ui/power/plan.ts';
 import { applyTask, defaultTasks, storyOf } from '../../../source/ui/power/tasks.ts';
 
-const able: Abilities = { whyNoDrain: null, whyNoForce: null, hasControlPlane: true };
+const able: Abilities = { drainBlocker: null, forceBlocker: null, hasControlPlane: true };
 
 /** What a key does: to which option, and in which direction. */
 interface Press {
@@ -23,7 +23,7 @@ function pressed(task: PowerTask, abilities: Abilities, { option: number, isForw
   const options = optionsOf(task, abilities);
   const option = options[number % Math.max(1, options.length)];
   if (!option) return task;
-  if (option.whyNot) return task;
+  if (option.blocker) return task;
   return option.next?.(isForward ? 1 : -1) ?? option.typed?.take(isForward ? '/dev/sdb' : '') ?? task;
 }
 
@@ -60,9 +60,9 @@ it.each(Object.entries(defaultTasks))(
 
 it('what cannot be done is left out, in both directions', () => {
   const task: PowerTask = { kind: 'reboot', mode: 'default', drain: false };
-  const [mode, drain] = optionsOf(task, { ...able, whyNoForce: 'too old', whyNoDrain: 'too old' });
+  const [mode, drain] = optionsOf(task, { ...able, forceBlocker: 'too old', drainBlocker: 'too old' });
   expect(mode?.next?.(-1)).toMatchObject({ mode: 'powercycle' });
-  expect(drain).toMatchObject({ whyNot: 'too old' });
+  expect(drain).toMatchObject({ blocker: 'too old' });
   expect(drain?.next).toBeUndefined();
 });
 

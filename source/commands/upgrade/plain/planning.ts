@@ -93,8 +93,8 @@ function nodeLine({ name, address, role, from, to, part, place }: NodePlan, numb
   const called = name === address ? name : `${name} ${address}`;
   if (part !== 'upgrade')
     return `not upgraded: ${called}, ${roleText(role)}, ${from ?? 'version unknown'}: ${place ?? parts[part]}`;
-  const why = place === null ? '' : `, ${place}`;
-  return `${number}: ${called}, ${roleText(role)}, ${from ?? '?'} to ${to ?? '?'}${why}`;
+  const reason = place === null ? '' : `, ${place}`;
+  return `${number}: ${called}, ${roleText(role)}, ${from ?? '?'} to ${to ?? '?'}${reason}`;
 }
 
 const upgraded = ({ nodes }: Plan): readonly NodePlan[] => nodes.filter(({ part }) => part === 'upgrade');

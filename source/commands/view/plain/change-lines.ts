@@ -15,8 +15,8 @@ const maxNamesPerLine = 30;
 
 /** `since` is a suffix such as " since 18:41". */
 function describeHealth({ health, reasons, short }: HealthLook, since: string, isShort: boolean): string {
-  const why = isShort ? short : reasons.length === 0 ? null : someOf(reasons, maxReasonsPerLine);
-  return `${health}${since}${why === null ? '' : `: ${why}`}`;
+  const reasonText = isShort ? short : reasons.length === 0 ? null : someOf(reasons, maxReasonsPerLine);
+  return `${health}${since}${reasonText === null ? '' : `: ${reasonText}`}`;
 }
 
 function describeCordonChange(before: HealthLook, now: HealthLook): string | null {

@@ -9,7 +9,7 @@ import { selectLooks, tellChanges } from '../../../state/changes/tell-changes.ts
 import type { ClusterState } from '../../../state/cluster.ts';
 import { problemText, selectOtherProblems, selectUnavailable } from '../../../state/findings.ts';
 import { selectReleaseNotices } from '../../../state/release-notices.ts';
-import { selectWhyIncomplete } from '../../../state/selectors.ts';
+import { selectIncompleteReason } from '../../../state/selectors.ts';
 import { whenSettled } from '../../../state/settled.ts';
 import type { Shutdown } from '../../../terminal/shutdown.ts';
 import { exitCodes } from '../../../text/errors.ts';
@@ -47,7 +47,7 @@ export function dataLines(before: ClusterState | null, now: ClusterState): reado
 /** Returns the header of the live view, followed by everything that is not healthy. */
 export function summaryLines(state: ClusterState): readonly string[] {
   const looks = [...selectLooks(state).values()].flatMap((look) => look ?? []);
-  const incomplete = selectWhyIncomplete(state);
+  const incomplete = selectIncompleteReason(state);
   return [
     headerTexts(state).join(', '),
     ...troubleLines(looks),

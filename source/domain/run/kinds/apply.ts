@@ -41,11 +41,13 @@ export const applyKind: Kind<Extract<RunTask, { readonly kind: 'apply' }>> = {
       step: { action, end, isTrialOver },
     });
     if (verdict.condition === 'reverted') {
-      const why = (step.whyNotKept ?? []).map((reason) => `during the trial: ${reason}`);
+      const trialReasons = (step.saveProblem ?? []).map((reason) => `during the trial: ${reason}`);
       // The kubelet may hang after getting a new image, even once the old image is back.
       const needsReboot = task.upgrade !== undefined && now.servicesDown?.includes('kubelet') === true;
       const stuck = 'its kubelet does not run with the previous image either: reboot it';
-      return needsReboot ? { ...verdict, reasons: [...why, stuck], needsReboot } : { ...verdict, reasons: why };
+      return needsReboot
+        ? { ...verdict, reasons: [...trialReasons, stuck], needsReboot }
+        : { ...verdict, reasons: trialReasons };
     }
     const { lacks = [] } = now;
     if (lacks.length === 0) return verdict;

@@ -160,11 +160,11 @@ function afterRollback({ before, now, isMember }: PowerJudged): StepVerdict {
   if (before.schematic !== null && now.schematic !== before.schematic) {
     return wellAs('rolled back', before, now, isMember);
   }
-  const why =
+  const cause =
     before.schematic === null
       ? 'unknown whether it is a different system'
       : 'the other installation did not boot, or has the same version';
-  const reasons = [`still runs ${now.version}: ${why}`];
+  const reasons = [`still runs ${now.version}: ${cause}`];
   return { condition: 'not as planned', reasons, isFinal: now.stage === 'running' };
 }
 

@@ -111,8 +111,8 @@ function afterBoot(before: Before, expected: Expected, now: Observation, { insta
   if (now.version === null) return waiting('not well', ['its version is unknown', ...ailments]);
   const isFinal = now.stage === 'running';
   if (isOldSystem(before, expected, now)) {
-    const why = installed === 'no' ? 'the installer failed: ' : '';
-    const reasons = [`${why}runs ${now.version} again`, ...defaultReasons(now), ...ailments];
+    const prefix = installed === 'no' ? 'the installer failed: ' : '';
+    const reasons = [`${prefix}runs ${now.version} again`, ...defaultReasons(now), ...ailments];
     return { condition: 'rolled back', reasons, isFinal };
   }
   const faults = [...versionFaults(expected, now), ...systemFaults(expected, now)];

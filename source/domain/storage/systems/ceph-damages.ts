@@ -75,22 +75,24 @@ function reportedDamages(parts: CephParts): readonly Damage[] {
 const restartMs = 3 * 60_000;
 
 /** Only the running operator writes the status, so it freezes while the operator is down. */
-function whyOutdated({ id, checkedAt, intervalMs }: CephCluster, now: number): string | null {
+function explainOutdatedStatus({ id, checkedAt, intervalMs }: CephCluster, now: number): string | null {
   if (checkedAt === null || now - checkedAt <= 2 * intervalMs + restartMs) return null;
   // The message gives a time, not an age. An age would change with every read, which a wait would take for progress.
   const time = new Date(checkedAt).toISOString().slice(0, 16).replace('T', ' ');
   return `the status of ${id} is too old, from ${time} UTC`;
 }
 
-function whyUnknown(cluster: CephCluster, now: number): string | null {
+function explainUnknownState(cluster: CephCluster, now: number): string | null {
   const { id, health, checks, checkedAt, isExternal, isUnwatched } = cluster;
-  if (isExternal) return whyOutdated(cluster, now);
+  if (isExternal) return explainOutdatedStatus(cluster, now);
   if (isUnwatched) return `the status check of the CephCluster ${id} is disabled`;
   if (health === '') return `the CephCluster ${id} has no health status yet`;
   if (checkedAt === null) return `the status of ${id} has no time, so it may be old`;
   // Rook adds this entry itself when `ceph status` fails.
   const failure = checks.find(({ code }) => code === 'error');
-  return whyOutdated(cluster, now) ?? (failure ? `Rook cannot get the status of ${id}: ${failure.message}` : null);
+  return (
+    explainOutdatedStatus(cluster, now) ?? (failure ? `Rook cannot get the status of ${id}: ${failure.message}` : null)
+  );
 }
 
 function unknownState({ cluster, title, isOnlyCluster }: CephParts, problem: string): Damage {
@@ -148,7 +150,7 @@ function stoppedOsds(parts: CephParts, isStatusKnown: boolean): readonly Damage[
 /** `now` is in ms since the epoch, by the cluster's clock. */
 export function cephDamages(parts: CephParts, now: number): readonly Damage[] {
   const { cluster, title } = parts;
-  const problem = whyUnknown(cluster, now);
+  const problem = explainUnknownState(cluster, now);
   if (problem !== null) return [unknownState(parts, problem), ...stoppedOsds(parts, false)];
   const damages = [...reportedDamages(parts), ...stoppedOsds(parts, true)];
   // Ceph stops reporting degraded data while it still moves data back.

@@ -86,7 +86,7 @@ function drainHazard(database: Database, node: string, cordoned: ReadonlySet<str
   const ofPrimary = hasPrimary ? findPrimaryBlocker(database, node, cordoned) : null;
   const blocker = ofPrimary ?? (guardsReplicas ? findReplicaBlocker(database, node) : null);
   if (blocker === null) return null;
-  const [kind, why, remedy] = blocker;
+  const [kind, reason, remedy] = blocker;
   return {
     key: `postgres/${kind}/${id}/${node}`,
     subject: id,
@@ -94,7 +94,7 @@ function drainHazard(database: Database, node: string, cordoned: ReadonlySet<str
     status: 'blocked',
     when: 'drain',
     budget: ofPrimary ? `${id}-primary` : id,
-    message: `CloudNativePG will block the drain of ${node}: the database ${id} ${why}`,
+    message: `CloudNativePG will block the drain of ${node}: the database ${id} ${reason}`,
     remedy,
   };
 }

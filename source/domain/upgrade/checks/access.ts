@@ -72,8 +72,8 @@ function unknownVersion({ program, nodes }: Use): readonly Finding[] {
   const version = lastValue(program.version);
   if (program.version.status === 'loading' || (version !== null && isVersion(version))) return [];
   const error = errorOf(program.version);
-  const why = version === null ? error?.message : `it reports ${version}`;
-  const reason = `the version of ${program.path}, for ${namesOf(nodes)}, is unknown: ${why}`;
+  const cause = version === null ? error?.message : `it reports ${version}`;
+  const reason = `the version of ${program.path}, for ${namesOf(nodes)}, is unknown: ${cause}`;
   return [finding('blocked', reason, error?.hint ?? 'check that it can be started')];
 }
 

@@ -76,9 +76,9 @@ const ownDrain = 'only one node; it still drains itself, for up to 5 minutes';
 const base = { id: 'drain', title: 'Drain' } as const;
 
 /** talosctl cannot drain without the Kubernetes API. A node that drains itself does not depend on our access. */
-function unreachable(targets: readonly NodePlan[], why: string): readonly Finding[] {
+function unreachable(targets: readonly NodePlan[], cause: string): readonly Finding[] {
   const isKilled = (node: NodePlan) => drainModeOf(node) !== 'node';
-  const prefix = `the Kubernetes API cannot be reached from here (${why})`;
+  const prefix = `the Kubernetes API cannot be reached from here (${cause})`;
   return [
     ...forAll(targets.filter(isKilled), (names) =>
       finding(
@@ -166,9 +166,9 @@ function find(input: PlanInput, draft: Draft): Omit<CheckFindings<'drain'>, 'id'
   }
   const { kubernetes } = input.survey.cluster;
   const report = lastValue(kubernetes);
-  const why =
+  const cause =
     errorOf(kubernetes)?.message ?? (kubernetes.status === 'loading' ? (input.trouble?.message ?? null) : null);
-  if (why !== null) return { passed: '', findings: unreachable(targets, why) };
+  if (cause !== null) return { passed: '', findings: unreachable(targets, cause) };
   if (!report) return { passed: '', findings: [], reading: 'pods and disruption budgets' };
   const pods = targets.reduce((sum, node) => sum + (report.evictable[kubernetesName(input, node)] ?? 0), 0);
   const drained = targets

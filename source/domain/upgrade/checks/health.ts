@@ -10,7 +10,8 @@ const remedy = 'look into what it reports; this check never blocks';
 export const healthCheck: CheckRule = (input, draft) => {
   const { health } = input.survey.cluster;
   const report = lastValue(health);
-  const why = errorOf(health)?.message ?? (health.status === 'loading' ? (input.trouble?.message ?? null) : null);
+  const errorMessage =
+    errorOf(health)?.message ?? (health.status === 'loading' ? (input.trouble?.message ?? null) : null);
   const cordoned = new Set(foundOn(draft.nodes, 'cordon', input).map(({ address }) => address));
   const steps = report
     ? talosctlSteps(
@@ -33,9 +34,9 @@ export const healthCheck: CheckRule = (input, draft) => {
         ...failed.map(({ id, title, summary }) =>
           finding('warning', `talosctl health: ${id === 'ended' ? '' : `${title}: `}${summary}`, remedy),
         ),
-        ...(why === null ? [] : [finding('warning', `talosctl health has no result: ${why}`, null)]),
+        ...(errorMessage === null ? [] : [finding('warning', `talosctl health has no result: ${errorMessage}`, null)]),
       ],
-      reading: why === null && !report?.isOver ? reading : null,
+      reading: errorMessage === null && !report?.isOver ? reading : null,
     },
     input,
   );

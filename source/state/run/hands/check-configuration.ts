@@ -20,7 +20,7 @@ import type { NotReady } from '../../apply/from-folder.ts';
 import type { ControlPlanes } from '../../upgrade-k8s/control-planes.ts';
 import type { CheckResult, HandsOptions, Tell } from '../hands.ts';
 import { blockedBy, check } from './check.ts';
-import { whyNoStep } from './kubernetes-parts.ts';
+import { findImageUpgradeBlockers } from './kubernetes-parts.ts';
 import { observe } from './observe.ts';
 import type { PodWatch } from './pod-watch.ts';
 import { inputNow } from './read.ts';
@@ -75,7 +75,8 @@ export function createConfigurationChecks(
     tell('checking the static pods and API servers');
     const all = upgrade || pods.includes('control plane') ? await planes.readAll(signal) : [];
     await watch.noteBefore(node, all.find(({ address }) => address === node.address)?.server, signal);
-    if (upgrade) return { blocked: await whyNoStep(options, upgrade, { node, all }, tell, signal), warnings: [] };
+    if (upgrade)
+      return { blocked: await findImageUpgradeBlockers(options, upgrade, { node, all }, tell, signal), warnings: [] };
     // This is only a warning, because the other nodes may need the same change.
     const down = othersDown(all, node);
     const restart = `this may restart the API server of ${node.name} while the one on ${listed(down)} is not serving`;
@@ -83,7 +84,7 @@ export function createConfigurationChecks(
   }
 
   /** The node validates in one mode only, because any other mode would end somebody else's trial. */
-  function whyRefused({ address }: RunNode, via: Via): Promise<string | null> {
+  function validateOnNode({ address }: RunNode, via: Via): Promise<string | null> {
     return client.checkConfiguration(address, configurations.textFor(address) ?? '', via);
   }
 
@@ -94,7 +95,7 @@ export function createConfigurationChecks(
       if (task.kind !== 'apply') throw new RangeError('no configuration is applied');
       tell('generating the new configuration');
       const made = await configurations.prepare(task, node.address, signal);
-      if (!('standing' in made)) return blockedBy(`${node.name}: ${whyNone(made)}`);
+      if (!('standing' in made)) return blockedBy(`${node.name}: ${explainNotReady(made)}`);
       const result = await check(options, state, node, 'apply', tell, signal);
       if (result.blocked.length > 0 || !result.found) return result;
       const { change } = made.standing;
@@ -107,7 +108,7 @@ export function createConfigurationChecks(
       const via = { endpoint: found.command.endpoint, timeoutMs: readMs, signal };
       const types = typesFor(options, node, change.withMoves ?? change.differences);
       const first = await readDerived(options, types, node, via);
-      const refusal = await whyRefused(node, via);
+      const refusal = await validateOnNode(node, via);
       if (refusal !== null) return { ...result, blocked: [withRemedy(`${node.name} refuses it: ${refusal}`)] };
       const ailments = ailmentsIn(state, node, await observe(options, state, node, signal));
       const last = await readDerived(options, types, node, via);
@@ -154,7 +155,7 @@ function ailmentsIn({ nodes, at }: RunState, { role }: RunNode, seen: Observatio
 }
 
 /** Explains why there is no configuration to apply, and adds the remedy if there is one. */
-function whyNone(made: NotReady): string {
+function explainNotReady(made: NotReady): string {
   if (!('reason' in made)) return 'still reading';
   const remedy = 'remedy' in made ? made.remedy : null;
   return remedy === null ? made.reason : `${made.reason}: ${remedy}`;

@@ -8,7 +8,7 @@ import { recheck } from '../../../domain/run/recheck.ts';
 import type { Action, RunNode, RunState } from '../../../domain/run/types.ts';
 import { aimCommand, findMachine } from '../../find-machine.ts';
 import { within } from '../../pause.ts';
-import { readLive, whyNoList } from '../../preflight/read-live.ts';
+import { findStaleEtcdListBlocker, readLive } from '../../preflight/read-live.ts';
 import { updateSurvey, withFact } from '../../preflight/survey-store.ts';
 import { selectNodes } from '../../selectors.ts';
 import type { CheckResult, HandsOptions, Tell } from '../hands.ts';
@@ -112,7 +112,7 @@ export async function check(
     actions[action].takesDown ? readDefaultVersion(options, node, signal) : null,
   ]);
   const input = inputNow(options, state.plan.choices);
-  const unlisted = whyNoList(options);
+  const unlisted = findStaleEtcdListBlocker(options);
   const rechecked = recheck(state, action, input, 'id' in boot ? boot.id : null);
   const isBlocking = unlisted !== null && isListNeeded(state, node, input.etcd);
   const blocked = isBlocking ? [...rechecked.blocked, unlisted] : rechecked.blocked;
@@ -141,7 +141,7 @@ export async function aimed(
   return { ...result, found: { ...found, command: aim.command, ...(isAimed && { isAimed }) } };
 }
 
-export async function whyOtherMachine(
+export async function findMachineMismatch(
   options: HandsOptions,
   node: RunNode,
   command: PlannedCommand,

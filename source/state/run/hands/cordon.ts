@@ -80,8 +80,8 @@ export async function setCordon(
   const verb = cordoned ? 'cordon' : 'uncordon';
   await whenProgramIsKnown(options, signal);
   const name = nameInKubernetes(options, node);
-  const failed = (why: string): string =>
-    `${node.name} could not be ${verb}ed: ${why}; by hand: ${kubectlLine(verb, name ?? node.name)}`;
+  const failed = (reason: string): string =>
+    `${node.name} could not be ${verb}ed: ${reason}; by hand: ${kubectlLine(verb, name ?? node.name)}`;
   if (signal.aborted) return failed(notWanted);
   if (options.cluster.getState().readOnly) return failed('this session is read-only');
   if (name === null) return failed('its name in Kubernetes is unknown');

@@ -4,7 +4,7 @@ import { kubernetesVersionOf } from '../../../domain/node-facts.ts';
 import { nodeNow, runNow } from '../../../domain/run/plan-run.ts';
 import type { InstallImage } from '../../../domain/run/report.ts';
 import { storageIn } from '../../../domain/run/storage-wait.ts';
-import { isTrialChanged, whyOtherConfiguration } from '../../../domain/run/trial.ts';
+import { findConfigChangeBlocker, isTrialChanged } from '../../../domain/run/trial.ts';
 import type { Action, RunNode, RunPlan, RunState } from '../../../domain/run/types.ts';
 import { manifestsLeft } from '../../../domain/upgrade-k8s/manifests.ts';
 import { runGate } from '../../../run-step/run-gate.ts';
@@ -14,7 +14,7 @@ import { bundleName, collectBundle, encryptsBundles } from '../../support/suppor
 import { createControlPlanes } from '../../upgrade-k8s/control-planes.ts';
 import { readDeployed } from '../../upgrade-k8s/deployed-images.ts';
 import type { Hands, HandsOptions } from '../hands.ts';
-import { aimed, check, whyOtherMachine } from './check.ts';
+import { aimed, check, findMachineMismatch } from './check.ts';
 import { type ConfigurationCheck, createConfigurationChecks } from './check-configuration.ts';
 import { listCordons, nameInKubernetes, setCordon } from './cordon.ts';
 import { drain } from './drain.ts';
@@ -106,10 +106,10 @@ export function createHands(given: Omit<HandsOptions, 'runGate'> & Partial<Pick<
     },
     ...judge,
     askMembers: (run, node, ...rest) => askMembers(options, now(run), at(node), ...rest),
-    whyOtherMachine: (...rest) => whyOtherMachine(options, ...rest),
-    async whyOtherConfiguration(run, node, action, signal) {
+    findMachineMismatch: (...rest) => findMachineMismatch(options, ...rest),
+    async findConfigMismatch(run, node, action, signal) {
       const told = await digestsNow(run, node, signal);
-      return told && whyOtherConfiguration(action, told.replacement, told.found);
+      return told && findConfigChangeBlocker(action, told.replacement, told.found);
     },
     async isTrialChanged(run, node, signal) {
       const told = await digestsNow(run, node, signal);

@@ -5,7 +5,7 @@ import { isDrainedByTalos } from '../../../domain/run/drain-first.ts';
 import { isDrainedNow, turnOf } from '../../../domain/run/turn.ts';
 import type { RunNode, RunState } from '../../../domain/run/types.ts';
 import { someOf } from '../../../domain/words.ts';
-import { whyFailed } from '../../../text/file-words.ts';
+import { explainError } from '../../../text/file-words.ts';
 import { emptyNode } from '../../actions/node-objects.ts';
 import { actionLimits } from '../../actions/options.ts';
 import { pause } from '../../pause.ts';
@@ -52,7 +52,7 @@ async function waitFor(
     return read(kubeconfig, { signal, timeoutMs: actionLimits.kubernetes });
   }
   while (!signal.aborted) {
-    const left = await leftNow().catch((error: unknown) => [whyFailed(error)]);
+    const left = await leftNow().catch((error: unknown) => [explainError(error)]);
     if (left.length === 0 || signal.aborted) return;
     const names = someOf(left, maxListedNames);
     if (options.now() >= until) {
@@ -106,7 +106,7 @@ export async function drain(
   const hasStorage = isDrainedFirst && drainWaits(report, job.name).length > 0;
   if (hasStorage && report?.storage) {
     await awaitBackups(job);
-    const reason = await progress.whyNot();
+    const reason = await progress.blocker();
     if (reason !== null) return reason;
   }
   const refused = await setCordon(options, node, true, signal);

@@ -1,6 +1,6 @@
 import type { RunNode, RunPlan } from '../../../domain/run/types.ts';
 import type { GateEnd } from '../../../run-step/run-gate.ts';
-import { whyTold } from '../../../text/file-words.ts';
+import { explainErrorMessage } from '../../../text/file-words.ts';
 import { sanitizeMessage } from '../../../text/sanitize.ts';
 import { pause } from '../../pause.ts';
 import type { HandsOptions, Tell } from '../hands.ts';
@@ -27,7 +27,7 @@ function reasonOf(end: GateEnd): string | null {
     case 'aborted':
       return notWanted;
     case 'not started':
-      return `cannot be started: ${whyTold(end.reason)}`;
+      return `cannot be started: ${explainErrorMessage(end.reason)}`;
     case 'too long':
       return `not finished within ${timeLimitMs / 60_000} min${formatLastOutputLine(end.lastOutput)}`;
     case 'code': {

@@ -8,7 +8,7 @@ import { areOverridesOver } from '../../../domain/run/recheck.ts';
 import { onlyCopiesOn, storageIn } from '../../../domain/run/storage-wait.ts';
 import { taskAt, upgradeIn } from '../../../domain/run/turn.ts';
 import type { Asked, RunNode, RunState } from '../../../domain/run/types.ts';
-import { whyNoRestart } from '../../../domain/upgrade-k8s/step-blockers.ts';
+import { findApiRestartBlocker } from '../../../domain/upgrade-k8s/step-blockers.ts';
 import { pause } from '../../pause.ts';
 import { readLive } from '../../preflight/read-live.ts';
 import { selectEtcd, selectNodes } from '../../selectors.ts';
@@ -24,7 +24,7 @@ const regressionTries = { count: 6, pauseMs: 5000 };
 const regressionRemedy = 'repair that and continue, or abort the run and roll that node back';
 
 /** Checks the rest of the cluster before a node goes down, and after the last node. */
-interface ClusterJudge extends Pick<Hands, 'whyNoRestart' | 'findRegressions' | 'findNewProblems'> {
+interface ClusterJudge extends Pick<Hands, 'findRestartBlocker' | 'findRegressions' | 'findNewProblems'> {
   /** Extends a node's check with how it is drained, what runs on it, and which overrides have ended. */
   readonly completeCheck: (
     run: RunState,
@@ -87,10 +87,10 @@ export function createClusterJudge(
       if (blocked.length > 0 || staysAway(taskAt(run.plan, run.at))) return { ...result, found, blocked };
       return { ...result, found: await workloads.note(run, node, found, signal) };
     },
-    async whyNoRestart(run, node, action, signal) {
+    async findRestartBlocker(run, node, action, signal) {
       const upgrade = upgradeIn(taskAt(run.plan, run.at));
       if (upgrade && action === 'apply' && node.role !== 'worker') {
-        return whyNoRestart(upgrade, await planes.readAll(signal), at(node));
+        return findApiRestartBlocker(upgrade, await planes.readAll(signal), at(node));
       }
       if (!stopsApiServerNow(run, node)) return null;
       const servers = await planes.readServers(signal);

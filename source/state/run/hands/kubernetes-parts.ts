@@ -28,7 +28,7 @@ function findKubeletBlockers(
 }
 
 /** The next image is blocked by other unhealthy API servers, an unhealthy kubelet or a failed pull. */
-export async function whyNoStep(
+export async function findImageUpgradeBlockers(
   options: HandsOptions,
   upgrade: KubernetesUpgrade | undefined,
   { node, all }: { readonly node: RunNode; readonly all: readonly ControlPlaneNow[] },

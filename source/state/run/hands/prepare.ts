@@ -22,8 +22,8 @@ function pullOf({ pulls }: Survey, { address, image }: RunNode): Pull | null {
 function problemOf(survey: Survey, node: RunNode): string | null {
   const pull = pullOf(survey, node);
   if (pull?.state === 'pulled') return null;
-  const why = pull?.state === 'failed' ? pull.message : 'the pull did not finish';
-  return `${node.name} cannot pull ${node.image}: ${why}`;
+  const reason = pull?.state === 'failed' ? pull.message : 'the pull did not finish';
+  return `${node.name} cannot pull ${node.image}: ${reason}`;
 }
 
 /**

@@ -7,18 +7,18 @@ import type { Screen } from '../../core/screen.ts';
 import { changePage, closePageField, keepField, openPageField } from '../../pages/commands.ts';
 import type { FieldDefinition } from '../../pages/page.ts';
 import { goToPage } from '../../pages/upgrade-view.ts';
-import { whyNotOpen } from '../../power/commands.ts';
+import { findPowerPageBlocker } from '../../power/commands.ts';
 import { chooseTarget, stepPage } from '../commands.ts';
 import { firstKubernetesKey, targetCursor, targetRows } from '../target-page.ts';
 import { nodeVersions, stagesOnPath } from './targets.ts';
 
 /** Kubernetes is upgraded as a whole, so a view that is limited to some nodes blocks the upgrade. */
-export function whyNoKubernetes(screen: Screen): string | null {
+export function findKubernetesBlocker(screen: Screen): string | null {
   const nodes = selectNodes(screen.cluster().nodes);
   const isLimited = nodes.every(({ sources }) => sources.includes('configuration'));
   return isLimited
     ? `the view is limited to some nodes; run: ${talosTuiLine('upgrade-k8s')}`
-    : whyNotOpen(screen, 'apply');
+    : findPowerPageBlocker(screen, 'apply');
 }
 
 /** Makes the upgrade the wizard's target and shows its nodes. */
@@ -49,9 +49,9 @@ function planPathTo(screen: Screen, goal: string): void {
     screen.tell(`Kubernetes ${goal} needs a newer Talos, so Talos ${first.to} comes first`);
     return;
   }
-  const why = whyNoKubernetes(screen);
-  if (why === null) openKubernetes(screen, upgradeTowards(screen, goal));
-  else screen.tell(why);
+  const blocker = findKubernetesBlocker(screen);
+  if (blocker === null) openKubernetes(screen, upgradeTowards(screen, goal));
+  else screen.tell(blocker);
 }
 
 /** Returns false if the selected row is a Talos target. */

@@ -12,7 +12,7 @@ import { openSession } from '../../recovery/commands.ts';
 import { exactCommandLines } from '../../text/commands.ts';
 import { blank, hanging, type Line, lineOf, piece, statusGlyphs } from '../../text/lines.ts';
 import { resultLines } from '../../text/summary.ts';
-import { whyNoKubernetes } from './commands.ts';
+import { findKubernetesBlocker } from './commands.ts';
 
 const progressOf = (screen: Screen) => screen.everyday.manifests.getState();
 
@@ -112,12 +112,12 @@ function openManifests(screen: Screen): void {
 }
 
 /** An update that is in progress can always be viewed. */
-function whyNoManifests(screen: Screen): string | null {
+function findManifestsBlocker(screen: Screen): string | null {
   if (progressOf(screen).work !== null) return null;
   const task = openSession(screen)?.request.task;
   if (task) return `the ${recoveryNouns[task]} is in progress`;
   const isLooking = screen.upgrade.run.getState().kind === 'looking';
-  return isLooking ? 'still looking for an unfinished run of this cluster' : whyNoKubernetes(screen);
+  return isLooking ? 'still looking for an unfinished run of this cluster' : findKubernetesBlocker(screen);
 }
 
 export const manifestsBindings: readonly Binding[] = [
@@ -128,7 +128,7 @@ export const manifestsBindings: readonly Binding[] = [
     footer: null,
     description: 'update the manifests of kube-proxy, CoreDNS and the network; shows the changes first',
     yields: true,
-    unavailable: whyNoManifests,
+    unavailable: findManifestsBlocker,
     run: openManifests,
   },
   {
@@ -141,7 +141,7 @@ export const manifestsBindings: readonly Binding[] = [
       if (question === null) return 'nothing to confirm';
       const open = () =>
         question.word === null ? answer(screen, true) : openPageField(screen, 'manifests', 'confirm');
-      return whyNoManifests(screen) ?? open;
+      return findManifestsBlocker(screen) ?? open;
     }),
   },
   {
@@ -163,7 +163,7 @@ export const manifestsBindings: readonly Binding[] = [
     ...planned((screen) =>
       progressOf(screen).work || progressOf(screen).question
         ? 'the update has not ended'
-        : (whyNoManifests(screen) ?? (() => openManifests(screen))),
+        : (findManifestsBlocker(screen) ?? (() => openManifests(screen))),
     ),
   },
 ];

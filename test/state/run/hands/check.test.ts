@@ -50,7 +50,7 @@ describe('a plan that names a node by a virtual IP', () => {
     expect(found).toMatchObject({ command: { node: intel }, isAimed: true });
     odd.holders.set(virtual, m1mac);
     const node = nodeNamed(run, 'intel');
-    expect(await passUntil(lab.hands.whyOtherMachine(node, found.command, never))).toBeNull();
+    expect(await passUntil(lab.hands.findMachineMismatch(node, found.command, never))).toBeNull();
     const { bootId } = await passUntil(lab.hands.observe(run, node, never));
     expect(bootId).toBe(found.before.bootId);
   });

@@ -118,7 +118,7 @@ it('the configuration is compared on the machine that the command goes to, where
     },
   };
   const node = nodeNamed(run, 'intel');
-  expect(await lab.hands.whyOtherConfiguration(run, node, 'apply', never)).not.toBeNull();
+  expect(await lab.hands.findConfigMismatch(run, node, 'apply', never)).not.toBeNull();
   expect(digests.mock.calls[0]).toEqual(['192.168.1.202', configuration, never]);
 });
 
@@ -150,14 +150,14 @@ describe('the gate', () => {
   async function gate(lab: HandsLab, plan: { soak?: number; gateCommand?: readonly string[] | null }) {
     const state = lab.begin(plan);
     const at = Date.now();
-    const why = await passUntil(lab.hands.gate(state.plan, nodeNamed(state, 'intel'), lab.tell, never));
-    return { why, seconds: (Date.now() - at) / 1000 };
+    const reason = await passUntil(lab.hands.gate(state.plan, nodeNamed(state, 'intel'), lab.tell, never));
+    return { why: reason, seconds: (Date.now() - at) / 1000 };
   }
 
   it('is a time to wait', async () => {
     const lab = await startHandsLab();
-    const { why, seconds } = await gate(lab, { soak: 120 });
-    expect(why).toBeNull();
+    const { why: reason, seconds } = await gate(lab, { soak: 120 });
+    expect(reason).toBeNull();
     expect(seconds).toBeCloseTo(120, 0);
     expect(lab.told).toEqual([expect.stringMatching(/^soaking until \d\d:\d\d:\d\d$/)]);
     expect(lab.gateCalls).toEqual([]);
@@ -185,8 +185,8 @@ describe('the gate', () => {
     const lab = await startHandsLab();
     const failed = { kind: 'code', code: 1, signal: null, lastOutput: 'one\n\u001b[31mnot yet\n' } as const;
     lab.gateEnds.push(failed, { kind: 'too long', lastOutput: '' }, { ...failed, code: null, signal: 'SIGKILL' });
-    const { why } = await gate(lab, { gateCommand: command });
-    expect(why).toBe('the gate command failed 3 times: killed by SIGKILL: not yet');
+    const { why: reason } = await gate(lab, { gateCommand: command });
+    expect(reason).toBe('the gate command failed 3 times: killed by SIGKILL: not yet');
     expect(lab.told).toEqual([
       'gate command: try 1 of 3',
       'gate command: try 2 of 3: exit code 1: not yet',
