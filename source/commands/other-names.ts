@@ -63,14 +63,14 @@ const elsewhere: Readonly<Record<string, string>> = {
   ...Object.fromEntries(['delete', 'describe', 'exec'].map((command) => [command, withKubectl(command)])),
 };
 
-const lookUp = <T>(table: Readonly<Record<string, T>>, name: string): T | null =>
+const getOwnValue = <T>(table: Readonly<Record<string, T>>, name: string): T | null =>
   Object.hasOwn(table, name) ? (table[name] ?? null) : null;
 
 /** Returns the arguments that the word stands for, or null if it is not an alias. */
-export const aliasFor = (word: string): readonly string[] | null => lookUp(aliases, word)?.split(' ') ?? null;
+export const aliasFor = (word: string): readonly string[] | null => getOwnValue(aliases, word)?.split(' ') ?? null;
 
 /** Returns the name of the command whose help covers this word, e.g. `etcd snapshot` for `backup`. */
-export const explainedBy = (word: string): string | null => lookUp(recovery, word)?.[0] ?? null;
+export const explainedBy = (word: string): string | null => getOwnValue(recovery, word)?.[0] ?? null;
 
 /** Returns null if no known name is similar. `commands` holds the names of the existing commands. */
 export function commandHint(typed: string, commands: readonly string[]): string | null {
@@ -79,7 +79,7 @@ export function commandHint(typed: string, commands: readonly string[]): string 
   const known = [...commands, ...Object.keys(aliases), ...Object.keys(elsewhere)];
   const meant = known.includes(word) ? word : didYouMean(word, known);
   if (meant === null) return null;
-  const advice = lookUp(elsewhere, meant);
+  const advice = getOwnValue(elsewhere, meant);
   if (advice === null) return `did you mean talos-tui ${meant}?`;
   return meant === word ? advice : `${meant}: ${advice}`;
 }

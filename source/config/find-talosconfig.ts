@@ -16,13 +16,13 @@ export interface TalosconfigSearch {
   readonly found: string;
 }
 
-export const lookedText = ({ place, found }: TalosconfigSearch): string => `${place}: ${found}`;
+export const formatSearchedLocation = ({ place, found }: TalosconfigSearch): string => `${place}: ${found}`;
 
 export interface FoundTalosconfig {
   /** The path is absolute. `file` is null if no talosconfig was found. */
   readonly file: { readonly path: string; readonly text: string } | null;
   /** The locations that were searched, in order, for the screen that lists them. */
-  readonly lookedFor: readonly TalosconfigSearch[];
+  readonly searched: readonly TalosconfigSearch[];
 }
 
 /** The settings that can point to a talosconfig. Paths from the configuration are already absolute. */
@@ -41,7 +41,7 @@ export interface TalosconfigNames {
  * @throws AppError `configuration` if a named file does not exist, or a file cannot be read
  */
 export async function findTalosconfig(places: Places, names: TalosconfigNames): Promise<FoundTalosconfig> {
-  const lookedFor: TalosconfigSearch[] = [];
+  const searched: TalosconfigSearch[] = [];
   const named: [string, string | null | undefined, string][] = [
     ['--talosconfig', names.flag, 'not given'],
     ['TALOSCONFIG', variable(places, 'TALOSCONFIG'), 'not set'],
@@ -49,24 +49,24 @@ export async function findTalosconfig(places: Places, names: TalosconfigNames): 
   ];
   for (const [by, name, without] of named) {
     if (name && names.newFile && (await readConfigurationFile(names.newFile, 'talosconfig')) === null)
-      return { file: null, lookedFor };
-    if (name) return { file: await readNamed(places, name, by, lookedFor), lookedFor };
-    lookedFor.push({ place: by, found: without });
+      return { file: null, searched };
+    if (name) return { file: await readNamed(places, name, by, searched), searched };
+    searched.push({ place: by, found: without });
   }
   for (const path of usualPaths(places, names.configDirectory)) {
     const text = await readConfigurationFile(path, 'talosconfig');
     // talosctl itself creates an empty talosconfig when it contacts a machine without having one.
     const isEmpty = text !== null && contextsOf(text)?.length === 0;
-    if (text !== null && !isEmpty) return { file: { path, text }, lookedFor };
-    lookedFor.push({ place: sanitizeLine(path), found: isEmpty ? 'no contexts in it' : 'no such file' });
+    if (text !== null && !isEmpty) return { file: { path, text }, searched };
+    searched.push({ place: sanitizeLine(path), found: isEmpty ? 'no contexts in it' : 'no such file' });
   }
-  return { file: null, lookedFor };
+  return { file: null, searched };
 }
 
 /** Considers only `--talosconfig`, because a practice cluster must never find a real talosconfig. */
 export async function findNamedTalosconfig(places: Places, flag: string | undefined): Promise<FoundTalosconfig> {
-  if (!flag) return { file: null, lookedFor: [{ place: '--talosconfig', found: 'not given' }] };
-  return { file: await readNamed(places, flag, '--talosconfig', []), lookedFor: [] };
+  if (!flag) return { file: null, searched: [{ place: '--talosconfig', found: 'not given' }] };
+  return { file: await readNamed(places, flag, '--talosconfig', []), searched: [] };
 }
 
 /** Returns talosctl's default path, which is `$TALOS_HOME/config` or `~/.talos/config`. */
@@ -90,12 +90,12 @@ async function readNamed(places: Places, name: string, by: string, before: reado
   const path = expandPath(name, places.workingDirectory, places.homeDirectory);
   const text = await readConfigurationFile(path, 'talosconfig');
   if (text !== null) return { path, text };
-  const looked = [...before, { place: by, found: `${sanitizeLine(path)}, no such file` }];
+  const allSearched = [...before, { place: by, found: `${sanitizeLine(path)}, no such file` }];
   throw new AppError(
     'configuration',
     [
       `The talosconfig ${sanitizeLine(path)}, named by ${by}, does not exist. Searched, in this order:`,
-      ...looked.map(lookedText),
+      ...allSearched.map(formatSearchedLocation),
     ].join('\n'),
     `Fix ${by}, or remove it to use the next file found.`,
   );

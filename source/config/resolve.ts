@@ -103,7 +103,7 @@ export async function resolveSettings(input: ResolveInput): Promise<Settings> {
   const { flags, practice = false } = input;
   const loaded = practice ? defaultConfig() : await loadConfig(input, flags.config);
   const { config } = loaded;
-  const { talosconfig, lookedFor, jumpHost } = practice
+  const { talosconfig, searched, jumpHost } = practice
     ? await readPracticeTalosconfig(input, config)
     : await readOwnTalosconfig(input, config);
   const marks = marksOf(config, talosconfig?.contextName ?? null);
@@ -130,7 +130,7 @@ export async function resolveSettings(input: ResolveInput): Promise<Settings> {
     production: marks.production,
     roles: talosconfig?.roles ?? null,
     certificateNotAfter: talosconfig?.certificateNotAfter ?? null,
-    lookedFor,
+    searched,
   };
 }
 
@@ -148,15 +148,15 @@ function inHomeThere({ homeDirectory }: ResolveInput, { talosctl }: Config): Set
   return Object.fromEntries(entries);
 }
 
-interface Own extends Pick<Settings, 'talosconfig' | 'lookedFor'> {
+interface Own extends Pick<Settings, 'talosconfig' | 'searched'> {
   /** Its `talosconfig` is set only if the talosconfig was read from the jump host. */
   readonly jumpHost: JumpSettings | null;
 }
 
 async function readPracticeTalosconfig(input: ResolveInput, config: Config): Promise<Own> {
-  const { file, lookedFor } = await findNamedTalosconfig(input, input.flags.talosconfig);
+  const { file, searched } = await findNamedTalosconfig(input, input.flags.talosconfig);
   const talosconfig = file && readTalosconfig(file.path, file.text, chosenContext(input.flags, config));
-  return { talosconfig, lookedFor, jumpHost: null };
+  return { talosconfig, searched, jumpHost: null };
 }
 
 /** Reads the local talosconfig, or the one on the jump host if the configuration says so. */
@@ -165,13 +165,13 @@ async function readOwnTalosconfig(input: ResolveInput, config: Config): Promise<
   const chosen = chosenContext(flags, config);
   const there = await readTalosconfigThere(input, config, chosen);
   if (there) return there;
-  const { file, lookedFor } = await findTalosconfig(input, {
+  const { file, searched } = await findTalosconfig(input, {
     flag: flags.talosconfig,
     config: config.talosconfig,
     configDirectory: config.configDirectory,
     newFile: input.newTalosconfig,
   });
-  if (!file) return { talosconfig: null, lookedFor, jumpHost: jumpHostOf(flags, config, null) };
+  if (!file) return { talosconfig: null, searched, jumpHost: jumpHostOf(flags, config, null) };
   const talosconfig = readTalosconfig(file.path, file.text, chosen);
   const { contextName } = talosconfig;
   // The current context is known only now, and its jump host may have a different talosconfig.
@@ -179,7 +179,7 @@ async function readOwnTalosconfig(input: ResolveInput, config: Config): Promise<
   const its = await readTalosconfigThere(input, config, current);
   if (its) return its;
   const jumpHost = jumpHostOf(flags, config, contextName);
-  return { talosconfig, lookedFor, jumpHost: jumpHost && { ...jumpHost, talosconfig: null } };
+  return { talosconfig, searched, jumpHost: jumpHost && { ...jumpHost, talosconfig: null } };
 }
 
 /** Returns null if the local talosconfig is sent to the jump host, as one from the command line always is. */
@@ -191,7 +191,7 @@ async function readTalosconfigThere(
   const jumpHost = jumpHostOf(flags, config, context?.name ?? null);
   if (!readThere || !jumpHost || jumpHost.talosconfig === null || flags.talosconfig !== undefined) return null;
   const { path, text } = await readThere(jumpHost);
-  return { talosconfig: readTalosconfig(path, text, context), lookedFor: [], jumpHost };
+  return { talosconfig: readTalosconfig(path, text, context), searched: [], jumpHost };
 }
 
 function fromConfig({ path, config }: LoadedConfig) {

@@ -54,7 +54,7 @@ export interface Settings {
   readonly configFile: string | null;
   /** Each entry is a one-line message for the user. */
   readonly warnings: readonly string[];
-  /** If this is null, nothing can be read from the cluster, and `lookedFor` lists the searched locations. */
+  /** If this is null, nothing can be read from the cluster, and `searched` lists the searched locations. */
   readonly talosconfig: Talosconfig | null;
   /** The context to pass to `--context`, or null if there is no talosconfig. */
   readonly context: string | null;
@@ -114,5 +114,5 @@ export interface Settings {
   /** The expiry time of the client certificate in ms since the epoch, or null if it is unknown. */
   readonly certificateNotAfter: number | null;
   /** The locations that were searched for a talosconfig without success, in order. */
-  readonly lookedFor: readonly TalosconfigSearch[];
+  readonly searched: readonly TalosconfigSearch[];
 }

@@ -52,7 +52,7 @@ export async function listFiles(
   const top = await realpath(root);
   const files: ListedFile[] = [];
   const mistakes: FolderMistake[] = [];
-  const seen = new Set<string>([top]);
+  const visited = new Set<string>([top]);
   let entries = 0;
 
   function refuse(below: string, reason: string): void {
@@ -77,8 +77,8 @@ export async function listFiles(
     if (kind === 'gone') return refuseLink(entry.name, below);
     if (kind === 'other' || (kind === 'file' && !endings.test(entry.name))) return null;
     const real = entry.isSymbolicLink() ? await realpath(at).catch(() => at) : at;
-    if (seen.has(real)) return null;
-    seen.add(real);
+    if (visited.has(real)) return null;
+    visited.add(real);
     if (kind === 'file') {
       files.push({ file: sanitizeLine(below), path: at });
       return null;

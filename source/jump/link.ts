@@ -32,7 +32,7 @@ export interface SshLink extends Pick<StoreApi<LinkState>, 'getState' | 'subscri
 }
 
 const pauses = [1, 2, 4, 8, 15, 30] as const;
-const lookMs = 15_000;
+const pingIntervalMs = 15_000;
 const answerMs = 10_000;
 
 /** The result for a caller that waits for the connection; null while it must keep waiting. */
@@ -66,7 +66,7 @@ export function createLink(wire: SshTarget, runsThere: boolean): SshLink {
   /** This is true if the jump host runs no commands, so the connection is held open without one. */
   let isBare = false;
   /** This pings the jump host. It is null while a ping is waiting for its response. */
-  let look: (() => void) | null = null;
+  let check: (() => void) | null = null;
 
   function later(ms: number, run: () => void): void {
     clearTimeout(timer);
@@ -99,13 +99,13 @@ export function createLink(wire: SshTarget, runsThere: boolean): SshLink {
         const roundTripMs = asked === null || !isTimed ? null : Math.round(performance.now() - asked);
         tries = 0;
         wasUp = true;
-        look = () => {
-          look = null;
+        check = () => {
+          check = null;
           asked = performance.now();
           started.ask();
           later(answerMs, started.kill);
         };
-        later(roundTripMs === null && isTimed ? 0 : lookMs, look);
+        later(roundTripMs === null && isTimed ? 0 : pingIntervalMs, check);
         set({ kind: 'up', roundTripMs });
       },
       onEnd(said, cause) {
@@ -136,7 +136,7 @@ export function createLink(wire: SshTarget, runsThere: boolean): SshLink {
     async check(wanted) {
       if (getState().kind !== 'up') return;
       const known = nextState(store, AbortSignal.any([wanted, closing.signal]));
-      look?.();
+      check?.();
       await known;
     },
     retry() {

@@ -121,7 +121,7 @@ export function startBareMaster(wire: SshTarget, isAsking: boolean, events: Mast
     events.onEnd(output, cause);
   };
   /** Once ssh is in the background, only the removal of its socket shows that it has exited. */
-  const lookAtSocket = (): void => {
+  const checkSocket = (): void => {
     if (!existsSync(wire.controlPath)) end('');
   };
   const control = (order: 'stop' | 'exit'): Promise<void> =>
@@ -137,9 +137,9 @@ export function startBareMaster(wire: SshTarget, isAsking: boolean, events: Mast
   ssh.on('close', (code) => {
     if (isOver) return;
     if (code !== 0) return end(said);
-    watcher = watch(path.dirname(wire.controlPath), lookAtSocket);
+    watcher = watch(path.dirname(wire.controlPath), checkSocket);
     events.onAnswer();
-    lookAtSocket();
+    checkSocket();
   });
   return {
     isTimed: false,

@@ -1,6 +1,11 @@
 import { accessSync, constants, existsSync } from 'node:fs';
 import path from 'node:path';
-import { lookedText, namedTalosconfig, ownTalosconfig, type TalosconfigSearch } from '../config/find-talosconfig.ts';
+import {
+  formatSearchedLocation,
+  namedTalosconfig,
+  ownTalosconfig,
+  type TalosconfigSearch,
+} from '../config/find-talosconfig.ts';
 import { type Places, stateFolder, userPlaces } from '../config/paths.ts';
 import { resolveSettings } from '../config/resolve.ts';
 import type { Settings } from '../config/settings.ts';
@@ -29,7 +34,7 @@ function isExecutable(file: string): boolean {
 }
 
 /** Looks the program up as execvp would. Returns null if it can be started, or else the paths that were searched. */
-export function lookForProgram(file: string, searchPath: string | undefined): readonly string[] | null {
+export function getSearchedPathsIfMissing(file: string, searchPath: string | undefined): readonly string[] | null {
   if (file.includes('/')) return isExecutable(file) ? null : [file];
   const places = (searchPath ?? '')
     .split(path.delimiter)
@@ -84,7 +89,7 @@ export interface ClusterSetup {
 
 /** Describes what is missing and where it was searched for. */
 export interface Missing extends Failure {
-  readonly lookedFor: readonly TalosconfigSearch[];
+  readonly searched: readonly TalosconfigSearch[];
 }
 
 export const practiceHint = 'No cluster yet? `talos-tui --demo` starts a practice cluster.';
@@ -124,7 +129,7 @@ async function findReal(
 ): Promise<ClusterSetup> {
   const { flags } = wanted;
   const newTalosconfig = wanted.createsTalosconfig && namedTalosconfig(places, flags.talosconfig);
-  const isInstalled = (file: string): boolean => lookForProgram(file, process.env.PATH) === null;
+  const isInstalled = (file: string): boolean => getSearchedPathsIfMissing(file, process.env.PATH) === null;
   const {
     settings: typed,
     way: byJump,
@@ -178,14 +183,14 @@ export function whatIsMissing({ settings, way }: ClusterSetup): Missing | null {
   if (!settings.talosconfig) {
     const message = 'No talosconfig was found.';
     const hint = 'Lost it? `talos-tui talosconfig` creates a new one from your cluster’s secrets.';
-    return { kind: 'configuration', message, hint, lookedFor: settings.lookedFor };
+    return { kind: 'configuration', message, hint, searched: settings.searched };
   }
   return missingProgram(way.file);
 }
 
 /** Returns null if talosctl can be started, or else a failure that says where it was searched for. */
 export function missingProgram(file: string): Missing | null {
-  const places = lookForProgram(file, process.env.PATH);
+  const places = getSearchedPathsIfMissing(file, process.env.PATH);
   if (!places) return null;
   const unusable = places.find((place) => existsSync(place));
   return {
@@ -194,15 +199,15 @@ export function missingProgram(file: string): Missing | null {
     hint: unusable
       ? `Run \`chmod +x\` on it, or set another path with --talosctl PATH or in config.json.`
       : 'Install talosctl, or set its path with --talosctl PATH or in config.json.',
-    lookedFor: [...new Set(places)].map((place) => ({
+    searched: [...new Set(places)].map((place) => ({
       place: sanitizeLine(place),
       found: existsSync(place) ? 'not executable' : 'no such file',
     })),
   };
 }
 
-export function missingLines({ message, hint, lookedFor }: Missing): readonly string[] {
-  const places = lookedFor.map((looked) => `- ${lookedText(looked)}`);
+export function missingLines({ message, hint, searched }: Missing): readonly string[] {
+  const places = searched.map((search) => `- ${formatSearchedLocation(search)}`);
   const lines = [message, 'Searched, in this order:', ...places, ...(hint === null ? [] : [hint])];
   return lines.map(sanitizeLine);
 }

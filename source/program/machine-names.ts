@@ -67,7 +67,7 @@ async function readKubernetes(client: Client, sources: NameSources): Promise<rea
 }
 
 /** A machine's name in this computer's DNS may differ from its own host name. */
-async function lookUp(name: string): Promise<string | null> {
+async function resolveByDns(name: string): Promise<string | null> {
   const answer = lookup(hostOf(name)).catch(() => null);
   return (await Promise.race([answer, pause(dnsTimeoutMs)]))?.address ?? null;
 }
@@ -130,7 +130,7 @@ export async function findMachines(names: readonly string[], sources: NameSource
     const members = await ask(sources, client.readMembers);
     machines = members === null ? [] : machinesOf({ members, etcdMembers: null }, settings);
     await note(listed);
-    if (way.link === null && !way.isPractice) await note(lookUp);
+    if (way.link === null && !way.isPractice) await note(resolveByDns);
     if (missing().length > 0 && members !== null) {
       const [etcdMembers, kubernetes] = await Promise.all([
         ask(sources, client.readEtcdMembers),

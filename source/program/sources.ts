@@ -85,14 +85,14 @@ function openTabs(engine: Engine, found: ClusterSetup): TabsSource {
 }
 
 /** Scheduled jobs may save snapshots while the live view is open. */
-const lookEveryMs = 60_000;
+const snapshotCheckIntervalMs = 60_000;
 
 /** Rendering gets the last value read, so that it never waits for a slow or remote disk. */
 function readNewest({ store }: Pick<Engine, 'store'>, snapshots: Pick<Snapshots, 'newest'>) {
   let newest: NewestBackup | null | undefined;
-  let lookedAt = 0;
-  const look = (): void => {
-    lookedAt = Date.now();
+  let checkedAt = 0;
+  const refresh = (): void => {
+    checkedAt = Date.now();
     void snapshots.newest().then((found) => {
       newest = found;
     });
@@ -101,12 +101,12 @@ function readNewest({ store }: Pick<Engine, 'store'>, snapshots: Pick<Snapshots,
   const stop = store.subscribe(({ clusterName }) => {
     if (clusterName.status === 'loading') return;
     stop();
-    look();
+    refresh();
   });
   return {
-    look,
+    look: refresh,
     get() {
-      if (lookedAt > 0 && Date.now() - lookedAt > lookEveryMs) look();
+      if (checkedAt > 0 && Date.now() - checkedAt > snapshotCheckIntervalMs) refresh();
       return newest;
     },
   };

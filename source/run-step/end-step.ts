@@ -8,7 +8,7 @@ const killDelayMs = 5000;
 const waitMs = 5000;
 /** This applies if talosctl runs on a jump host and is killed there (jump/step-scripts.ts). */
 const elsewhereMs = 12_000;
-const lookMs = 50;
+const pollIntervalMs = 50;
 
 /** Signals talosctl and all its children. Returns false if there is no process to signal. */
 function signal(folder: string, name: 'SIGTERM' | 'SIGKILL'): boolean {
@@ -30,14 +30,14 @@ function signal(folder: string, name: 'SIGTERM' | 'SIGKILL'): boolean {
 
 function awaitEnd(folder: string, milliseconds: number): Promise<StepState> {
   const { promise, resolve } = Promise.withResolvers<StepState>();
-  let rest = Math.ceil(milliseconds / lookMs);
+  let rest = Math.ceil(milliseconds / pollIntervalMs);
   const timer = setInterval(() => {
     const state = stateOfStep(folder);
     rest -= 1;
     if (state.kind === 'running' && rest > 0) return;
     clearInterval(timer);
     resolve(state);
-  }, lookMs);
+  }, pollIntervalMs);
   return promise;
 }
 

@@ -4,7 +4,7 @@ import { type StepState, stateOfStep, stepFiles } from './step-state.ts';
 
 const readMs = 100;
 /** The process is checked less often than its output, because without /proc each check starts `ps`. */
-const looksEvery = 10;
+const pollsPerProcessCheck = 10;
 const pieceBytes = 256 * 1024;
 
 export type StepOutput = 'stdout' | 'stderr';
@@ -71,10 +71,10 @@ export function followStep(folder: string, { onOutput, onExit }: StepListener): 
     clearInterval(timer);
     for (const [, reader] of readers) reader.close();
   };
-  const look = (): void => {
+  const poll = (): void => {
     const isQuiet = !readOn();
     times += 1;
-    const isTime = times % looksEvery === 1 || existsSync(files.exit);
+    const isTime = times % pollsPerProcessCheck === 1 || existsSync(files.exit);
     if (!isQuiet || !isTime) return;
     const state = stateOfStep(folder);
     if (state.kind !== 'ended' && state.kind !== 'not started') return;
@@ -83,6 +83,6 @@ export function followStep(folder: string, { onOutput, onExit }: StepListener): 
     stop();
     onExit(state);
   };
-  const timer = setInterval(look, readMs);
+  const timer = setInterval(poll, readMs);
   return stop;
 }

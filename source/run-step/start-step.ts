@@ -6,7 +6,7 @@ import { makePrivateFolderSync, moveFile, syncFolder, writeJson } from './durabl
 import { type StepCommand, type StepFiles, type StepState, stateOfStep, stepFiles } from './step-state.ts';
 
 /** The step's directory is polled until the supervisor has started. */
-const lookMs = 20;
+const pollIntervalMs = 20;
 
 /** The supervisor is next to this bundle, or in the source of a checkout without a build. */
 function supervisorProgram(): string {
@@ -78,11 +78,11 @@ function hasBegun(files: StepFiles): boolean {
 export async function startStep(folder: string, command: StepCommand, input: number | null = null): Promise<StepState> {
   const files = layDown(folder, command);
   const { promise, resolve } = Promise.withResolvers<StepState>();
-  const looks = setInterval(() => {
+  const timer = setInterval(() => {
     if (hasBegun(files)) settle(stateOfStep(folder));
-  }, lookMs);
+  }, pollIntervalMs);
   const settle = (state: StepState): void => {
-    clearInterval(looks);
+    clearInterval(timer);
     resolve(state);
   };
   try {
@@ -91,7 +91,7 @@ export async function startStep(folder: string, command: StepCommand, input: num
       settle(isOurs ? { kind: 'not started', reason } : stateOfStep(folder));
     });
   } catch (error) {
-    clearInterval(looks);
+    clearInterval(timer);
     moveFile(files.step, files.withdrawn);
     throw error;
   }

@@ -1,4 +1,4 @@
-import { type Call, dialEndpoint, lookedAgain, passTime, reach, targets } from './call.ts';
+import { type Call, dialEndpoint, passTime, reach, targets, withCurrentWorld } from './call.ts';
 import { lastPhase } from './down-lines.ts';
 import { holds } from './faults.ts';
 import { signalNotice } from './stream.ts';
@@ -80,7 +80,7 @@ async function isBack(call: Call, target: string, every: number, { say, over }: 
       call.stderr(signalNotice);
       return false;
     }
-    const now = lookedAgain(call);
+    const now = withCurrentWorld(call);
     const state = reach(now.world, target);
     const isWaiting = now.world.byName.get(target)?.reachability === 'maintenance';
     const hasBooted = !('error' in state) && state.bootedAt !== before && (await dialEndpoint(now)) === null;

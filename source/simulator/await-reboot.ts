@@ -1,7 +1,7 @@
 import type { RebootAction, RebootOutcome } from './actions.ts';
 import { type Tracker, tracker } from './await-down.ts';
 import { bootLines } from './boot-lines.ts';
-import { type Call, dialEndpoint, lookedAgain, passTime, reach } from './call.ts';
+import { type Call, dialEndpoint, passTime, reach, withCurrentWorld } from './call.ts';
 import { downLines } from './down-lines.ts';
 import { holds } from './faults.ts';
 import type { NodeState, World } from './world-state.ts';
@@ -15,7 +15,7 @@ const retries = 4;
 
 /** `upgrades` says whether this call (`here`) or an earlier one (`before`) installs a new version. */
 export function rebootAction(call: Call, state: NodeState, upgrades: 'here' | 'before' | null): RebootAction {
-  const { world } = lookedAgain(call);
+  const { world } = withCurrentWorld(call);
   const { pace } = world.scenario;
   const times = upgrades === 'here' ? withUpgrade : plain;
   const paced = (time: number) => Math.round(time * pace);
@@ -31,7 +31,7 @@ export function rebootAction(call: Call, state: NodeState, upgrades: 'here' | 'b
 
 /** With the `upgrade-other-dies` fault, another node dies during this reboot, once. */
 export function recordUpgrade(call: Call, action: RebootAction): void {
-  const { nodes, faults } = lookedAgain(call).world;
+  const { nodes, faults } = withCurrentWorld(call).world;
   call.record(action);
   const at = action.at + action.away;
   for (const { node } of nodes) {
@@ -68,7 +68,7 @@ export async function awaitReboot(
     say(lines);
     if (!(await call.pause(Math.ceil(reboot.away / down.length)))) return ended();
   }
-  const isHung = holds(lookedAgain(call).world.faults, 'upgrade-hangs', reboot.node);
+  const isHung = holds(withCurrentWorld(call).world.faults, 'upgrade-hangs', reboot.node);
   const interval = Math.ceil((reboot.booting - reboot.away) / retries);
   if (!isHung) say(['unavailable, retrying...']);
   for (;;) {
@@ -87,7 +87,7 @@ interface Waiting extends Tracker {
 
 /** Prints the node's boot messages and waits for it to become ready. */
 async function awaitBoot(call: Call, { target, reboot, say, over, ended }: Waiting) {
-  const { world } = lookedAgain(call);
+  const { world } = withCurrentWorld(call);
   const state = reach(world, target);
   const isWell = reboot.reboot !== 'not ready';
   const lines = 'error' in state ? [] : bootLines(world, state, isWell);
@@ -95,7 +95,7 @@ async function awaitBoot(call: Call, { target, reboot, say, over, ended }: Waiti
     say(group);
     if (!(await call.pause(Math.round((reboot.running - reboot.booting) / lines.length)))) return ended();
   }
-  while (!isReady(lookedAgain(call), target)) {
+  while (!isReady(withCurrentWorld(call), target)) {
     if (over()) return 'not back' as const;
     if (!(await passTime(call, readyEvery))) return ended();
   }
@@ -106,7 +106,7 @@ async function awaitBoot(call: Call, { target, reboot, say, over, ended }: Waiti
 const readyEvery = 1000;
 
 async function isThere(call: Call, target: string): Promise<boolean> {
-  const now = lookedAgain(call);
+  const now = withCurrentWorld(call);
   return (await dialEndpoint(now)) === null && !('error' in reach(now.world, target));
 }
 

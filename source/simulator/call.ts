@@ -82,7 +82,7 @@ export function dialError(host: string, reachability: Exclude<Reachability, 'ans
   return unavailable(`transport: Error while dialing: dial tcp ${host}:50000: ${dialErrors[reachability]}`);
 }
 
-export function lookedAgain(call: Call): Call {
+export function withCurrentWorld(call: Call): Call {
   const { actions, now } = call.look();
   return { ...call, world: worldAt(call.world.scenario, actions, now) };
 }

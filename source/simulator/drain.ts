@@ -1,5 +1,5 @@
 import { reachedBefore } from './await-down.ts';
-import { type Call, lookedAgain, passTime, reach } from './call.ts';
+import { type Call, passTime, reach, withCurrentWorld } from './call.ts';
 import { duration } from './go-format.ts';
 import { evictablePods } from './kubernetes-objects.ts';
 import { signalNotice } from './stream.ts';
@@ -15,7 +15,7 @@ export async function drainFromHere(call: Call, state: NodeState): Promise<boole
   call.stderr(`${hostname}: cordoning node\n`);
   call.record({ at: call.look().now, fault: 'cordoned', node: state.node.address });
   call.stderr(`${hostname}: node cordoned\n${hostname}: draining node\n`);
-  const pods = evictablePods(lookedAgain(call).world, state);
+  const pods = evictablePods(withCurrentWorld(call).world, state);
   for (const { name, isFollowed } of pods) {
     call.stderr(`${hostname}: evicting pod ${name}\n`);
     if (!(await evicted(call, state, name))) return false;
@@ -41,7 +41,7 @@ async function evicted(call: Call, state: NodeState, pod: string): Promise<boole
     return failed(`global timeout reached: ${duration(limit)}`);
   };
   for (let waited = 0; waited < limit; waited += eviction.retry) {
-    const held = evictablePods(lookedAgain(call).world, state).some((one) => one.name === pod && one.isHeld);
+    const held = evictablePods(withCurrentWorld(call).world, state).some((one) => one.name === pod && one.isHeld);
     if (!held) return (await passTime(call, eviction.takes)) || interrupted();
     if (!(await passTime(call, Math.min(eviction.retry, limit - waited)))) return interrupted();
   }
@@ -59,13 +59,13 @@ export async function uncordonFromHere(call: Call, target: string, isBack: boole
   const { node, hostname } = reachedBefore(call, target);
   call.stderr(`${hostname}: waiting for node to become Ready\n`);
   if (!isBack) return false;
-  for (let waited = 0; !isReady(lookedAgain(call), target); waited += readyEvery) {
+  for (let waited = 0; !isReady(withCurrentWorld(call), target); waited += readyEvery) {
     if (waited >= readyLimit) return false;
     if (await passTime(call, readyEvery)) continue;
     call.stderr(signalNotice);
     return false;
   }
-  const again = lookedAgain(call);
+  const again = withCurrentWorld(call);
   if (isApiAway(again, reachedBefore(call, target), 'uncordoning')) return false;
   call.stderr(`${hostname}: uncordoning node\n`);
   call.record({ at: call.look().now, clear: 'cordoned', node: node.address });
@@ -80,7 +80,7 @@ function isReady({ world }: Call, target: string): boolean {
 
 /** Prints an error and returns true if the Kubernetes API is unreachable. There is no recording of this text. */
 function isApiAway(call: Call, { hostname }: NodeState, doing: string): boolean {
-  const { scenario, faults } = lookedAgain(call).world;
+  const { scenario, faults } = withCurrentWorld(call).world;
   if (!faults.some(({ name }) => name === 'api-down')) return false;
   const { host } = new URL(scenario.clusterEndpoint);
   const dial = `Get "https://${host}/api/v1/nodes/${hostname}": dial tcp ${host}: i/o timeout`;
@@ -93,7 +93,7 @@ export const takes = { drain: 1500, down: 3000 } as const;
 
 /** The node cordons and drains itself. After its next boot, it lifts only a cordon that it set. */
 export function drainInNode(call: Call, state: NodeState, at: number): void {
-  const { world } = lookedAgain(call);
+  const { world } = withCurrentWorld(call);
   const { address: node } = state.node;
   if (!world.byName.get(node)?.cordoned) {
     call.record({ at, fault: 'cordoned', node });

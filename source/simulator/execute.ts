@@ -105,7 +105,7 @@ const generating = ['gen', 'machineconfig', 'mc', 'validate'];
 
 /** Runs one talosctl command line against the practice cluster and returns its exit code. */
 export async function execute(argv: readonly string[], surroundings: Surroundings): Promise<number> {
-  const { scenario: declared, hasTalosconfig: looksForIt, talosconfigOf, ...effects } = surroundings;
+  const { scenario: declared, hasTalosconfig: checkTalosconfig, talosconfigOf, ...effects } = surroundings;
   if (generating.includes(argv[0] ?? '')) {
     const { generate } = await import('./generate/commands.ts');
     return generate(argv, { ...effects, talosctlVersion: declared.talosctlVersion });
@@ -117,8 +117,8 @@ export async function execute(argv: readonly string[], surroundings: Surrounding
   }
   const talosconfig = talosconfigOf(typed);
   const { scenario, line, hasTalosconfig } = declared.bare
-    ? await seenThrough(declared, typed, effects.files.read(talosconfig))
-    : { scenario: declared, line: typed, hasTalosconfig: looksForIt(typed) };
+    ? await applyTalosconfigContext(declared, typed, effects.files.read(talosconfig))
+    : { scenario: declared, line: typed, hasTalosconfig: checkTalosconfig(typed) };
   const { actions, now } = effects.look();
   const world = worldAt(scenario, actions, now);
   let failsInPart = false;
@@ -134,7 +134,7 @@ export async function execute(argv: readonly string[], surroundings: Surrounding
 }
 
 /** With bare machines, the CA, endpoints and default nodes come from the real talosconfig file. */
-async function seenThrough(declared: Scenario, line: CommandLine, text: string | null) {
+async function applyTalosconfigContext(declared: Scenario, line: CommandLine, text: string | null) {
   const found = contextOf(await parseTalosconfig(text ?? ''), line.context);
   const { ca = '', endpoints = [], nodes = [], name = '' } = found ?? {};
   return {

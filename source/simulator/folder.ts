@@ -72,7 +72,7 @@ export function appendAction(directory: string, action: Action): void {
  * is moved to just after that poll, so that a stream misses nothing.
  * @param read - returns all actions, as the same array until there is a new one
  */
-export function createLook(read: () => readonly Action[], clock: () => number): () => Moment {
+export function createActionObserver(read: () => readonly Action[], clock: () => number): () => Moment {
   let before: readonly Action[] | null = null;
   let last: Moment | null = null;
   return () => {
@@ -105,7 +105,7 @@ export function inFolder(
   return {
     scenario,
     talosconfigOf,
-    look: createLook(actionReader(directory), Date.now),
+    look: createActionObserver(actionReader(directory), Date.now),
     hasTalosconfig: (line) => existsSync(talosconfigOf(line)),
     kubeconfig: () => (existsSync(kubeconfig) ? readFileSync(kubeconfig, 'utf8') : null),
     files: {

@@ -26,12 +26,12 @@ export async function startKubernetesApi(directory: string): Promise<KubernetesA
   const scenario = readScenario(directory);
   const readActions = actionReader(directory);
   const token = randomBytes(16).toString('hex');
-  const look = () => ({
+  const getContext = () => ({
     world: worldAt(scenario, readActions(), Date.now()),
     token,
     record: (action: Action) => appendAction(directory, action),
   });
-  const [{ url, stop }, each] = await Promise.all([serve(look, null), startApiServers(look)]);
+  const [{ url, stop }, each] = await Promise.all([serve(getContext, null), startApiServers(getContext)]);
   const { kubeconfig, apiServers } = folderFiles(directory);
   writeFileSync(kubeconfig, kubeconfigFor(scenario.clusterName, url, token), { mode: 0o600, flag: 'wx' });
   writeFileSync(apiServers, JSON.stringify(each.urls), { mode: 0o600 });
@@ -53,10 +53,10 @@ export interface ApiServers {
 }
 
 /** @param getContext - is called for each request */
-export async function startApiServers(look: () => Surroundings): Promise<ApiServers> {
-  const planes = look().world.nodes.filter(({ node }) => node.role === 'controlplane');
+export async function startApiServers(getContext: () => Surroundings): Promise<ApiServers> {
+  const planes = getContext().world.nodes.filter(({ node }) => node.role === 'controlplane');
   const servers = await Promise.all(
-    planes.map(async ({ node: { address } }) => ({ address, ...(await serve(look, address)) })),
+    planes.map(async ({ node: { address } }) => ({ address, ...(await serve(getContext, address)) })),
   );
   return {
     urls: Object.fromEntries(servers.map(({ address, url }) => [address, url])),
@@ -67,9 +67,9 @@ export async function startApiServers(look: () => Surroundings): Promise<ApiServ
 }
 
 /** @param plane - the control plane's address, or null for the cluster-wide API, which is up if any server is */
-async function serve(look: () => Surroundings, plane: string | null) {
+async function serve(getContext: () => Surroundings, plane: string | null) {
   const server = createServer((request, response) => {
-    const surroundings = look();
+    const surroundings = getContext();
     const { world } = surroundings;
     // Simulated machines have no real addresses, so a request selects one through its Host header.
     const host = URL.parse(`http://${request.headers.host}`)?.hostname.replace(/^\[|\]$/g, '');

@@ -1,7 +1,7 @@
 import type { RebootAction } from './actions.ts';
 import type { CommandLine, PowerFlags } from './arguments.ts';
 import { rebootAction } from './await-reboot.ts';
-import { type Call, lookedAgain } from './call.ts';
+import { type Call, withCurrentWorld } from './call.ts';
 import { findRemovalBlocker } from './commands/etcd-changes.ts';
 import { partitionsOf } from './disks.ts';
 import type { ResetCourse } from './down-lines.ts';
@@ -98,7 +98,7 @@ interface Begun {
 /** Records all the actions that the machine performs during the reset. */
 export function recordReset(call: Call, state: NodeState, plan: ResetPlan): Begun {
   const { address: node, etcdMemberId } = state.node;
-  const { pace } = lookedAgain(call).world.scenario;
+  const { pace } = withCurrentWorld(call).world.scenario;
   const { course, failure } = plan;
   const at = call.look().now;
   const lead = Math.round(((course.graceful ? drainTakes.drain : 0) + leave) * pace);

@@ -6,7 +6,7 @@ import { serviceMoments } from './service-actions.ts';
 import { worldAt } from './world.ts';
 import type { World } from './world-state.ts';
 
-export const lookEvery = 200;
+export const streamPollIntervalMs = 200;
 
 /** A subscription lasts for one boot of the node. It is lost for good if the node reboots or goes offline. */
 export interface Subscription {
@@ -73,7 +73,7 @@ export async function follow(call: Call, opened: readonly Subscription[], reader
   for (;;) {
     tellLosses(subscriptions, view.now, toldOf, reader);
     if (toldOf.size === subscriptions.length) return 'last node';
-    if (!(await call.pause(lookEvery))) return 'signal';
+    if (!(await call.pause(streamPollIntervalMs))) return 'signal';
     const before = view;
     view = nextView(before, call.look());
     const { world } = view;

@@ -2,7 +2,7 @@ import { type ClusterStore, update } from './store.ts';
 
 const stepMs = 60_000;
 /** After a suspend, old data looks current until the next check. */
-const lookMs = 5000;
+const suspendCheckIntervalMs = 5000;
 /** If a check runs this late, the machine was suspended. */
 const sleptMs = 30_000;
 
@@ -11,17 +11,17 @@ const sleptMs = 30_000;
  * @param onWake - called after a suspend, when pending requests are lost and all data is stale.
  */
 export function createClock(store: ClusterStore, onWake: () => void): { stop(): void } {
-  let looked = Date.now();
-  let moved = looked;
+  let checkedAt = Date.now();
+  let moved = checkedAt;
   const timer = setInterval(() => {
     const now = Date.now();
-    const hasSlept = now - looked > lookMs + sleptMs;
-    looked = now;
+    const hasSlept = now - checkedAt > suspendCheckIntervalMs + sleptMs;
+    checkedAt = now;
     // The absolute difference keeps the clock ticking if the system time is set back.
     if (!hasSlept && Math.abs(now - moved) < stepMs) return;
     moved = now;
     update(store, (state) => ({ ...state, clock: now }));
     if (hasSlept) onWake();
-  }, lookMs);
+  }, suspendCheckIntervalMs);
   return { stop: () => clearInterval(timer) };
 }

@@ -131,7 +131,7 @@ export function createEventFeed({ store, channel, onEvents, onGap }: EventFeedOp
     return !open || isDoubtful(open, state) || nodes.some((node) => !open?.heard.has(node));
   }
 
-  function look(): void {
+  function checkStream(): void {
     if (open) forgetUnheard(open, store.getState());
     if (stopped || timer || !isOutdated()) return;
     const sinceChange = performance.now() - changedAt;
@@ -180,18 +180,18 @@ export function createEventFeed({ store, channel, onEvents, onGap }: EventFeedOp
     pauseMs = pauseAfter(end, wasConnected, pauseMs);
     pausedUntil = performance.now() + pauseMs;
     onGap();
-    look();
+    checkStream();
   }
 
   return {
     start() {
-      unsubscribe = store.subscribe(look);
-      look();
+      unsubscribe = store.subscribe(checkStream);
+      checkStream();
     },
     isLive: () => open !== null && isConnected(open),
     renew() {
       if (open) open.isStale = true;
-      look();
+      checkStream();
     },
     stop() {
       stopped = true;

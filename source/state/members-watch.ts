@@ -111,11 +111,11 @@ export function hasLostMember(store: ClusterStore): boolean {
  * Refreshes the etcd member list when a member joins, leaves or stops responding, or its machine disappears.
  */
 export function watchEtcdList(store: ClusterStore, readList: () => void): () => void {
-  let seen = store.getState().nodes;
+  let lastNodes = store.getState().nodes;
   return store.subscribe(({ nodes }) => {
-    if (nodes === seen) return;
-    const before = seen;
-    seen = nodes;
+    if (nodes === lastNodes) return;
+    const before = lastNodes;
+    lastNodes = nodes;
     const hasChanged = nodes.ids.some((id) => {
       const [old, now] = [before.byId[id], nodes.byId[id]];
       if (!old || !now || old === now) return false;

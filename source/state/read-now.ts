@@ -21,7 +21,7 @@ export interface ReadNowOptions {
 }
 
 /** A preflight needs these facts, in addition to the services and the etcd status. */
-const looked: readonly FactName[] = [
+const preflightFacts: readonly FactName[] = [
   'machineStatus',
   'version',
   'kubernetes',
@@ -102,7 +102,7 @@ export function createReadNow(options: ReadNowOptions): (signal: AbortSignal) =>
         roleless.map(({ address }) => address),
       );
     }
-    await Promise.all([...looked.map((fact) => facts.read(fact, addresses)), readServicesAndEtcd(nodes)]);
+    await Promise.all([...preflightFacts.map((fact) => facts.read(fact, addresses)), readServicesAndEtcd(nodes)]);
     return addresses.filter((address) => {
       const node = nodeAt(address);
       return node !== undefined && isAnswering(node);

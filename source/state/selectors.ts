@@ -44,13 +44,13 @@ const namesOf = memoizeSteady(
     Object.fromEntries(selectNodes(nodes).map((node) => [node.address, nodeName(node)])),
 );
 
-const lookUp = memoize((names: Readonly<Record<string, string>>) => (address: string): string => {
+const createNameLookup = memoize((names: Readonly<Record<string, string>>) => (address: string): string => {
   return names[address] ?? address;
 });
 
 /** The lookup falls back to the address for an unknown node. It keeps its identity until a name changes. */
 export function selectNodeNames({ nodes }: ClusterState): (address: string) => string {
-  return lookUp(namesOf(nodes));
+  return createNameLookup(namesOf(nodes));
 }
 
 export const selectVerdict: (node: NodeRecord) => HealthVerdict = memoize(assessNode);

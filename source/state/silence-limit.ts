@@ -3,7 +3,7 @@ import { selectNodes } from './selectors.ts';
 import { type ClusterStore, update } from './store.ts';
 import { applyContacts } from './updates.ts';
 
-const lookMs = 250;
+const checkIntervalMs = 250;
 /** If other nodes respond, a node may stay silent this long after its first request has become slow. */
 const silentMs = 1500;
 /** The timeout is longer while no node responds, because the cluster may be far away. */
@@ -20,7 +20,7 @@ export function limitSilence(store: ClusterStore, starvedMs: () => number): { st
   const startedAt = performance.now();
   let firstAnswerMs: number | null = null;
 
-  function look(): void {
+  function check(): void {
     const nodes = selectNodes(store.getState().nodes);
     if (nodes.some(({ contact }) => contact.state === 'answering')) {
       firstAnswerMs ??= performance.now() - startedAt;
@@ -37,6 +37,6 @@ export function limitSilence(store: ClusterStore, starvedMs: () => number): { st
     if (silent.length > 0) update(store, (state) => applyContacts(state, new Map(silent)));
   }
 
-  const timer = setInterval(look, lookMs);
+  const timer = setInterval(check, checkIntervalMs);
   return { stop: () => clearInterval(timer) };
 }

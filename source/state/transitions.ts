@@ -33,10 +33,10 @@ export function createTransitions(store: ClusterStore, ask: (address: string) =>
     );
   }
 
-  let seen: unknown = null;
+  let lastNodes: unknown = null;
   const unsubscribe = store.subscribe(({ nodes }) => {
-    if (nodes === seen) return;
-    seen = nodes;
+    if (nodes === lastNodes) return;
+    lastNodes = nodes;
     for (const id of nodes.ids) if (!watched.has(id) && isOnItsWay(nodes.byId[id])) watch(id, firstMs);
   });
 

@@ -11,7 +11,7 @@ export const fileArgument = configurationFile;
 
 /** A kubeconfig takes only a few kB. */
 const limit = 1024 * 1024;
-const lookMs = 200;
+const sizeCheckIntervalMs = 200;
 
 /** A file that a child process can write to. It is unlinked, so no other process can open it. */
 interface PrivateFile {
@@ -85,7 +85,7 @@ export function openPrivateFile(): PrivateFile | null {
   const overflow = new AbortController();
   const watch = setInterval(() => {
     if (fstatSync(descriptor).size > limit) overflow.abort();
-  }, lookMs);
+  }, sizeCheckIntervalMs);
   return {
     descriptor,
     overflow: overflow.signal,

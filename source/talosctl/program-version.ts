@@ -44,7 +44,7 @@ const firstWithNamespace = 'v1.15.0-beta.0';
 export function namingKubernetes(runner: Runner, known?: () => string | undefined): Runner {
   let isNew: Promise<boolean> | null = null;
 
-  async function look(): Promise<boolean> {
+  async function checkVersion(): Promise<boolean> {
     const version = known?.();
     const told = version
       ? { version }
@@ -57,7 +57,7 @@ export function namingKubernetes(runner: Runner, known?: () => string | undefine
 
   async function named<C extends Pick<Call, 'command'>>(call: C): Promise<C> {
     if (!isKubernetesCommand(call.command)) return call;
-    isNew ??= look();
+    isNew ??= checkVersion();
     return (await isNew) ? { ...call, command: withNamespace(call.command) } : call;
   }
 

@@ -1,6 +1,6 @@
 import { isFields } from '../domain/fields.ts';
 import { fieldsOfKind } from '../domain/tabs/known-fields.ts';
-import { looksSecret } from '../domain/tabs/secrets.ts';
+import { isLikelySecret } from '../domain/tabs/secrets.ts';
 import { sanitizeLine, sanitizeText } from '../text/sanitize.ts';
 import { clip } from '../text/width.ts';
 import type { RunProgram } from './child.ts';
@@ -79,7 +79,7 @@ export function readValidation(stderr: string, text: string, secrets: readonly s
       .reduce((all, secret) => all.replaceAll(secret, '…'), words)
       // Go quotes a value that it cannot parse in backticks, and that value may be a secret.
       .replace(/`[^`]*`/g, '…')
-      .replace(/[^\s"'(),:]+/g, (word) => (looksSecret(word) ? '…' : word));
+      .replace(/[^\s"'(),:]+/g, (word) => (isLikelySecret(word) ? '…' : word));
     return clip(sanitizeLine(masked), maxReasonLength);
   };
   // Warnings are printed before the errors, so they are stripped.

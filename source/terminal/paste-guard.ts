@@ -24,7 +24,7 @@ export function guardPaste(stdin: ReadStream): { stop(): void } {
     stdin.unshift(pasteEnd + more);
   };
 
-  const look = (chunk: string | Buffer): void => {
+  const onData = (chunk: string | Buffer): void => {
     const piece = chunk.toString();
     if (isOpen && piece === interrupt) {
       end(interrupt);
@@ -41,10 +41,10 @@ export function guardPaste(stdin: ReadStream): { stop(): void } {
     timer = isOpen ? setTimeout(() => end(''), cutOffMs) : null;
   };
 
-  stdin.on('data', look);
+  stdin.on('data', onData);
   return {
     stop() {
-      stdin.off('data', look);
+      stdin.off('data', onData);
       if (timer) clearTimeout(timer);
     },
   };

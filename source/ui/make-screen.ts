@@ -120,8 +120,8 @@ function soon(callback: () => void): () => void {
 }
 
 /** The typed text may have a match now that the search has advanced. */
-function looked(screen: Screen): void {
-  screen.view.setState(({ log }) => ({ log: { ...log, looked: log.looked + 1 } }));
+function handleSearchProgress(screen: Screen): void {
+  screen.view.setState(({ log }) => ({ log: { ...log, scanRevision: log.scanRevision + 1 } }));
   seekTyped(screen);
 }
 
@@ -305,7 +305,7 @@ export function makeScreen(options: ScreenOptions): Screen {
       archive,
       now: () => performance.now(),
       later: soon,
-      onLooked: () => looked(screen),
+      onObserved: () => handleSearchProgress(screen),
     }),
     logSize,
     choices: () => choicesIn(cluster.getState(), selectedNode()?.address ?? null, view.getState()),

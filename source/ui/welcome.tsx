@@ -81,7 +81,7 @@ export type WelcomeChoice = 'practice' | 'deploy' | 'quit';
 /** Describes what is missing and where the program searched for it. */
 export interface MissingSetupInfo {
   readonly message: string;
-  readonly lookedFor: readonly { readonly place: string; readonly found: string }[];
+  readonly searched: readonly { readonly place: string; readonly found: string }[];
   /** This says how to fix the problem, or is null if the list of locations is enough. */
   readonly hint: string | null;
   /** This is true if creating a cluster would help. */
@@ -105,14 +105,14 @@ function Paragraph({ text, columns }: { readonly text: string; readonly columns:
 }
 
 /** Falls back to wrapped lines if the table is too wide, because a cut path is useless. */
-function LookedFor({ missing, columns }: Pick<WelcomeProps, 'missing'> & { readonly columns: number }) {
+function SearchedLocations({ missing, columns }: Pick<WelcomeProps, 'missing'> & { readonly columns: number }) {
   const table = {
     headings: ['searched, in this order', 'found'],
-    rows: missing.lookedFor.map(({ place, found }) => [place, found]),
+    rows: missing.searched.map(({ place, found }) => [place, found]),
     columns,
   };
   if (isTableWhole(table)) return <ShortTable {...table} />;
-  return missing.lookedFor.map(({ place, found }) => (
+  return missing.searched.map(({ place, found }) => (
     <Paragraph key={place} text={`- ${place}: ${found}`} columns={columns} />
   ));
 }
@@ -151,7 +151,7 @@ export function Welcome({ missing, onChoice }: WelcomeProps): ReactElement {
           <Text> </Text>
           <Paragraph text={missing.message} columns={columns} />
           <Text> </Text>
-          <LookedFor missing={missing} columns={columns} />
+          <SearchedLocations missing={missing} columns={columns} />
           {missing.hint === null ? null : (
             <>
               <Text> </Text>

@@ -36,19 +36,20 @@ function checkOf(cluster: ClusterState, { isCurrent, check }: ContextEntry): Con
   return { kind: 'checked', health, summary, versions: selectTalosVersions(cluster.nodes) };
 }
 
-const looks = {
+const styleByHealth = {
   healthy: ['●', 'good'],
   degraded: ['▲', 'warning'],
   unhealthy: ['✖', 'bad'],
   unknown: ['○', 'plain'],
 } as const;
 
-const toneOf = (check: ContextCheck): SheetTone => (check.kind === 'checked' ? looks[check.health][1] : 'plain');
+const toneOf = (check: ContextCheck): SheetTone =>
+  check.kind === 'checked' ? styleByHealth[check.health][1] : 'plain';
 
 function healthCell(check: ContextCheck): string {
   if (check.kind === 'checking') return '… checking';
   const health = check.kind === 'checked' ? check.health : 'unknown';
-  return `${looks[health][0]} ${health}`;
+  return `${styleByHealth[health][0]} ${health}`;
 }
 
 function versionsCell(check: ContextCheck): string {

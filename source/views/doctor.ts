@@ -147,7 +147,7 @@ function table(input: Input, rows: readonly DoctorRow[], details: typeof details
 }
 
 /** This sums up all checks that have the same name. */
-interface Looked {
+interface CheckSummary {
   readonly name: string;
   readonly command: string;
   readonly read: number;
@@ -157,7 +157,7 @@ interface Looked {
   readonly error: string | null;
 }
 
-function lookedAt({ checks }: Diagnosis): readonly Looked[] {
+function summarizeChecks({ checks }: Diagnosis): readonly CheckSummary[] {
   return [...Map.groupBy(checks, ({ name }) => name)].map(([name, all]) => {
     const count = (state: DoctorCheck['state']): number => all.filter((one) => one.state === state).length;
     return {
@@ -176,7 +176,7 @@ const ofEtcd = ['etcd', 'etcd quorum', 'speed of etcd'];
 const ofKubernetes = ['Node objects', 'pods that cannot start', 'storage'];
 
 /** Returns a line per reason, e.g. "links, volumes: timed out". A reason listed as a problem is omitted. */
-function unreadDetails(unread: readonly Looked[], input: Input): readonly Detail[] {
+function unreadDetails(unread: readonly CheckSummary[], input: Input): readonly Detail[] {
   const findings = rowsOf(input).map(({ finding }) => finding);
   const explained = [
     ...(findings.some(({ key }) => key === 'etcd:quorum' || key === 'etcd:unknown') ? ofEtcd : []),
@@ -209,22 +209,22 @@ function dueDetails({ cluster }: Input, isShort: boolean): readonly Detail[] {
 /** Returns the names of the checks that have read something, and the number of nodes. */
 const checked = (input: Input) => ({
   nodes: counted(selectNodes(input.cluster.nodes).length, 'node'),
-  names: lookedAt(examined(input)).flatMap(({ read, name }) => (read > 0 ? name : [])),
+  names: summarizeChecks(examined(input)).flatMap(({ read, name }) => (read > 0 ? name : [])),
 });
 
 function stillOpen(input: Input): readonly Detail[] {
-  const open = lookedAt(examined(input)).filter(({ reading }) => reading > 0 && input.own.readAt === null);
+  const open = summarizeChecks(examined(input)).filter(({ reading }) => reading > 0 && input.own.readAt === null);
   return open.length === 0 ? [] : [{ label: 'reading', text: counted(open.length, 'more check') }];
 }
 
 /** Lists the checks that could not be read, the nodes still starting or recovering, and muted findings. */
 function scope(input: Input): readonly Detail[] {
   const diagnosis = examined(input);
-  const looked = lookedAt(diagnosis);
+  const summaries = summarizeChecks(diagnosis);
   const muted = Object.entries(mutedCounts(input)).map(([name, count]) => `${name} (${count})`);
   return [
     ...unreadDetails(
-      looked.filter(({ notRead }) => notRead > 0),
+      summaries.filter(({ notRead }) => notRead > 0),
       input,
     ),
     ...(diagnosis.starting.length === 0
@@ -392,7 +392,7 @@ export const doctorReport: Report<DoctorState> = {
     starting: examined(input).starting,
     recovering: examined(input).recovering,
     releases: selectReleaseNotices(input.cluster),
-    checks: lookedAt(examined(input)),
+    checks: summarizeChecks(examined(input)),
   }),
   exitCode(input) {
     const isAnswered = selectNodes(input.cluster.nodes).some(({ contact }) => contact.state === 'answering');

@@ -100,8 +100,8 @@ function versionText({ protocolVersion, storageVersion }: EtcdStatus): string | 
 /** Describes what is wrong with a member, and how to fix it. */
 function troubles(view: MemberView, clock: number, all: readonly MemberView[]): readonly Detail[] {
   const { standing, reason, label, status, alarms, silentSince } = view;
-  const wasSeen = silentSince !== null && status !== null;
-  const since = wasSeen ? `; last seen ${timeSince(silentSince, clock)} ago` : '';
+  const hasResponded = silentSince !== null && status !== null;
+  const since = hasResponded ? `; last seen ${timeSince(silentSince, clock)} ago` : '';
   const adviceOn = (alarm: string): string =>
     alarm === 'CORRUPT' && all.every((one) => one.alarms.includes(alarm)) ? corruptEverywhere : alarmAdvice(alarm);
   const others = status?.errors.filter((error) => error !== reason) ?? [];

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { lookedText } from '../../source/config/find-talosconfig.ts';
+import { formatSearchedLocation } from '../../source/config/find-talosconfig.ts';
 import { resolveSettings } from '../../source/config/resolve.ts';
 import type { Flags } from '../../source/config/settings.ts';
 import { errorOf, fixture, put, temporaryPlaces } from './temporary-places.ts';
@@ -251,7 +251,9 @@ describe('finding the talosconfig', () => {
       nodes: ['10.0.0.1'],
       roles: null,
     });
-    expect(settings.lookedFor.map((looked) => lookedText(looked).replace(places.root, ''))).toMatchInlineSnapshot(`
+    expect(
+      settings.searched.map((looked) => formatSearchedLocation(looked).replace(places.root, '')),
+    ).toMatchInlineSnapshot(`
       [
         "--talosconfig: not given",
         "TALOSCONFIG: not set",

@@ -1,6 +1,6 @@
 import type { Action } from '../../source/simulator/actions.ts';
 import { execute } from '../../source/simulator/execute.ts';
-import { createLook } from '../../source/simulator/folder.ts';
+import { createActionObserver } from '../../source/simulator/folder.ts';
 import type { Scenario } from '../../source/simulator/scenario.ts';
 import { start } from './simulate.ts';
 
@@ -49,7 +49,7 @@ export async function simulateOverTime(command: string, lab: Lab): Promise<Run> 
   };
   const run = execute(command.split(' '), {
     scenario: lab.scenario,
-    look: createLook(
+    look: createActionObserver(
       () => actions,
       () => now,
     ),

@@ -1,7 +1,7 @@
 import type { Action } from '../../source/simulator/actions.ts';
 import type { Moment } from '../../source/simulator/call.ts';
 import { execute } from '../../source/simulator/execute.ts';
-import { createLook } from '../../source/simulator/folder.ts';
+import { createActionObserver } from '../../source/simulator/folder.ts';
 import { homelab, type Scenario } from '../../source/simulator/scenario.ts';
 
 /** What one simulated command printed, and how long it would have waited, in ms. */
@@ -38,7 +38,7 @@ export async function simulate(command: string, lab: Lab = {}): Promise<Simulate
   let at = 0;
   const run = execute(command.split(' '), {
     scenario: lab.scenario ?? homelab(start),
-    look: createLook(
+    look: createActionObserver(
       () => moments[at]?.actions ?? [],
       () => moments[at]?.now ?? start,
     ),

@@ -3,7 +3,7 @@ import type { Action } from '../../source/simulator/actions.ts';
 import type { Files } from '../../source/simulator/call.ts';
 import { execute } from '../../source/simulator/execute.ts';
 import type { Fault, FaultName } from '../../source/simulator/fault-catalogue.ts';
-import { createLook, encoded } from '../../source/simulator/folder.ts';
+import { createActionObserver, encoded } from '../../source/simulator/folder.ts';
 import { homelab, type Scenario } from '../../source/simulator/scenario.ts';
 import { worldAt } from '../../source/simulator/world.ts';
 import type { World } from '../../source/simulator/world-state.ts';
@@ -147,7 +147,7 @@ export function simulatedRunner(
       await pause(latencyMs, signal);
       const exitCode = await execute(argv, {
         scenario,
-        look: createLook(() => actions, Date.now),
+        look: createActionObserver(() => actions, Date.now),
         hasTalosconfig: () => true,
         talosconfigOf: () => 'talosconfig',
         kubeconfig: () => 'kind: Config\n',
@@ -189,7 +189,7 @@ export function simulatedRunner(
       const signal = killed ? AbortSignal.any([killed, stopping.signal]) : stopping.signal;
       return execute(argv, {
         scenario,
-        look: createLook(() => actions, Date.now),
+        look: createActionObserver(() => actions, Date.now),
         hasTalosconfig: () => true,
         talosconfigOf: () => 'talosconfig',
         kubeconfig: () => 'kind: Config\n',

@@ -5,7 +5,7 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import type { Settings } from '../../source/config/settings.ts';
 import { lastValue } from '../../source/domain/loaded.ts';
 import { startEngine, whenWhole } from '../../source/program/engine.ts';
-import { lookForProgram } from '../../source/program/find.ts';
+import { getSearchedPathsIfMissing } from '../../source/program/find.ts';
 import type { Transport } from '../../source/program/way.ts';
 import { fleetScenario } from '../../source/simulator/clusters.ts';
 import type { Scenario } from '../../source/simulator/scenario.ts';
@@ -17,13 +17,13 @@ it('looks for talosctl where it would be started from, and says where that was',
   const folder = mkdtempSync(path.join(tmpdir(), 'talos-tui-test-'));
   const file = path.join(folder, 'talosctl');
   const searchPath = ['/nowhere', folder].join(path.delimiter);
-  expect(lookForProgram('talosctl', searchPath)).toEqual(['/nowhere/talosctl', file]);
+  expect(getSearchedPathsIfMissing('talosctl', searchPath)).toEqual(['/nowhere/talosctl', file]);
   writeFileSync(file, '');
-  expect(lookForProgram('talosctl', searchPath)).toEqual(['/nowhere/talosctl', file]);
+  expect(getSearchedPathsIfMissing('talosctl', searchPath)).toEqual(['/nowhere/talosctl', file]);
   chmodSync(file, 0o755);
-  expect(lookForProgram('talosctl', searchPath)).toBeNull();
-  expect(lookForProgram(file, undefined)).toBeNull();
-  expect(lookForProgram('/nowhere/talosctl', searchPath)).toEqual(['/nowhere/talosctl']);
+  expect(getSearchedPathsIfMissing('talosctl', searchPath)).toBeNull();
+  expect(getSearchedPathsIfMissing(file, undefined)).toBeNull();
+  expect(getSearchedPathsIfMissing('/nowhere/talosctl', searchPath)).toEqual(['/nowhere/talosctl']);
 });
 
 const now = Date.parse('2026-11-23T05:00:00Z');

@@ -9,7 +9,7 @@ import { lastValue } from '../../source/domain/loaded.ts';
 import { bootMarkerOf, type NodeRecord, nodeName } from '../../source/domain/node.ts';
 import { makePowerPlan } from '../../source/domain/power/make-power-plan.ts';
 import type { Finding } from '../../source/domain/preflight/survey.ts';
-import { disturbancesOf, lookOf } from '../../source/domain/run/disturbances.ts';
+import { disturbancesOf, observeCluster } from '../../source/domain/run/disturbances.ts';
 import { judgeFaults, noteFaults } from '../../source/domain/run/faults.ts';
 import { ailmentsOf, observationOf } from '../../source/domain/run/health.ts';
 import { noteWorkloads, regressionsOf, workloadReadingOf } from '../../source/domain/run/workloads.ts';
@@ -181,7 +181,7 @@ function verdictOn({ cluster, own }: Examined, name: Name): readonly string[] {
 }
 
 function pausesRun({ cluster }: Examined): boolean {
-  const look = (state: ClusterState) => lookOf(selectNodes(state.nodes), selectEtcd(state));
+  const look = (state: ClusterState) => observeCluster(selectNodes(state.nodes), selectEtcd(state));
   return disturbancesOf(look(healthy.cluster), look(cluster), null).length > 0;
 }
 

@@ -616,10 +616,10 @@ describe('the way out', () => {
 it('a screen that nobody touches is not drawn again for a search that is through', async () => {
   const app = await openLog(2000);
   await app.press('/line 7\r');
-  const { looked } = log(app);
+  const { scanRevision } = log(app);
   app.showStatus(kubelet, 'following');
   await app.press('');
-  expect(log(app).looked).toBe(looked);
+  expect(log(app).scanRevision).toBe(scanRevision);
 });
 
 describe('a log that is opened at a moment', () => {

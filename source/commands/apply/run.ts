@@ -5,7 +5,7 @@ import type { ClusterSetup } from '../../program/find.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { exitCodes } from '../../text/errors.ts';
-import { finishRun, whenLooked } from '../run/run-flow.ts';
+import { finishRun, waitForRunLookup } from '../run/run-flow.ts';
 import type { PlainSession } from '../run/talk.ts';
 import { openTalk } from '../run/talk.ts';
 import { hasUpgraded, updateFolder } from '../run/update-folder.ts';
@@ -98,7 +98,7 @@ async function applyFound(found: ClusterSetup, wanted: ApplyRequest, shutdown: S
   const talk = openTalk(found, null, shutdown);
   const { upgrade } = talk.opened;
   upgrade.run.open();
-  await whenLooked(upgrade.run);
+  await waitForRunLookup(upgrade.run);
   const first = await finishFirst(talk, wanted);
   const exitCode =
     typeof first === 'number'

@@ -1,6 +1,6 @@
 import { talosTuiLine } from '../../domain/command-line.ts';
 import type { Failure } from '../../domain/failure.ts';
-import { gravest, type HealthCheck, type HealthState, type LookAt } from '../../domain/health/types.ts';
+import { gravest, type HealthCheck, type HealthState, type InspectTarget } from '../../domain/health/types.ts';
 import { exitCodes } from '../../text/errors.ts';
 import { jsonText } from '../shared/print.ts';
 
@@ -15,7 +15,7 @@ const glyphs: Readonly<Record<HealthState, string>> = {
 const stateWidth = 'not allowed'.length;
 
 /** Returns the talos-tui command that shows more about a finding. */
-function commandFor(lookAt: LookAt, nodeName: (address: string) => string): string {
+function commandFor(lookAt: InspectTarget, nodeName: (address: string) => string): string {
   if (lookAt.kind === 'etcd') return talosTuiLine('etcd');
   const name = nodeName(lookAt.address);
   if (lookAt.kind === 'log') return talosTuiLine('logs', name, '-s', lookAt.service);

@@ -28,7 +28,7 @@ export function createReadiness(): (logs: readonly FollowedRing[], now: number) 
   const ready = new Set<LogRing>();
   let isStart = true;
 
-  function look({ ring }: FollowedRing, now: number): void {
+  function updateReadiness({ ring }: FollowedRing, now: number): void {
     const before = begun.get(ring);
     if (ring.next === 0 || ready.has(ring)) return;
     if (before && (before.next === ring.next || now - before.at >= patienceMs)) ready.add(ring);
@@ -36,7 +36,7 @@ export function createReadiness(): (logs: readonly FollowedRing[], now: number) 
   }
 
   return (logs, now) => {
-    for (const log of logs) look(log, now);
+    for (const log of logs) updateReadiness(log, now);
     const first = Math.min(...[...begun.values()].map(({ at }) => at));
     const isThere = ({ ring, status }: FollowedRing): boolean =>
       ready.has(ring) || (ring.next === 0 && status !== 'starting');

@@ -96,7 +96,7 @@ function createLane(ring: LogRing, options: MergerOptions): Lane {
   let found: readonly number[] = [];
   let at = 0;
 
-  function lookOn(end: number): void {
+  function scanNextBatch(end: number): void {
     const chunk = ring.chunks[chunkIndex(ring.chunks, scanned)];
     if (!chunk) return;
     const from = scanned - chunk.first;
@@ -113,7 +113,7 @@ function createLane(ring: LogRing, options: MergerOptions): Lane {
     atOrAfter(line) {
       scanned = Math.max(scanned, line);
       while (at < found.length && (found[at] ?? 0) < line) at++;
-      while (at >= found.length && scanned < this.end) lookOn(this.end);
+      while (at >= found.length && scanned < this.end) scanNextBatch(this.end);
       const next = found[at] ?? null;
       if (next === null) this.cut = Math.max(this.cut, scanned);
       return next;

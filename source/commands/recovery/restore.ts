@@ -1,5 +1,5 @@
 import { planesOf } from '../../domain/etcd-members.ts';
-import { withSight } from '../../domain/recovery/next-restore.ts';
+import { updateRestoreProgress } from '../../domain/recovery/next-restore.ts';
 import {
   previewRestore,
   restoreOutlook,
@@ -46,18 +46,21 @@ export async function planRestore(
     return { text: '', exitCode: exitCodes.notHealthy };
   }
   const reader = openRestoreReader(engine, found, opened, signal);
-  const sight = await reader.look();
-  const memory = withSight(startMemory(reader.answers.read(sight.orders, sight.now)), sight);
-  let preview = previewRestore(sight, memory);
+  const observation = await reader.look();
+  const memory = updateRestoreProgress(
+    startMemory(reader.answers.read(observation.orders, observation.now)),
+    observation,
+  );
+  let preview = previewRestore(observation, memory);
   if (preview.step.kind === 'measure') {
     if (process.stderr.isTTY) warn('checking what else a wipe would delete');
-    preview = previewRestore(sight, await reader.measure(sight, memory, preview.step.planes));
+    preview = previewRestore(observation, await reader.measure(observation, memory, preview.step.planes));
   }
   const lines = [
     ...(opened.why === null ? [] : [opened.why]),
-    ...restorePreviewLines(sight, preview, byHand(opened, ageIdentity)),
+    ...restorePreviewLines(observation, preview, byHand(opened, ageIdentity)),
   ];
-  const step = restoreOutlook(sight, preview);
+  const step = restoreOutlook(observation, preview);
   const exitCode = exitCodeOf[step];
   if (!isJson) {
     const wrapped = lines.flatMap((line) => (typeof line === 'string' ? wrapWords(line, 80) : [`  ${line.command}`]));
@@ -67,9 +70,9 @@ export async function planRestore(
   const restore = {
     step,
     snapshot: { path: encrypted ?? file, isEncrypted: encrypted !== null, revision, isCopy, why: reason },
-    silent: step === 'has quorum' ? [] : planesOf(sight.nodes).silent.map(({ address }) => address),
+    silent: step === 'has quorum' ? [] : planesOf(observation.nodes).silent.map(({ address }) => address),
     commands: lines.flatMap((line) => (typeof line === 'string' ? [] : [line.command])),
-    warnings: restoreWarnings(sight, preview),
+    warnings: restoreWarnings(observation, preview),
   };
   return { text: jsonText({ restore }), exitCode };
 }

@@ -28,7 +28,7 @@ export interface RunFlowOptions {
 }
 
 /** Resolves once it is known whether a run exists. */
-export async function whenLooked(run: RunSource): Promise<void> {
+export async function waitForRunLookup(run: RunSource): Promise<void> {
   await whenIs(run, ({ kind }) => kind !== 'looking');
 }
 
@@ -37,7 +37,7 @@ export type RunEnd = 'complete' | 'incomplete' | 'quit';
 
 /** A progress line is printed after this much silence. */
 const silenceMs = 60_000;
-const lookMs = 5000;
+const statusCheckIntervalMs = 5000;
 /** The wait for the report is limited, because the file is never written if the disk is full. */
 const reportMs = 10_000;
 
@@ -147,7 +147,7 @@ export function followRun({ dialogue, run, shown, blockedEvictions, now }: RunFl
     const lifeTimer = setInterval(() => {
       tellTrial(run.getState(), now());
       if (now() - dialogue.saidAt() >= silenceMs) void dialogue.say(signOfLife(run.getState(), moment()));
-    }, lookMs);
+    }, statusCheckIntervalMs);
     dialogue.setStanding(() => standingLines(run.getState(), moment()));
     show();
   });

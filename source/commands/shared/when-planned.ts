@@ -18,16 +18,16 @@ export function whenPlanned(
 ): Promise<PowerPlan> {
   return new Promise((resolve) => {
     const timer = setTimeout(() => end(), planMs);
-    const stops = [engine.surveyStore.subscribe(look), engine.store.subscribe(look)];
+    const stops = [engine.surveyStore.subscribe(check), engine.store.subscribe(check)];
     function end(): void {
       clearTimeout(timer);
       for (const stop of stops) stop();
       resolve(power.plan(request));
     }
-    function look(): void {
+    function check(): void {
       if (!isRead(engine.surveyStore.getState())) return;
       if (power.plan(request).checks.every(({ status }) => status !== 'reading')) end();
     }
-    look();
+    check();
   });
 }

@@ -4,19 +4,19 @@ import { hasServiceFailed, lastEventOf } from '../health.ts';
 import type { Service } from '../node.ts';
 import { userKey } from '../own-keys.ts';
 import type { ServiceVerb } from '../service-verbs.ts';
-import { type Judgement, type Looked, never, notYet, so } from './sight.ts';
+import { type Judgement, never, notYet, type StepEvaluationContext, so } from './sight.ts';
 import type { ActionRequest, ActionStep, ServiceTarget } from './types.ts';
 
 const again = 'the response was lost; checked again: ';
 
-const told = (words: string, { isLost }: Looked): string => (isLost ? `${again}${words}` : words);
+const told = (words: string, { isLost }: StepEvaluationContext): string => (isLost ? `${again}${words}` : words);
 
 /**
  * Passes once the member is healthy. If the response was lost, only a smaller database proves that the defragmentation
  * ran.
  */
-function judgeDefragmented(looked: Looked): Judgement {
-  const { now, before, isLost } = looked;
+function judgeDefragmented(observation: StepEvaluationContext): Judgement {
+  const { now, before, isLost } = observation;
   const { status, members } = now;
   if (status === null) return notYet('its etcd member is not responding');
   const own = members?.find(({ id }) => id === status.memberId);
@@ -25,7 +25,7 @@ function judgeDefragmented(looked: Looked): Judgement {
   const [then, size] = [before?.status?.dbBytes ?? null, status.dbBytes];
   const isSmaller = then !== null && size !== null && size < then;
   if (isSmaller) {
-    return so(told(`from ${bytesText(then)} to ${bytesText(size)}; the member is healthy`, looked));
+    return so(told(`from ${bytesText(then)} to ${bytesText(size)}; the member is healthy`, observation));
   }
   if (isLost) return notYet('the response was lost, and its database is not smaller than before');
   if (then !== null && size !== null && size > then) {
@@ -36,28 +36,32 @@ function judgeDefragmented(looked: Looked): Judgement {
 }
 
 /** Passes if another member now leads. The previous leader runs on the node that got the command. */
-function judgeLeadership(looked: Looked): Judgement {
-  const { leaderId, members, status } = looked.now;
-  const old = looked.before?.leaderId ?? status?.memberId ?? null;
+function judgeLeadership(observation: StepEvaluationContext): Judgement {
+  const { leaderId, members, status } = observation.now;
+  const old = observation.before?.leaderId ?? status?.memberId ?? null;
   if (leaderId === null) return notYet('etcd has no leader yet');
   if (old === null) return notYet('its etcd member is not responding');
   const name = members?.find(({ id }) => id === leaderId)?.name ?? leaderId;
-  return leaderId === old ? notYet(`${name} is still the leader`) : so(told(`${name} is the etcd leader now`, looked));
+  return leaderId === old
+    ? notYet(`${name} is still the leader`)
+    : so(told(`${name} is the etcd leader now`, observation));
 }
 
-function judgeDisarmed(looked: Looked): Judgement {
-  const { alarms } = looked.now;
+function judgeDisarmed(observation: StepEvaluationContext): Judgement {
+  const { alarms } = observation.now;
   if (alarms === null) return notYet('etcd alarms unknown');
   const names = [...new Set(alarms.map(({ alarm }) => alarm))];
-  return names.length > 0 ? notYet(`still active: ${names.join(', ')}`) : so(told('etcd has no more alarms', looked));
+  return names.length > 0
+    ? notYet(`still active: ${names.join(', ')}`)
+    : so(told('etcd has no more alarms', observation));
 }
 
-function judgeRemoved(memberId: string, looked: Looked): Judgement {
-  const { listed } = looked.now;
+function judgeRemoved(memberId: string, observation: StepEvaluationContext): Judgement {
+  const { listed } = observation.now;
   if (listed === null) return notYet('the etcd member list cannot be read');
   return listed.includes(memberId)
     ? notYet('etcd still lists it')
-    : so(told(`etcd has ${listed.length} member${listed.length === 1 ? '' : 's'} now`, looked));
+    : so(told(`etcd has ${listed.length} member${listed.length === 1 ? '' : 's'} now`, observation));
 }
 
 /** Tells the user how to open the log of a failed service in the live view. */
@@ -82,7 +86,7 @@ function eventText({ state, message }: Service): string {
  * Returns true if the state changed later than the observation before the command. The command's start time is compared
  * only if there is no such observation or the response was lost, as it depends on the node's clock.
  */
-function isNewer({ changedAt }: Service, { before, startedAt, isLost }: Looked): boolean {
+function isNewer({ changedAt }: Service, { before, startedAt, isLost }: StepEvaluationContext): boolean {
   if (changedAt === null) return false;
   const old = before?.service?.changedAt ?? null;
   if (old !== null && changedAt <= old + toleranceMs) return false;
@@ -90,7 +94,8 @@ function isNewer({ changedAt }: Service, { before, startedAt, isLost }: Looked):
 }
 
 /** Returns false if the time of the last change is unknown. */
-const isOlder = (service: Service, looked: Looked): boolean => service.changedAt !== null && !isNewer(service, looked);
+const isOlder = (service: Service, observation: StepEvaluationContext): boolean =>
+  service.changedAt !== null && !isNewer(service, observation);
 
 function stopped(service: Service): Judgement {
   const { state, id } = service;
@@ -99,54 +104,54 @@ function stopped(service: Service): Judgement {
 }
 
 /** Returns text such as "kubelet is running and healthy". */
-function describeServiceSuccess(service: Service, verb: ServiceVerb, looked: Looked): string {
+function describeServiceSuccess(service: Service, verb: ServiceVerb, observation: StepEvaluationContext): string {
   const { id, health, changedAt } = service;
   const how = health === 'OK' ? 'is running and healthy' : 'is running (no health check)';
-  if (!looked.isLost) return `${id} ${how}`;
-  const sinceAsked = changedAt === null ? null : Math.max(0, changedAt - looked.startedAt);
+  if (!observation.isLost) return `${id} ${how}`;
+  const sinceAsked = changedAt === null ? null : Math.max(0, changedAt - observation.startedAt);
   const after = sinceAsked === null ? '' : ` ${durationText(sinceAsked)} after the request`;
   const done = verb === 'restart' ? 'restarted' : 'started';
   return `the response was lost; checked again: ${id} was ${done}${after} and ${how}`;
 }
 
-function running(service: Service, verb: ServiceVerb, looked: Looked): Judgement {
+function running(service: Service, verb: ServiceVerb, observation: StepEvaluationContext): Judgement {
   const { id, state, health } = service;
-  const { forLog = logHint() } = looked;
-  const isOld = isOlder(service, looked);
+  const { forLog = logHint() } = observation;
+  const isOld = isOlder(service, observation);
   if (hasServiceFailed(service) && !isOld) return never(`${id} failed: ${lastEventOf(service)}; ${forLog}`);
   if (isOld && (verb === 'restart' || state !== 'Running')) {
     return notYet(`${id} has not changed yet: ${eventText(service)}`);
   }
   if (state !== 'Running') return notYet(eventText(service));
   // It is unknown both whether the command arrived and when the service last changed.
-  if (looked.isLost && verb === 'restart' && service.changedAt === null) {
+  if (observation.isLost && verb === 'restart' && service.changedAt === null) {
     return notYet(`${id} is running; unknown whether it was restarted`);
   }
-  if (health === 'OK') return so(describeServiceSuccess(service, verb, looked));
-  if (health === '?' && !alwaysChecked.includes(id) && looked.heldMs >= quietMs)
-    return so(describeServiceSuccess(service, verb, looked));
+  if (health === 'OK') return so(describeServiceSuccess(service, verb, observation));
+  if (health === '?' && !alwaysChecked.includes(id) && observation.heldMs >= quietMs)
+    return so(describeServiceSuccess(service, verb, observation));
   return notYet(health === '?' ? `${eventText(service)}; its health is still unknown` : eventText(service));
 }
 
 /** Checks whether the service has reached the requested state. */
-function judgeService(name: string, verb: ServiceVerb, looked: Looked): Judgement {
-  const { service, answers } = looked.now;
+function judgeService(name: string, verb: ServiceVerb, observation: StepEvaluationContext): Judgement {
+  const { service, answers } = observation.now;
   if (!answers) return notYet('its node is not responding');
   if (service === null) return notYet(`${name} is not listed`);
-  if (verb !== 'stop') return running(service, verb, looked);
+  if (verb !== 'stop') return running(service, verb, observation);
   const judgement = stopped(service);
-  return judgement.is === 'so' && looked.isLost
+  return judgement.is === 'so' && observation.isLost
     ? so(`the response was lost; checked again: ${judgement.words}`)
     : judgement;
 }
 
-function judgeDeleted(name: string, { now, isLost }: Looked): Judgement {
+function judgeDeleted(name: string, { now, isLost }: StepEvaluationContext): Judgement {
   if (now.nodeNames === null) return notYet('the Kubernetes API does not list its nodes');
   if (now.nodeNames.includes(name)) return notYet('the Node object still exists');
   return so(isLost ? 'the response was lost; checked again: the Node object is deleted' : 'the Node object is deleted');
 }
 
-function judgeCordon(name: string, isWanted: boolean, { now, isLost }: Looked): Judgement {
+function judgeCordon(name: string, isWanted: boolean, { now, isLost }: StepEvaluationContext): Judgement {
   if (now.cordoned === null) return notYet('the Kubernetes API does not list its nodes');
   if (now.cordoned.includes(name) !== isWanted)
     return notYet(`the node is ${isWanted ? 'not cordoned yet' : 'still cordoned'}`);
@@ -155,7 +160,7 @@ function judgeCordon(name: string, isWanted: boolean, { now, isLost }: Looked): 
 }
 
 /** The pods were already gone when the command ended, so only the cordon is checked. */
-function judgeDrained(name: string, { now }: Looked): Judgement {
+function judgeDrained(name: string, { now }: StepEvaluationContext): Judgement {
   if (now.cordoned === null) return notYet('the Kubernetes API does not list its nodes');
   return now.cordoned.includes(name)
     ? so('the node is drained, and stays cordoned')
@@ -168,17 +173,17 @@ const settledMs = 10_000;
 const hangsMs = 5 * 60_000;
 
 /** Passes if the node has restarted and etcd has no data. A restart is no proof, as a failed wipe also restarts. */
-function judgeWiped(looked: Looked): Judgement {
-  const { now, heldMs } = looked;
+function judgeWiped(observation: StepEvaluationContext): Judgement {
+  const { now, heldMs } = observation;
   const { answers, service } = now;
   if (!answers) return notYet('the node is restarting');
   if (service === null) return notYet('the node is starting');
   const { state } = service;
   const isSettled = heldMs >= settledMs;
-  if (state === 'Preparing' && isSettled && !isOlder(service, looked)) {
+  if (state === 'Preparing' && isSettled && !isOlder(service, observation)) {
     return so('the etcd data is wiped, and etcd is waiting');
   }
-  if (state === 'Running' && isSettled && isNewer(service, looked)) {
+  if (state === 'Running' && isSettled && isNewer(service, observation)) {
     return never('not wiped: it has restarted, and etcd runs with its old data');
   }
   if (state === 'Finished' && heldMs >= hangsMs) {
@@ -188,7 +193,7 @@ function judgeWiped(looked: Looked): Judgement {
   return notYet(state === 'Preparing' && !isSettled ? 'checking that etcd has no data' : `etcd: ${eventText(service)}`);
 }
 
-function judgeGone({ now: { answers, service } }: Looked): Judgement {
+function judgeGone({ now: { answers, service } }: StepEvaluationContext): Judgement {
   return answers && service?.state === 'Running' ? notYet('etcd is still running') : so('etcd has stopped');
 }
 
@@ -205,32 +210,32 @@ export function serviceTargetOf(request: ActionRequest, step: ActionStep): Servi
 }
 
 /** Checks whether the step has reached its goal. */
-export function judge(request: ActionRequest, step: ActionStep, looked: Looked): Judgement {
+export function judge(request: ActionRequest, step: ActionStep, observation: StepEvaluationContext): Judgement {
   switch (request.kind) {
     case 'service': {
       const service = serviceTargetOf(request, step)?.service ?? '';
-      return judgeService(service, request.verb, looked);
+      return judgeService(service, request.verb, observation);
     }
     case 'defragment':
-      return judgeDefragmented(looked);
+      return judgeDefragmented(observation);
     case 'forfeit leadership':
-      return judgeLeadership(looked);
+      return judgeLeadership(observation);
     case 'disarm':
-      return judgeDisarmed(looked);
+      return judgeDisarmed(observation);
     case 'remove member':
-      return judgeRemoved(request.memberId, looked);
+      return judgeRemoved(request.memberId, observation);
     case 'delete node':
-      return judgeDeleted(request.name, looked);
+      return judgeDeleted(request.name, observation);
     case 'cordon':
-      return judgeCordon(step.word, true, looked);
+      return judgeCordon(step.word, true, observation);
     case 'drain':
-      return judgeDrained(step.word, looked);
+      return judgeDrained(step.word, observation);
     case 'uncordon':
-      return judgeCordon(step.word, false, looked);
+      return judgeCordon(step.word, false, observation);
     case 'wipe etcd':
-      return request.isCorrupt ? judgeGone(looked) : judgeWiped(looked);
+      return request.isCorrupt ? judgeGone(observation) : judgeWiped(observation);
     case 'restore etcd':
-      return judgeService('etcd', 'start', looked);
+      return judgeService('etcd', 'start', observation);
   }
 }
 

@@ -2,7 +2,7 @@ import type { MemberCondition } from '../etcd.ts';
 import type { EtcdAlarm, EtcdStatus, Service } from '../node.ts';
 
 /** The observed state of a step's target at one moment. Anything that was not reported is null. */
-export interface Sight {
+export interface StepObservation {
   /** The time of the observation, in ms since the epoch. */
   readonly at: number;
   /** This is true if the node that receives the command responds. */
@@ -21,7 +21,7 @@ export interface Sight {
   readonly cordoned: readonly string[] | null;
 }
 
-export function blindSight(at: number): Sight {
+export function createEmptyObservation(at: number): StepObservation {
   return {
     at,
     answers: false,
@@ -44,10 +44,10 @@ export interface Judgement {
 }
 
 /** The current observation, with everything that it is compared with. */
-export interface Looked {
-  readonly now: Sight;
+export interface StepEvaluationContext {
+  readonly now: StepObservation;
   /** The observation from the checks before the command, or null if there was none. */
-  readonly before: Sight | null;
+  readonly before: StepObservation | null;
   /** The time at which the command started, in ms since the epoch. */
   readonly startedAt: number;
   /** This is true if the response to the command was lost. */

@@ -1,5 +1,5 @@
 /** The state of a tracked subject, such as a node, at one moment. */
-export interface Look {
+export interface KeyedObservation {
   /** Observations with the same key look the same to the user. */
   readonly key: string;
   /** A higher number is worse. */
@@ -7,7 +7,7 @@ export interface Look {
 }
 
 /** The state that was last reported to the user, and the state that has been observed since. */
-export interface Followed<T extends Look> {
+export interface Followed<T extends KeyedObservation> {
   /** This is null if the subject is new and nothing has been reported yet. */
   readonly told: T | null;
   /** This is null if the subject no longer exists. */
@@ -18,12 +18,13 @@ export interface Followed<T extends Look> {
   readonly worseSince: number | null;
 }
 
-const isSame = (a: Look | null, b: Look | null): boolean => a?.key === b?.key;
+const isSame = (a: KeyedObservation | null, b: KeyedObservation | null): boolean => a?.key === b?.key;
 
-const isWorse = (look: Look | null, told: Look | null): boolean => (look?.gravity ?? -1) > (told?.gravity ?? -1);
+const isWorse = (observation: KeyedObservation | null, told: KeyedObservation | null): boolean =>
+  (observation?.gravity ?? -1) > (told?.gravity ?? -1);
 
 /** Records a new observation. A state must last for `steadyMs` to count. */
-export function follow<T extends Look>(
+export function follow<T extends KeyedObservation>(
   before: Followed<T> | undefined,
   now: T | null,
   at: number,
@@ -43,7 +44,7 @@ export function follow<T extends Look>(
 }
 
 /** Returns when the current state started or, for an intermittent problem, when it first appeared. */
-export function beganAt({ told, now, since, worseSince }: Followed<Look>): number {
+export function beganAt({ told, now, since, worseSince }: Followed<KeyedObservation>): number {
   return isWorse(now, told) ? (worseSince ?? since) : since;
 }
 
@@ -51,11 +52,11 @@ export function beganAt({ told, now, since, worseSince }: Followed<Look>): numbe
  * Returns when the change may be reported, or null if nothing changed. An improvement must last without interruption.
  * An intermittent problem is also reported, but only once.
  */
-export function tellableAt(followed: Followed<Look>, steadyMs: number): number | null {
+export function tellableAt(followed: Followed<KeyedObservation>, steadyMs: number): number | null {
   return isSame(followed.now, followed.told) ? null : beganAt(followed) + steadyMs;
 }
 
-export const asTold = <T extends Look>(followed: Followed<T>): Followed<T> => ({
+export const asTold = <T extends KeyedObservation>(followed: Followed<T>): Followed<T> => ({
   ...followed,
   told: followed.now,
   worseSince: null,

@@ -5,10 +5,10 @@ import { gravityOf, nodeAssessment } from '../health.ts';
 import { isNotAllowed, type Loaded, lastValue } from '../loaded.ts';
 import { type NodeRecord, nodeName, triesUntilUnhealthy } from '../node.ts';
 import { listed } from '../words.ts';
-import type { Look } from './follow.ts';
+import type { KeyedObservation } from './follow.ts';
 
 /** A summary of the health of a node or of etcd. */
-export interface HealthLook extends Look {
+export interface HealthObservation extends KeyedObservation {
   readonly name: string;
   readonly health: Health;
   /** This changes when the health or a reason changes, but not when only a reason's details do. */
@@ -29,10 +29,10 @@ const isKnown = ({ contact, facts }: NodeRecord): boolean =>
     (fact: Loaded<unknown>) => lastValue(fact) !== null || isNotAllowed(fact),
   );
 
-function lookOf(
-  about: Pick<HealthLook, 'name' | 'version' | 'isCordoned'>,
+function buildObservation(
+  about: Pick<HealthObservation, 'name' | 'version' | 'isCordoned'>,
   { health, reasons }: Assessment,
-): HealthLook {
+): HealthObservation {
   // Only degraded health includes its reasons, because each connection attempt can fail differently.
   const keys = health === 'degraded' ? reasons.map(({ key }) => key) : [];
   const healthKey = [health, ...keys].join('; ');
@@ -47,25 +47,25 @@ function lookOf(
   };
 }
 
-export function lookOfNode(node: NodeRecord): HealthLook | null {
+export function observeNodeHealth(node: NodeRecord): HealthObservation | null {
   if (!isKnown(node)) return null;
   const version = lastValue(node.facts.version)?.talosVersion ?? null;
   const isCordoned = lastValue(node.facts.kubernetes)?.cordoned ?? null;
-  return lookOf({ name: nodeName(node), version, isCordoned }, nodeAssessment(node));
+  return buildObservation({ name: nodeName(node), version, isCordoned }, nodeAssessment(node));
 }
 
 /** Returns null while nothing is known about etcd. */
-export function lookOfEtcd(etcd: EtcdSummary): HealthLook | null {
+export function observeEtcdHealth(etcd: EtcdSummary): HealthObservation | null {
   if (etcd.isPending) return null;
-  return lookOf({ name: 'etcd', version: null, isCordoned: null }, etcdAssessment(etcd));
+  return buildObservation({ name: 'etcd', version: null, isCordoned: null }, etcdAssessment(etcd));
 }
 
 /** A change that has lasted long enough to be reported. */
 export interface NoticedChange {
   /** This is null if the subject is new. */
-  readonly before: HealthLook | null;
+  readonly before: HealthObservation | null;
   /** This is null if the subject no longer exists. */
-  readonly now: HealthLook | null;
+  readonly now: HealthObservation | null;
   /** The time when the change started, in ms since the epoch. */
   readonly since: number;
 }
@@ -76,21 +76,21 @@ export const isOfHealth = ({ before, now }: NoticedChange): boolean =>
 
 const worstFirst: readonly Health[] = ['unhealthy', 'degraded', 'unknown', 'healthy'];
 
-function describeHealthGroup(health: Health, looks: readonly HealthLook[]): string {
+function describeHealthGroup(health: Health, observations: readonly HealthObservation[]): string {
   const label = health === 'healthy' ? 'healthy again' : health;
-  const shorts = new Set(looks.map(({ short }) => short));
+  const shorts = new Set(observations.map(({ short }) => short));
   const [short = null] = shorts.size === 1 ? shorts : [];
-  const names = listed(looks.map(({ name }) => name));
-  const count = looks.length > 4 ? `${looks.length} ` : '';
+  const names = listed(observations.map(({ name }) => name));
+  const count = observations.length > 4 ? `${observations.length} ` : '';
   return `${count}${label}: ${names}${short === null ? '' : ` (${short})`}`;
 }
 
 /** Returns one line, e.g. "unhealthy: intel (not responding); healthy again: ryzen, m1mac". */
 export function describeHealthChanges(changes: readonly NoticedChange[]): string {
-  const looks = changes.flatMap(({ now }) => now ?? []);
+  const observations = changes.flatMap(({ now }) => now ?? []);
   return worstFirst
     .flatMap((health) => {
-      const own = looks.filter((look) => look.health === health);
+      const own = observations.filter((observation) => observation.health === health);
       return own.length === 0 ? [] : [describeHealthGroup(health, own)];
     })
     .join('; ');

@@ -197,11 +197,11 @@ const preparedProblems = ({ machines }: DeployChoices): readonly ChoiceProblem[]
  */
 export function problemsOf(
   choices: DeployChoices,
-  seen: readonly BareMachine[],
+  discovered: readonly BareMachine[],
   running: JoinedCluster | null = null,
   table: ReleaseTable = releases,
 ): readonly ChoiceProblem[] {
-  const machines = seen.filter(({ address }) => choices.machines.some((one) => one.address === address));
+  const machines = discovered.filter(({ address }) => choices.machines.some((one) => one.address === address));
   const known = { machines, running, table };
   const same = sameProblems(machines);
   if (choices.cluster.isPrepared) return [...same, ...preparedProblems(choices)];

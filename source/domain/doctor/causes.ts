@@ -44,12 +44,12 @@ export function traceCauses(findings: readonly DoctorFinding[]): readonly Troubl
     findings.filter(({ isAlone }) => !isAlone),
     ({ name, node }) => placeOf(name, node),
   );
-  const rootOf = (finding: DoctorFinding, seen: readonly DoctorFinding[] = []): DoctorFinding => {
+  const rootOf = (finding: DoctorFinding, visited: readonly DoctorFinding[] = []): DoctorFinding => {
     const [cause] = isQuorum(finding) ? [] : causesOf(finding, places);
     if (cause === undefined) return finding;
-    if (!seen.includes(cause)) return rootOf(cause, [...seen, finding]);
+    if (!visited.includes(cause)) return rootOf(cause, [...visited, finding]);
     // In a cycle of causes, the same finding must be the root wherever the search starts.
-    const circle = [...seen.slice(seen.indexOf(cause)), finding];
+    const circle = [...visited.slice(visited.indexOf(cause)), finding];
     return findings.filter((one) => circle.includes(one)).toSorted(byName)[0] ?? finding;
   };
   const suspects = findings

@@ -116,8 +116,8 @@ function leftovers(planes: readonly Patient[], members: readonly EtcdMember[]): 
         (peerHosts.some((host) => hostsOfPatient(one).includes(hostOf(host))) || hostnameOf(one.node) === name),
     );
     const isOnlyInEtcd = knowsKubernetes && !own?.object && own?.node.sources.every((one) => one === 'etcd');
-    const wasSeen = own !== undefined && lastValue(own.node.facts.machineStatus) !== null;
-    if (wasSeen || (!successor && !isOnlyInEtcd)) return [];
+    const hasResponded = own !== undefined && lastValue(own.node.facts.machineStatus) !== null;
+    if (hasResponded || (!successor && !isOnlyInEtcd)) return [];
     const reason = successor
       ? `${nodeName(successor.node)} has its name or address now, and is another member`
       : 'neither Talos discovery nor Kubernetes knows this machine';

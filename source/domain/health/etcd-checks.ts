@@ -5,9 +5,9 @@ import type { EtcdSummary } from '../etcd.ts';
 import type { NodeRecord } from '../node.ts';
 import { isSilent } from '../node.ts';
 import { counted } from '../words.ts';
-import { concludeCheck, type HealthCheck, type HealthFinding, healthFinding, type LookAt } from './types.ts';
+import { concludeCheck, type HealthCheck, type HealthFinding, healthFinding, type InspectTarget } from './types.ts';
 
-const etcdPage: LookAt = { kind: 'etcd' };
+const etcdPage: InspectTarget = { kind: 'etcd' };
 
 const titles = {
   'etcd-members': 'etcd members are healthy',
@@ -19,7 +19,7 @@ const titles = {
 type EtcdCheckId = keyof typeof titles;
 
 /** If the member's node responds, its log shows the reason. */
-function lookAtMember(address: string | null, nodes: readonly NodeRecord[]): LookAt {
+function getMemberTarget(address: string | null, nodes: readonly NodeRecord[]): InspectTarget {
   const node = nodes.find((one) => one.address === address);
   if (address === null || !node) return etcdPage;
   return isSilent(node) ? { kind: 'node', address } : { kind: 'log', address, service: 'etcd' };
@@ -37,7 +37,7 @@ function troublesOf(
       healthFinding(
         name === 'etcd-join' ? 'warning' : 'failed',
         `${member.name}: ${says}`,
-        name === 'etcd-member' ? lookAtMember(member.address, nodes) : etcdPage,
+        name === 'etcd-member' ? getMemberTarget(member.address, nodes) : etcdPage,
         remedyOf(trouble),
       ),
     );

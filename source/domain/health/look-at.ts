@@ -2,7 +2,7 @@ import { hostOf } from '../address.ts';
 import { placeOfService } from '../doctor/services.ts';
 import { lastValue } from '../loaded.ts';
 import { hostnameOf, type NodeRecord, nodeName } from '../node.ts';
-import type { HealthStep, LookAt } from './types.ts';
+import type { HealthStep, InspectTarget } from './types.ts';
 
 /** talosctl may refer to a node by its internal address, host name or Kubernetes name. */
 function nodeCalled(word: string, nodes: readonly NodeRecord[]): NodeRecord | undefined {
@@ -49,7 +49,7 @@ function serviceIn(part: string): { readonly service: string; readonly state: st
 const ofKubelet = /kubelet|report ready|static pods|control plane components/;
 
 /** Returns what to inspect for a sentence about a step, or null if it points to neither a node nor etcd. */
-export function findInspectTarget(step: string, part: string, nodes: readonly NodeRecord[]): LookAt | null {
+export function findInspectTarget(step: string, part: string, nodes: readonly NodeRecord[]): InspectTarget | null {
   const node = nodeIn(part, nodes);
   const service = serviceIn(part);
   // Talos has no log under a pod's name, but the kubelet's log shows why the pod does not run.

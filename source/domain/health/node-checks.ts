@@ -10,9 +10,9 @@ import { isDown, serviceReason } from '../health.ts';
 import { lastValue } from '../loaded.ts';
 import { isSilent, type NodeRecord, nodeName } from '../node.ts';
 import { counted } from '../words.ts';
-import { concludeCheck, type HealthCheck, type HealthFinding, healthFinding, type LookAt } from './types.ts';
+import { concludeCheck, type HealthCheck, type HealthFinding, healthFinding, type InspectTarget } from './types.ts';
 
-type Look = (node: NodeRecord) => readonly DoctorCheck[];
+type NodeChecker = (node: NodeRecord) => readonly DoctorCheck[];
 
 /** Returns e.g. "reading m1mac" or "reading 3 nodes", or null if there are no nodes. */
 function describePendingReads(nodes: readonly NodeRecord[]): string | null {
@@ -21,7 +21,7 @@ function describePendingReads(nodes: readonly NodeRecord[]): string | null {
   return `reading ${nodes.length === 1 ? nodeName(first) : counted(nodes.length, 'node')}`;
 }
 
-function lookAtOf({ opens, key }: DoctorFinding, address: string): LookAt {
+function getFindingTarget({ opens, key }: DoctorFinding, address: string): InspectTarget {
   if ('log' in opens) return { kind: 'log', address, service: opens.log };
   const [, service] = /^service:(.*)/.exec(key) ?? [];
   return service === undefined ? { kind: 'node', address } : { kind: 'service', address, service };
@@ -31,7 +31,7 @@ function lookAtOf({ opens, key }: DoctorFinding, address: string): LookAt {
 function findingsOf(node: NodeRecord, { findings, error }: DoctorCheck): readonly HealthFinding[] {
   const [name, { address }] = [nodeName(node), node];
   const found = findings.map((one) =>
-    healthFinding('failed', `${name}: ${one.text}`, lookAtOf(one, address), one.next || null),
+    healthFinding('failed', `${name}: ${one.text}`, getFindingTarget(one, address), one.next || null),
   );
   if (error === null) return found;
   if (error.kind === 'permission') {
@@ -43,15 +43,15 @@ function findingsOf(node: NodeRecord, { findings, error }: DoctorCheck): readonl
 /** Runs one of the doctor's checks on all nodes. */
 function checkNodes(
   nodes: readonly NodeRecord[],
-  { look, ...titles }: Pick<HealthCheck, 'id' | 'title'> & { readonly passed: string; readonly look: Look },
+  { look, ...titles }: Pick<HealthCheck, 'id' | 'title'> & { readonly passed: string; readonly look: NodeChecker },
 ): HealthCheck {
-  const looked = nodes.map((node) => ({ node, checks: look(node) }));
-  const findings = looked.flatMap(({ node, checks }) => {
+  const results = nodes.map((node) => ({ node, checks: look(node) }));
+  const findings = results.flatMap(({ node, checks }) => {
     if (!isSilent(node) || titles.id === 'answers') return checks.flatMap((check) => findingsOf(node, check));
     const unknown = `${nodeName(node)}: unknown, because it is not responding`;
     return [healthFinding('warning', unknown, { kind: 'node', address: node.address })];
   });
-  const open = looked.filter(({ checks }) => checks.some(({ state }) => state === 'reading'));
+  const open = results.filter(({ checks }) => checks.some(({ state }) => state === 'reading'));
   const none = nodes.length === 0 ? [healthFinding('warning', 'no node is known')] : [];
   const reading = describePendingReads(open.map(({ node }) => node));
   return concludeCheck({ ...titles, findings: [...findings, ...none], reading });
@@ -123,7 +123,7 @@ export const servicesCheck = (nodes: readonly NodeRecord[], now: number): Health
 
 /** This check only appears if an API server has a problem, since finding none does not prove that they serve. */
 export function apiServersCheck(nodes: readonly NodeRecord[]): readonly HealthCheck[] {
-  const look: Look = (node) => apiServerCheck({ node });
+  const look: NodeChecker = (node) => apiServerCheck({ node });
   const troubled = nodes.filter((node) => !isSilent(node) && look(node).length > 0);
   const titles = { id: 'api-servers', title: 'API servers are serving', passed: '' };
   return troubled.length === 0 ? [] : [checkNodes(troubled, { ...titles, look })];

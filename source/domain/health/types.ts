@@ -1,7 +1,7 @@
 import { andMore } from '../words.ts';
 
 /** The page to open if a check has not passed. Addresses are as passed to `-n`. */
-export type LookAt =
+export type InspectTarget =
   | { readonly kind: 'log'; readonly address: string; readonly service: string }
   | { readonly kind: 'service'; readonly address: string; readonly service: string }
   | { readonly kind: 'node'; readonly address: string }
@@ -15,7 +15,7 @@ export interface HealthFinding {
   /** The reason is one line, and includes the node's name if it is about a node. */
   readonly reason: string;
   /** This is null if no page shows more. */
-  readonly lookAt: LookAt | null;
+  readonly lookAt: InspectTarget | null;
   /** This is null if the problem must be investigated first. */
   readonly remedy: string | null;
 }
@@ -43,7 +43,7 @@ export function gravest(states: readonly HealthState[]): HealthState {
 export function healthFinding(
   state: HealthFinding['state'],
   reason: string,
-  lookAt: LookAt | null = null,
+  lookAt: InspectTarget | null = null,
   remedy: string | null = null,
 ): HealthFinding {
   return { state, reason, lookAt, remedy };

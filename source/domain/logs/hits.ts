@@ -43,7 +43,7 @@ function trim(hits: ChunkHits): void {
 }
 
 /** Scans new lines first, then older ones, and returns the number of matches at or after line `since`. */
-function lookOn(hits: ChunkHits, test: LineTest, withMarks: boolean, since: number): number {
+function scanNextStep(hits: ChunkHits, test: LineTest, withMarks: boolean, since: number): number {
   const { chunk, from, to } = hits;
   const isBehind = to < chunk.first + chunk.count;
   const start = isBehind ? to - chunk.first : stepStart(chunk, from - chunk.first);
@@ -121,13 +121,13 @@ export interface RingHits extends Lane {
   /** The number of matches, excluding marks. */
   readonly count: number;
   /** The number of lines that were scanned and are still retained, including marks. */
-  readonly looked: number;
+  readonly scanRevision: number;
   /** Adds new lines and forgets dropped ones. Call it after the ring changed, before anything else. */
   sync(): void;
   /** Returns the sort time of the newest unscanned line, or null if there is none. */
   nextTime(): number | null;
   /** Scans some more lines, newest first, and returns how many of the matches are new arrivals. */
-  lookOn(): number;
+  scanMore(): number;
 }
 
 /** Lines before line `since` do not count as new. */
@@ -172,7 +172,7 @@ export function createRingHits(ring: LogRing, test: LineTest, withMarks: boolean
     get count() {
       return count;
     },
-    get looked() {
+    get scanRevision() {
       return looked;
     },
     sync,
@@ -183,11 +183,11 @@ export function createRingHits(ring: LogRing, test: LineTest, withMarks: boolean
       const line = to < chunk.first + chunk.count ? chunk.count : from - chunk.first;
       return chunk.times[line - 1] as number;
     },
-    lookOn: () => {
+    scanMore: () => {
       const hits = next();
       if (hits === undefined) return 0;
       settle(hits, -1);
-      const fresh = lookOn(hits, test, withMarks, since);
+      const fresh = scanNextStep(hits, test, withMarks, since);
       settle(hits, 1);
       return fresh;
     },

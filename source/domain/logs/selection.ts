@@ -59,13 +59,13 @@ export function select(
     },
     get progress() {
       const kept = synced().reduce((sum, { ring }) => sum + ring.next - ring.first, 0);
-      return kept === 0 ? 1 : lanes.reduce((sum, lane) => sum + lane.looked, 0) / kept;
+      return kept === 0 ? 1 : lanes.reduce((sum, lane) => sum + lane.scanRevision, 0) / kept;
     },
     advance: (budgetMs, now) => {
       synced();
       const end = now() + budgetMs;
       for (let lane = newestOf(lanes); lane !== null; lane = newestOf(lanes)) {
-        arrived += lane.lookOn();
+        arrived += lane.scanMore();
         if (now() >= end) return newestOf(lanes) !== null;
       }
       return false;

@@ -7,7 +7,7 @@ import { type NodeRecord, roleOfNode } from '../node.ts';
 import {
   type JoinProblem,
   type RestoreMemory,
-  type RestoreSight,
+  type RestoreObservation,
   type RestoreStep,
   restoreLimits,
   unchangedMs,
@@ -46,12 +46,12 @@ function problemOf(node: NodeRecord, waitedMs: number): JoinProblem | null {
 
 /** After the restore, the other control planes join, and then the kubelets are restarted. */
 export function afterRestore(
-  sight: RestoreSight,
+  observation: RestoreObservation,
   memory: RestoreMemory,
   order: { readonly address: string; readonly at: number },
 ): RestoreStep {
-  const { nodes } = sight;
-  const waitedMs = unchangedMs(sight, memory);
+  const { nodes } = observation;
+  const waitedMs = unchangedMs(observation, memory);
   const missing = missingMembers(nodes, order.address);
   if (missing === null) {
     const planes = nodes.filter(({ address }) => address === order.address);
@@ -74,7 +74,7 @@ export function afterRestore(
 }
 
 /** Handles an etcd that has quorum without a restore. A wipe is reported if it is recent or the node has not rejoined. */
-export function withoutRestore({ nodes, orders, now }: RestoreSight): RestoreStep {
+export function withoutRestore({ nodes, orders, now }: RestoreObservation): RestoreStep {
   const { responding, silent } = planesOf(nodes);
   const restoredAt = orders.restore && !orders.restore.hasFailed ? orders.restore.at : 0;
   const planes = [...responding, ...silent].filter((node) => {

@@ -4,7 +4,7 @@ import { hasServiceFailed } from '../health.ts';
 import { lastValue, loading } from '../loaded.ts';
 import { compareMinors, minorOf } from '../minors.ts';
 import type { NodeRecord, Service } from '../node.ts';
-import { type PlaneDetails, type RestoreSight, restoreLimits } from './restore-state.ts';
+import { type PlaneDetails, type RestoreObservation, restoreLimits } from './restore-state.ts';
 
 /** This applies only to control planes that respond. */
 export type EtcdOnPlane =
@@ -36,7 +36,7 @@ const unread: PlaneDetails = {
   configuration: loading,
 };
 
-export const detailsOf = ({ details }: Pick<RestoreSight, 'details'>, { address }: NodeRecord): PlaneDetails =>
+export const detailsOf = ({ details }: Pick<RestoreObservation, 'details'>, { address }: NodeRecord): PlaneDetails =>
   details.get(address) ?? unread;
 
 /** Talos restarts etcd every 5 s, and reports `Waiting` in between (system/runner/restart/restart.go). */
@@ -68,7 +68,7 @@ function failureOf(service: Service): EtcdOnPlane {
 /** An etcd with data is also briefly in the state `Preparing`. The wipe step waits this long itself. */
 const preparesMs = 10_000;
 
-export function etcdOn(sight: RestoreSight, node: NodeRecord): EtcdOnPlane {
+export function etcdOn(observation: RestoreObservation, node: NodeRecord): EtcdOnPlane {
   const stage = lastValue(node.facts.machineStatus)?.stage ?? '';
   if (['resetting', 'rebooting', 'shutting down', 'upgrading'].includes(stage)) return 'leaving';
   if (freshStatus(node) !== null) return 'reports';
@@ -78,16 +78,16 @@ export function etcdOn(sight: RestoreSight, node: NodeRecord): EtcdOnPlane {
   if (service.state === 'Failed') return failureOf(service);
   if (['Initialized', 'Starting', 'Waiting'].includes(service.state)) return 'starting';
   if (service.state !== 'Preparing') return 'mute';
-  const isNew = service.changedAt !== null && Math.abs(sight.now - service.changedAt) < preparesMs;
-  if (isNew && !isRestarting(sight, node)) return 'starting';
-  const { hasImage } = detailsOf(sight, node);
+  const isNew = service.changedAt !== null && Math.abs(observation.now - service.changedAt) < preparesMs;
+  if (isNew && !isRestarting(observation, node)) return 'starting';
+  const { hasImage } = detailsOf(observation, node);
   if (hasImage === null) return 'unread';
   return hasImage ? 'empty' : 'pulling';
 }
 
 /** Returns null if it is unknown whether etcd has its own partition. */
-export function isApartOn(sight: Pick<RestoreSight, 'details'>, node: NodeRecord): boolean | null {
-  const { volumes } = detailsOf(sight, node);
+export function isApartOn(observation: Pick<RestoreObservation, 'details'>, node: NodeRecord): boolean | null {
+  const { volumes } = detailsOf(observation, node);
   if (volumes) return isEtcdApart(volumes);
   const minor = minorOf(lastValue(node.facts.version)?.talosVersion ?? '');
   return minor !== null && compareMinors(minor, '1.14') < 0 ? false : null;
@@ -98,5 +98,5 @@ export const waitsForClock = ({ facts }: NodeRecord): boolean =>
   lastValue(facts.machineStatus)?.unmetConditions.some(({ name }) => name === 'time') ?? false;
 
 /** Whether the node was wiped so recently that it may still be restarting. */
-export const isRestarting = ({ now, orders }: RestoreSight, { address }: NodeRecord): boolean =>
+export const isRestarting = ({ now, orders }: RestoreObservation, { address }: NodeRecord): boolean =>
   now - (orders.wipes.get(address) ?? Number.NEGATIVE_INFINITY) < restoreLimits.restart;

@@ -5,7 +5,7 @@ import type { SaidLine } from '../lines.ts';
 import { nodeName, nodeNames } from '../node.ts';
 import { userKey } from '../own-keys.ts';
 import type { RecoveryPlace } from './guide.ts';
-import type { RestoreEnd, RestoreSight } from './restore-state.ts';
+import type { RestoreEnd, RestoreObservation } from './restore-state.ts';
 import { eventsOf, talosctlOn, talosTuiCommand } from './restore-words.ts';
 import { keyOfTask } from './session.ts';
 
@@ -53,7 +53,7 @@ function restoreBlockerLines({ obstacle, planes }: Of<'blocked'>, place: Recover
 }
 
 function returnedLines(
-  sight: RestoreSight,
+  observation: RestoreObservation,
   { planes, missing }: Of<'quorum returned'>,
   place: RecoveryPlace,
 ): readonly SaidLine[] {
@@ -64,7 +64,7 @@ function returnedLines(
       ? [`${rejoins} (${userKey('etcd', 'e')} in the node list).`]
       : [`${rejoins}. To see the members:`, talosTuiCommand('etcd')];
   const wipes = planes.map((node) => {
-    const ago = timeSince(sight.orders.wipes.get(node.address) ?? null, sight.now);
+    const ago = timeSince(observation.orders.wipes.get(node.address) ?? null, observation.now);
     const state = missing.includes(node) ? 'is not an etcd member now' : 'is an etcd member again';
     return `${nodeName(node)} was wiped ${ago} ago, and ${state}.`;
   });
@@ -77,9 +77,13 @@ function returnedLines(
 }
 
 /** Describes how the restore ended and what the user should do now. */
-export function endLines(sight: RestoreSight, end: RestoreEnd, place: RecoveryPlace = 'shell'): readonly SaidLine[] {
+export function endLines(
+  observation: RestoreObservation,
+  end: RestoreEnd,
+  place: RecoveryPlace = 'shell',
+): readonly SaidLine[] {
   const isOnScreen = place === 'screen';
-  const isAlone = hasOnePlane(sight.nodes);
+  const isAlone = hasOnePlane(observation.nodes);
   switch (end.kind) {
     case 'has quorum':
       if (isAlone) return ['etcd has quorum: there is nothing to restore.'];
@@ -91,7 +95,7 @@ export function endLines(sight: RestoreSight, end: RestoreEnd, place: RecoveryPl
         `A control plane that was off during a restore cannot join with its old data: ${isOnScreen ? `the doctor (${userKey('health', 'h')})` : talosTuiLine('doctor')} says how to wipe it.`,
       ];
     case 'quorum returned':
-      return returnedLines(sight, end, place);
+      return returnedLines(observation, end, place);
     case 'unreachable':
       return [
         `The state of etcd is unknown, because no control plane responds. Start ${isAlone ? 'it' : 'one of them'}, then ${tryAgain(place)}.`,

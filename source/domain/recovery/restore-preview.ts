@@ -9,8 +9,8 @@ import { isApartOn } from './planes.ts';
 import { endLines } from './restore-end.ts';
 import {
   type RestoreMemory,
+  type RestoreObservation,
   type RestoreQuestion,
-  type RestoreSight,
   type RestoreStep,
   withAnswer,
 } from './restore-state.ts';
@@ -36,11 +36,11 @@ export interface RestorePreview {
   readonly memory: RestoreMemory;
 }
 
-export function previewRestore(sight: RestoreSight, start: RestoreMemory): RestorePreview {
+export function previewRestore(observation: RestoreObservation, start: RestoreMemory): RestorePreview {
   const questions: RestoreQuestion[] = [];
   const saves: SaveStep[] = [];
   for (let memory = start; ; ) {
-    const step = nextRestore(sight, memory);
+    const step = nextRestore(observation, memory);
     if (step.kind === 'save') {
       saves.push(step);
       memory = { ...memory, saved: new Map(memory.saved).set(step.plane.address, step.canAsk) };
@@ -52,8 +52,8 @@ export function previewRestore(sight: RestoreSight, start: RestoreMemory): Resto
 }
 
 /** Returns the value of `step` in the JSON output of `etcd restore`. */
-export function restoreOutlook(sight: RestoreSight, { step, memory }: RestorePreview) {
-  if (isEtcdUsable(sight, memory)) return 'has quorum';
+export function restoreOutlook(observation: RestoreObservation, { step, memory }: RestorePreview) {
+  if (isEtcdUsable(observation, memory)) return 'has quorum';
   return step.kind === 'wipe' || step.kind === 'recover' || step.kind === 'blocked' ? step.kind : 'unknown';
 }
 
@@ -71,14 +71,19 @@ function saveLines(saves: readonly SaveStep[]): readonly SaidLine[] {
   ];
 }
 
-function stepLines(sight: RestoreSight, preview: RestorePreview, snapshot: SnapshotByHand): readonly SaidLine[] {
+function stepLines(
+  observation: RestoreObservation,
+  preview: RestorePreview,
+  snapshot: SnapshotByHand,
+): readonly SaidLine[] {
   const { step } = preview;
-  const wipe = (node: NodeRecord): SaidLine => talosctlOn(node, ...wipeEtcdCommand(isApartOn(sight, node) ?? false));
+  const wipe = (node: NodeRecord): SaidLine =>
+    talosctlOn(node, ...wipeEtcdCommand(isApartOn(observation, node) ?? false));
   switch (step.kind) {
     case 'wipe':
       return [
-        ...wipeReasons(sight, step),
-        ...lossWarnings(sight, preview.memory, step.planes),
+        ...wipeReasons(observation, step),
+        ...lossWarnings(observation, preview.memory, step.planes),
         'Wipe every control plane that has data:',
         ...step.planes.map(wipe),
         'When they have restarted, run this again.',
@@ -89,16 +94,16 @@ function stepLines(sight: RestoreSight, preview: RestorePreview, snapshot: Snaps
         ...snapshot.before,
         `Restore the snapshot on ${nodeName(step.plane)}, and on no other one:`,
         talosctlOn(step.plane, ...restoreEtcdCommand(snapshot)),
-        `${hasOnePlane(sight.nodes) ? '' : 'The others join it. One that is off now must be wiped before it joins. '}When \`${talosTuiLine('etcd')}\` shows all members, restart the kubelets, the network plugin and the controllers, because their caches do not notice that the database was restored.`,
+        `${hasOnePlane(observation.nodes) ? '' : 'The others join it. One that is off now must be wiped before it joins. '}When \`${talosTuiLine('etcd')}\` shows all members, restart the kubelets, the network plugin and the controllers, because their caches do not notice that the database was restored.`,
       ];
     case 'wait':
       return [
-        ...failedRestores(sight),
+        ...failedRestores(observation),
         `Nothing can be done yet: ${describeRestoreWait(step)}.`,
         'Run this again in a moment, or on a terminal without --dry-run.',
       ];
     case 'advise':
-      return adviceLines(sight, step);
+      return adviceLines(observation, step);
     case 'restart kubelet':
       return [
         'etcd is restored. Restart the kubelet of each worker, starting with:',
@@ -107,31 +112,36 @@ function stepLines(sight: RestoreSight, preview: RestorePreview, snapshot: Snaps
     case 'measure':
       return [];
     default:
-      return endLines(sight, step);
+      return endLines(observation, step);
   }
 }
 
 /** Tells the user what to do now, with the commands for this cluster. */
 export function restorePreviewLines(
-  sight: RestoreSight,
+  observation: RestoreObservation,
   preview: RestorePreview,
   snapshot: SnapshotByHand,
 ): readonly SaidLine[] {
   return [
-    ...preview.questions.flatMap((question) => askedLines(sight, question)),
+    ...preview.questions.flatMap((question) => askedLines(observation, question)),
     ...saveLines(preview.saves),
-    ...stepLines(sight, preview, snapshot),
+    ...stepLines(observation, preview, snapshot),
   ];
 }
 
 /** Returns the warnings that a script should see before it runs the commands. */
-export function restoreWarnings(sight: RestoreSight, { questions, step, memory }: RestorePreview): readonly string[] {
-  const risks = questions.filter(({ kind }) => kind !== 'give up').flatMap((one) => askedLines(sight, one).slice(0, 1));
+export function restoreWarnings(
+  observation: RestoreObservation,
+  { questions, step, memory }: RestorePreview,
+): readonly string[] {
+  const risks = questions
+    .filter(({ kind }) => kind !== 'give up')
+    .flatMap((one) => askedLines(observation, one).slice(0, 1));
   const ofStep =
     step.kind === 'wipe'
-      ? [...wipeReasons(sight, step), ...lossWarnings(sight, memory, step.planes)]
+      ? [...wipeReasons(observation, step), ...lossWarnings(observation, memory, step.planes)]
       : step.kind === 'blocked' || step.kind === 'quorum returned'
-        ? endLines(sight, step)
+        ? endLines(observation, step)
         : step.kind === 'wait'
           ? [describeRestoreWait(step)]
           : [];

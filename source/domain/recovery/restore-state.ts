@@ -28,7 +28,7 @@ export interface SavedData {
 }
 
 /** This is everything that a restore knows about the cluster at one moment. */
-export interface RestoreSight {
+export interface RestoreObservation {
   readonly now: number;
   readonly nodes: readonly NodeRecord[];
   readonly etcd: Pick<EtcdSummary, 'quorum'>;
@@ -174,5 +174,5 @@ export const restoreLimits = {
   resume: 24 * 60 * minute,
 } as const;
 
-export const unchangedMs = ({ now }: RestoreSight, { unchanged }: RestoreMemory): number =>
+export const unchangedMs = ({ now }: RestoreObservation, { unchanged }: RestoreMemory): number =>
   now - (unchanged?.since ?? now);

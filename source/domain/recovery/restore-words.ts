@@ -12,9 +12,9 @@ import type { RecoveryPlace } from './guide.ts';
 import { detailsOf, etcdOn, isApartOn, isRestarting } from './planes.ts';
 import { mayBeReplaced } from './restore-orders.ts';
 import {
+  type RestoreObservation,
   type RestoreQuestion,
   type RestoreRisk,
-  type RestoreSight,
   type RestoreStep,
   restoreLimits,
 } from './restore-state.ts';
@@ -57,7 +57,7 @@ export function describeRestoreWait({ what, planes }: Of<'wait'>): string {
   }
 }
 
-function giveUpLines({ orders, now }: RestoreSight, plane: NodeRecord): readonly SaidLine[] {
+function giveUpLines({ orders, now }: RestoreObservation, plane: NodeRecord): readonly SaidLine[] {
   const { restore } = orders;
   return [
     `${nameWithAddress(plane)} is not responding.`,
@@ -75,7 +75,7 @@ function giveUpLines({ orders, now }: RestoreSight, plane: NodeRecord): readonly
   ];
 }
 
-function riskLines(sight: RestoreSight, { risk, planes }: Of<'accept'>): readonly SaidLine[] {
+function riskLines(observation: RestoreObservation, { risk, planes }: Of<'accept'>): readonly SaidLine[] {
   const names = nodeNames(planes);
   switch (risk) {
     case 'unseen members':
@@ -85,7 +85,7 @@ function riskLines(sight: RestoreSight, { risk, planes }: Of<'accept'>): readonl
         'If they are permanently lost, wipe their disks before you ever start them again, or they may form a second cluster.',
       ];
     case 'corrupt':
-      if (corruptionOf(sight.nodes) === 'unnamed') return [`etcd has the alarm CORRUPT. ${unnamedCorruption}`];
+      if (corruptionOf(observation.nodes) === 'unnamed') return [`etcd has the alarm CORRUPT. ${unnamedCorruption}`];
       return [
         `etcd has the alarm CORRUPT on every member that responds (${names}), so none has intact data for the others. Use a snapshot from before the damage.`,
       ];
@@ -93,7 +93,7 @@ function riskLines(sight: RestoreSight, { risk, planes }: Of<'accept'>): readonl
       return [
         `etcd crashes or does not respond on ${names}.`,
         ...planes.flatMap((node) => {
-          const { crashLine } = detailsOf(sight, node);
+          const { crashLine } = detailsOf(observation, node);
           return crashLine === null ? eventsOf([node]) : [`${nodeName(node)}: ${crashLine}`];
         }),
         'A restore repairs a damaged database, but not a wrong setting in cluster.etcd, or a full or failing disk. Check the log first:',
@@ -101,7 +101,7 @@ function riskLines(sight: RestoreSight, { risk, planes }: Of<'accept'>): readonl
       ];
     case 'foreign':
       return [
-        explainForeignSnapshot(sight.snapshot.nodes, sight.nodes) ?? '',
+        explainForeignSnapshot(observation.snapshot.nodes, observation.nodes) ?? '',
         'Kubernetes would then have the workloads of that cluster. Continue only if all machines were renamed or replaced since.',
       ];
     case 'no checksum':
@@ -112,14 +112,14 @@ function riskLines(sight: RestoreSight, { risk, planes }: Of<'accept'>): readonl
 }
 
 /** Returns the background that the user needs to answer the question. */
-export function askedLines(sight: RestoreSight, question: RestoreQuestion): readonly SaidLine[] {
-  if (question.kind === 'give up') return giveUpLines(sight, question.plane);
-  if (question.kind === 'accept') return riskLines(sight, question);
-  const { revision } = sight.snapshot;
+export function askedLines(observation: RestoreObservation, question: RestoreQuestion): readonly SaidLine[] {
+  if (question.kind === 'give up') return giveUpLines(observation, question.plane);
+  if (question.kind === 'accept') return riskLines(observation, question);
+  const { revision } = observation.snapshot;
   const { at } = question.saved;
   return [
-    `The newest data was saved from a control plane ${timeSince(at, sight.now)} ago: revision ${question.saved.revision}. Your snapshot has ${revision === null ? 'an unknown revision' : `revision ${revision}`}.`,
-    sight.now - at > restoreLimits.resume
+    `The newest data was saved from a control plane ${timeSince(at, observation.now)} ago: revision ${question.saved.revision}. Your snapshot has ${revision === null ? 'an unknown revision' : `revision ${revision}`}.`,
+    observation.now - at > restoreLimits.resume
       ? 'If etcd has worked since then, that data is from an earlier restore and out of date, so restore yours.'
       : 'Restore yours only if you want to go back to its time, e.g. because something was deleted later.',
   ];
@@ -136,14 +136,14 @@ export const riskConfirmations: Readonly<Record<RestoreRisk, readonly [word: str
 
 /** Explains why a control plane does not join the restored etcd, and what to do about it. */
 export function adviceLines(
-  sight: RestoreSight,
+  observation: RestoreObservation,
   { plane, problem }: Of<'advise'>,
   place: RecoveryPlace = 'shell',
 ): readonly SaidLine[] {
   const name = nodeName(plane);
   switch (problem) {
     case 'old data': {
-      const isApart = isApartOn(sight, plane) ?? false;
+      const isApart = isApartOn(observation, plane) ?? false;
       return [
         `etcd on ${name} has data from before the restore, so it cannot join. Do not start another old control plane: together they would form a second cluster.`,
         `Wipe it in another terminal.${isApart ? '' : ' This also deletes its local volumes and images.'}`,
@@ -159,7 +159,7 @@ export function adviceLines(
       return [
         `Kubernetes is already working. To see why ${name} does not join, run in another terminal:`,
         // An etcd that has never run has no log.
-        ['reports', 'mute', 'crashes'].includes(etcdOn(sight, plane))
+        ['reports', 'mute', 'crashes'].includes(etcdOn(observation, plane))
           ? talosTuiCommand('logs', name, '-s', 'etcd')
           : talosctlOn(plane, 'dmesg'),
         place === 'screen'
@@ -188,20 +188,20 @@ export const unsavedLines = (plane: NodeRecord): readonly SaidLine[] => [
 ];
 
 /** Reports each control plane on which a restore has failed, no matter who started it. */
-export const failedRestores = (sight: RestoreSight): readonly string[] =>
-  planesOf(sight.nodes)
-    .responding.filter((node) => etcdOn(sight, node) === 'restore failed')
+export const failedRestores = (observation: RestoreObservation): readonly string[] =>
+  planesOf(observation.nodes)
+    .responding.filter((node) => etcdOn(observation, node) === 'restore failed')
     .flatMap((node) => [
       `etcd on ${nodeName(node)} could not be restored: ${etcdServiceOf(node)?.message}`,
       'Fix that first. Part of the snapshot may be on its disk, so it must be wiped before the next try.',
     ]);
 
 /** Explains why these control planes must be wiped again, and how urgent that is. */
-export function wipeReasons(sight: RestoreSight, { planes, hasLeader }: Of<'wipe'>): readonly string[] {
-  const again = planes.filter((node) => etcdOn(sight, node) === 'reports' && isRestarting(sight, node));
+export function wipeReasons(observation: RestoreObservation, { planes, hasLeader }: Of<'wipe'>): readonly string[] {
+  const again = planes.filter((node) => etcdOn(observation, node) === 'reports' && isRestarting(observation, node));
   return [
     ...again.map((node) => `${nodeName(node)} started again with old data, so it must be wiped again.`),
-    ...failedRestores(sight),
+    ...failedRestores(observation),
     ...(hasLeader && planes.length > 1
       ? [
           'Wipe the control planes in quick succession: while the corrupt etcd has a leader, a wiped machine rejoins it and must be wiped again.',
@@ -211,14 +211,18 @@ export function wipeReasons(sight: RestoreSight, { planes, hasLeader }: Of<'wipe
 }
 
 /** Explains why a restore continues although etcd did not start on this node. Returns null if it must stop. */
-export function findRestoreRetryReason(sight: RestoreSight, plane: NodeRecord, askedAt: number): string | null {
-  const { restore } = sight.orders;
-  const { responding } = planesOf(sight.nodes);
-  const back = responding.filter((node) => etcdOn(sight, node) === 'reports');
+export function findRestoreRetryReason(
+  observation: RestoreObservation,
+  plane: NodeRecord,
+  askedAt: number,
+): string | null {
+  const { restore } = observation.orders;
+  const { responding } = planesOf(observation.nodes);
+  const back = responding.filter((node) => etcdOn(observation, node) === 'reports');
   if (!restore || restore.at < askedAt || restore.hasFailed) {
     return back.length === 0 ? null : `etcd has data again on ${nodeNames(back)}.`;
   }
-  const isEmpty = responding.some((node) => node.address === plane.address && etcdOn(sight, node) === 'empty');
+  const isEmpty = responding.some((node) => node.address === plane.address && etcdOn(observation, node) === 'empty');
   return isEmpty
     ? `etcd on ${nodeName(plane)} still has no data. A reboot interrupts the restore, so retry it on this control plane.`
     : null;

@@ -4,7 +4,7 @@ import { type NodeRecord, nodeName, nodeNames } from '../node.ts';
 import { bootFindings } from '../preflight/pending.ts';
 import type { Usage } from '../tabs/files.ts';
 import { detailsOf, isApartOn } from './planes.ts';
-import type { RestoreMemory, RestoreSight } from './restore-state.ts';
+import type { RestoreMemory, RestoreObservation } from './restore-state.ts';
 
 /** Talos and Kubernetes recreate these folders. */
 const ownFolders = /^(\.|lib|log|run|cache|tmp|mnt|lib\/(cni|containerd|etcd|kubelet))$/;
@@ -25,39 +25,39 @@ export function lostWithEphemeral({ folders }: Usage, volumes: readonly VolumeSt
 }
 
 /** From Talos 1.14 on, images can have a partition of their own. */
-const losesImages = (sight: RestoreSight, node: NodeRecord): boolean =>
-  !detailsOf(sight, node).volumes?.some(({ name, path }) => name === 'CRI' && path !== null);
+const losesImages = (observation: RestoreObservation, node: NodeRecord): boolean =>
+  !detailsOf(observation, node).volumes?.some(({ name, path }) => name === 'CRI' && path !== null);
 
-function imageWarning(sight: RestoreSight, planes: readonly NodeRecord[]): readonly string[] {
-  const pulling = planes.filter((node) => losesImages(sight, node));
+function imageWarning(observation: RestoreObservation, planes: readonly NodeRecord[]): readonly string[] {
+  const pulling = planes.filter((node) => losesImages(observation, node));
   if (pulling.length === 0) return [];
-  const image = pulling.map((node) => detailsOf(sight, node).etcdImage).find((one) => one !== null);
+  const image = pulling.map((node) => detailsOf(observation, node).etcdImage).find((one) => one !== null);
   return [
     `A wiped machine must pull the etcd image${image ? ` (${image})` : ''} and the Kubernetes images again. Make sure that its registry, mirror and DNS server work without this cluster, or etcd cannot start.`,
   ];
 }
 
 /** A wipe reboots the machine, and leaves the configuration on its disk. */
-function bootWarnings(sight: RestoreSight, planes: readonly NodeRecord[]): readonly string[] {
+function bootWarnings(observation: RestoreObservation, planes: readonly NodeRecord[]): readonly string[] {
   return planes
     .flatMap((node) =>
-      bootFindings(detailsOf(sight, node).configuration, { name: nodeName(node), address: node.address }),
+      bootFindings(detailsOf(observation, node).configuration, { name: nodeName(node), address: node.address }),
     )
     .map(({ reason, remedy }) => `The wipe includes a reboot: ${reason}${remedy === null ? '' : `; ${remedy}`}`);
 }
 
 export function lossWarnings(
-  sight: RestoreSight,
+  observation: RestoreObservation,
   { measured }: Pick<RestoreMemory, 'measured'>,
   planes: readonly NodeRecord[],
 ): readonly string[] {
-  const apart = planes.filter((node) => isApartOn(sight, node));
+  const apart = planes.filter((node) => isApartOn(observation, node));
   const shared = planes.filter((node) => !apart.includes(node));
   const ofApart =
     apart.length === 0
       ? []
       : [`Only the ETCD partition is wiped on ${nodeNames(apart)}. Local volumes and images stay.`];
-  const ofBoot = bootWarnings(sight, planes);
+  const ofBoot = bootWarnings(observation, planes);
   if (shared.length === 0) return [...ofApart, ...ofBoot];
   const found = shared.flatMap((node) => {
     const others = measured.get(node.address);
@@ -68,7 +68,7 @@ export function lossWarnings(
     ...ofApart,
     `The restore wipes all of EPHEMERAL on ${nodeNames(shared)}: not only etcd, but also local volumes, images and logs. A volume whose replicas are all on wiped control planes (e.g. Longhorn or Rook) loses every replica. The snapshot does not contain volumes.`,
     ...found,
-    ...imageWarning(sight, shared),
+    ...imageWarning(observation, shared),
     ...ofBoot,
   ];
 }

@@ -4,7 +4,7 @@ import { isOnTheWay } from '../on-the-way.ts';
 import { quorumOf } from '../quorum.ts';
 
 /** A field is null if the node did not report it. */
-interface NodeLook {
+interface NodeObservation {
   readonly name: string;
   readonly isSilent: boolean;
   /** This is true if the last request to the node failed. */
@@ -14,32 +14,32 @@ interface NodeLook {
   readonly cordoned: boolean | null;
 }
 
-interface VoterLook {
+interface VoterObservation {
   readonly address: string | null;
   /** `unclear` means that the member reported nothing or sees no leader, which may be another member's fault. */
   readonly condition: 'healthy' | 'unsettled' | 'unclear' | 'lost';
 }
 
 /** This captures everything about the cluster that could disturb a run. */
-export interface ClusterLook {
+export interface ClusterObservation {
   /** The keys are node addresses. */
-  readonly nodes: Readonly<Record<string, NodeLook>>;
+  readonly nodes: Readonly<Record<string, NodeObservation>>;
   /** This is null if the member list is unknown. */
-  readonly voters: readonly VoterLook[] | null;
+  readonly voters: readonly VoterObservation[] | null;
   /** This is set if etcd has quorum but too few of its members could be read from here. */
   readonly tooFewRead?: string | null;
 }
 
-export function lookOf(nodes: readonly NodeRecord[], etcd: EtcdSummary): ClusterLook {
+export function observeCluster(nodes: readonly NodeRecord[], etcd: EtcdSummary): ClusterObservation {
   const voters = etcd.list === 'read' ? etcd.members?.filter(({ learner }) => !learner) : null;
   return {
-    nodes: Object.fromEntries(nodes.map((node) => [node.address, nodeLookOf(node)])),
+    nodes: Object.fromEntries(nodes.map((node) => [node.address, observeNode(node)])),
     voters: voters?.map((voter) => ({ address: voter.address, condition: conditionOf(voter) })) ?? null,
     tooFewRead: tooFewRead(etcd),
   };
 }
 
-function nodeLookOf(node: NodeRecord): NodeLook {
+function observeNode(node: NodeRecord): NodeObservation {
   const { contact, facts } = node;
   const isSilent = contact.failures >= triesUntilUnhealthy;
   const { machineStatus, kubernetes } = facts;
@@ -54,7 +54,7 @@ function nodeLookOf(node: NodeRecord): NodeLook {
   };
 }
 
-function conditionOf({ healthy, problem }: MemberCondition): VoterLook['condition'] {
+function conditionOf({ healthy, problem }: MemberCondition): VoterObservation['condition'] {
   if (healthy) return 'healthy';
   // During an election, healthy members briefly report these. The node that went down may have been the leader.
   if (problem === 'electing' || problem === 'lagging') return 'unsettled';
@@ -65,7 +65,11 @@ function conditionOf({ healthy, problem }: MemberCondition): VoterLook['conditio
  * Lists the changes since the baseline that should pause the run, ignoring the node in progress (`activeAddress`).
  * Unknown values do not count, because the preflight before each node checks them.
  */
-export function disturbancesOf(baseline: ClusterLook, now: ClusterLook, atAddress: string | null): readonly string[] {
+export function disturbancesOf(
+  baseline: ClusterObservation,
+  now: ClusterObservation,
+  atAddress: string | null,
+): readonly string[] {
   const nodes = Object.entries(now.nodes).flatMap(([address, node]) => {
     const before = baseline.nodes[address];
     const reason = before && address !== atAddress ? disturbanceOf(before, node) : null;
@@ -80,11 +84,15 @@ export function disturbancesOf(baseline: ClusterLook, now: ClusterLook, atAddres
 }
 
 /** This applies only between nodes. With one member lost, starting the next node would break quorum. */
-function lostMembers(baseline: ClusterLook, now: ClusterLook, atAddress: string | null): readonly string[] {
+function lostMembers(
+  baseline: ClusterObservation,
+  now: ClusterObservation,
+  atAddress: string | null,
+): readonly string[] {
   if (atAddress !== null) return [];
   // A node that is cut off may also block the responses of other members, so those are not counted as lost.
   const isAnyFailing = Object.values(now.nodes).some(({ isFailing }) => isFailing);
-  const isLost = (voters: ClusterLook['voters'], address: string): boolean => {
+  const isLost = (voters: ClusterObservation['voters'], address: string): boolean => {
     const condition = voters?.find((voter) => voter.address === address)?.condition;
     return condition === 'lost' || (condition === 'unclear' && !isAnyFailing);
   };
@@ -99,7 +107,7 @@ function lostMembers(baseline: ClusterLook, now: ClusterLook, atAddress: string 
 }
 
 /** Reports only the most severe change, since one reboot causes a cordon, a new stage and a new boot marker. */
-function disturbanceOf(before: NodeLook, { name, ...now }: NodeLook): string | null {
+function disturbanceOf(before: NodeObservation, { name, ...now }: NodeObservation): string | null {
   if (now.isSilent) return before.isSilent ? null : `${name} stopped responding`;
   const wasOnTheWay = before.stage !== null && isOnTheWay(before.stage);
   if (now.stage !== null && isOnTheWay(now.stage) && !wasOnTheWay) {
@@ -115,16 +123,16 @@ function disturbanceOf(before: NodeLook, { name, ...now }: NodeLook): string | n
 }
 
 /** Ignores the node in progress, which is expected to be down. It may even be the only member. */
-function hasLostQuorum(voters: ClusterLook['voters'], atAddress: string | null): boolean {
+function hasLostQuorum(voters: ClusterObservation['voters'], atAddress: string | null): boolean {
   if (voters === null) return false;
-  const isAway = ({ condition }: VoterLook) =>
+  const isAway = ({ condition }: VoterObservation) =>
     atAddress === null ? condition !== 'healthy' : condition === 'lost' || condition === 'unclear';
-  const isAtWork = ({ address }: VoterLook) => atAddress !== null && address === atAddress;
+  const isAtWork = ({ address }: VoterObservation) => atAddress !== null && address === atAddress;
   const left = voters.filter((voter) => !isAway(voter)).length;
   return !quorumOf(voters.length, left).held && voters.some((voter) => isAway(voter) && !isAtWork(voter));
 }
 
-function quorumReason(voters: readonly VoterLook[]): string {
+function quorumReason(voters: readonly VoterObservation[]): string {
   const healthy = voters.filter(({ condition }) => condition === 'healthy').length;
   const { needed } = quorumOf(voters.length, healthy);
   return `etcd has lost its quorum: ${healthy} of ${voters.length} healthy, ${needed} needed`;

@@ -3,7 +3,7 @@ import type { Extensions, KubernetesNode, MachineStatus, Service, VersionInfo } 
 import type { Before, Observation, StepEnd, StepVerdict, WorkloadKind } from './types.ts';
 
 /** These values are read from a node in one pass. A value that it did not report is undefined. */
-export interface LookedAt {
+export interface ObservedFacts {
   readonly machineStatus?: MachineStatus | undefined;
   readonly version?: VersionInfo | undefined;
   readonly bootId?: string | undefined;
@@ -17,7 +17,7 @@ export interface LookedAt {
 }
 
 /** A node that reported nothing itself counts as not responding. */
-export function observationOf(facts: LookedAt): Observation {
+export function observationOf(facts: ObservedFacts): Observation {
   const { machineStatus, version, bootId, extensions, services, kubernetes, member, configuration } = facts;
   const told = [machineStatus, version, bootId, extensions, services, kubernetes];
   const unmet = machineStatus?.unmetConditions.map(({ name }) => name) ?? [];

@@ -19,7 +19,7 @@ type RowName = StepName | 'verify';
 export type StepRow = Omit<ProgressStep, 'name'> & { readonly name: RowName };
 
 /** Each time is in ms since the epoch, or null if the node has not reached that point yet. */
-export interface StepSight {
+export interface NodeMilestoneTimes {
   readonly address: string;
   /** This is when the node was first observed to be down after the step started. */
   readonly downAt: number | null;
@@ -35,7 +35,7 @@ interface Watched {
   readonly turn: Turn;
   readonly step: Step;
   readonly told: ToldProgress | null;
-  readonly seen: StepSight | null;
+  readonly seen: NodeMilestoneTimes | null;
 }
 
 /** This is the node's progress as observed by talos-tui rather than reported by talosctl. */
@@ -88,7 +88,7 @@ function ownState(name: RowName, watch: OwnWatch): OwnState | null {
   return name === 'uncordon' ? stateFrom(areServicesUp && isUncordoned, false) : null;
 }
 
-function ownTimes(name: RowName, seen: StepSight | null): Pick<StepRow, 'startedAt' | 'endedAt'> {
+function ownTimes(name: RowName, seen: NodeMilestoneTimes | null): Pick<StepRow, 'startedAt' | 'endedAt'> {
   const { downAt = null, bootedAt = null, runningAt = null } = seen ?? {};
   if (name === 'down') return { startedAt: downAt, endedAt: bootedAt };
   if (name === 'boot') return { startedAt: bootedAt, endedAt: runningAt };
@@ -96,7 +96,7 @@ function ownTimes(name: RowName, seen: StepSight | null): Pick<StepRow, 'started
 }
 
 /** A row that talosctl reports as done is kept. For other rows, the node itself is the better source. */
-function overlaid(row: StepRow, watch: OwnWatch, seen: StepSight | null): StepRow {
+function overlaid(row: StepRow, watch: OwnWatch, seen: NodeMilestoneTimes | null): StepRow {
   const own = ownState(row.name, watch);
   if (own === null || row.state === 'done' || row.state === own) return row;
   const { startedAt, endedAt } = ownTimes(row.name, seen);
@@ -114,7 +114,7 @@ function overlaid(row: StepRow, watch: OwnWatch, seen: StepSight | null): StepRo
 const endedByBoot: readonly RowName[] = ['stop', 'reboot', 'down'];
 
 /** A step that the node has already passed cannot still be running. */
-function passed(row: StepRow, seen: StepSight | null): StepRow {
+function passed(row: StepRow, seen: NodeMilestoneTimes | null): StepRow {
   const endedAt = row.endedAt ?? seen?.downAt ?? seen?.bootedAt ?? null;
   if (row.state === 'waiting') return { ...row, state: 'not seen' };
   const isCutOff = row.state === 'not seen' && row.startedAt !== null;
@@ -200,7 +200,7 @@ interface NodeStepsInput {
   readonly state: RunState;
   /** This is the progress of the last talosctl process that was followed. */
   readonly step: { readonly ticket: number; readonly told: ToldProgress } | null;
-  readonly sightings: StepSight | null;
+  readonly sightings: NodeMilestoneTimes | null;
 }
 
 /** Returns the steps that talosctl is expected to report, for use before it has printed any. */

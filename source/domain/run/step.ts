@@ -115,10 +115,10 @@ function observed(state: RunState, observation: Observation, current: Current): 
   // The step fails only after the uncordon, because a CLI command exits as soon as the step has failed.
   const isInVain = isDrainedInVain(current, verdict, observation);
   if (!isDone && verdict.isFinal && !isInVain) return stay(fail(next));
-  return { state: next, effects: effectsOfLook(current, verdict, observation) };
+  return { state: next, effects: getObservationEffects(current, verdict, observation) };
 }
 
-function effectsOfLook(current: Current, verdict: StepVerdict, now: Observation): readonly RunEffect[] {
+function getObservationEffects(current: Current, verdict: StepVerdict, now: Observation): readonly RunEffect[] {
   const { node, own, step } = current;
   const isNews = own.seen === null || own.condition !== verdict.condition;
   if (!isNews) return cordon(current, now);

@@ -87,9 +87,9 @@ const tokens = /\b(?:eyJ|gh[opsu]_|github_pat_|glpat-|tskey-|xox[abp]-)[\w-]{15}
 /** Matches any PEM block except a certificate, whether plain or base64-encoded. */
 const pem = /-----BEGIN (?!CERTIFICATE)|LS0tLS1CRUdJTiB(?!DRVJUSUZJQ0FURS)/;
 
-const secretLooks = [inUrl, inArgument, behindFlag, tokens, pem];
+const secretTextPatterns = [inUrl, inArgument, behindFlag, tokens, pem];
 
-export const isSecretText = (text: string): boolean => secretLooks.some((look) => look.test(text));
+export const isSecretText = (text: string): boolean => secretTextPatterns.some((pattern) => pattern.test(text));
 
 /** Checks for a flag such as `--token`, which means that the next argument is a secret. */
 export const isSecretFlag = (word: unknown): boolean =>

@@ -28,7 +28,7 @@ function isPublic(encoded: string): boolean {
   }
 }
 
-export const looksSecret = (text: string): boolean =>
+export const isLikelySecret = (text: string): boolean =>
   isSecretText(text) || (base64.test(text) && !isPublic(text.trimStart()));
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -46,7 +46,7 @@ function hideAll(value: unknown, mark = hiddenMark): unknown {
 /** Replaces the value of each field, and hides names that are secrets themselves. */
 function mapFields(fields: Fields, change: (key: string, value: unknown) => unknown): Fields {
   return Object.fromEntries(
-    Object.entries(fields).map(([key, value]) => [looksSecret(key) ? hiddenMark : key, change(key, value)]),
+    Object.entries(fields).map(([key, value]) => [isLikelySecret(key) ? hiddenMark : key, change(key, value)]),
   );
 }
 
@@ -68,7 +68,7 @@ const isNamedSecret = ({ name }: Fields, key: string): boolean =>
 
 /** Detects secrets by name and value in free-form data, e.g. the configuration of a Kubernetes component. */
 export function withoutLikelySecrets(value: unknown): unknown {
-  if (typeof value === 'string') return looksSecret(value) ? hiddenMark : value;
+  if (typeof value === 'string') return isLikelySecret(value) ? hiddenMark : value;
   if (Array.isArray(value))
     return value.map((one, at) => (isSecretFlag(value[at - 1]) ? hideAll(one) : withoutLikelySecrets(one)));
   if (!isFields(value)) return value;

@@ -146,20 +146,20 @@ function conditionsIn({ nodes, etcd, problem }: ClusterMoment, causes: readonly 
 /** Tracks problems from one observation to the next. `ended` lists the periods that are no longer open. */
 export function watchSpells(
   last: Watching | null,
-  sight: ClusterMoment,
+  observation: ClusterMoment,
 ): { readonly watching: Watching; readonly ended: readonly Spell[] } {
-  const { at } = sight;
+  const { at } = observation;
   const before = last && at >= last.watch.until && at - last.watch.until <= watchGapMs ? last : null;
-  const topics = new Set(knownTopics(sight));
+  const topics = new Set(knownTopics(observation));
   // A single failed request is inconclusive, so the known topics of that node stay known.
-  const doubted = sight.nodes
-    .filter((node) => sight.problem === null && !isAnswering(node) && !isSilent(node))
+  const doubted = observation.nodes
+    .filter((node) => observation.problem === null && !isAnswering(node) && !isSilent(node))
     .flatMap(({ address }) => [`contact ${address}`, `services ${address}`])
     .filter((topic) => before?.known.has(topic));
-  const healthy = sight.nodes
+  const healthy = observation.nodes
     .filter((node) => before?.known.has(healthyTopic(node)) || nodeAssessment(node).health === 'healthy')
     .map(healthyTopic);
-  const conditions = conditionsIn(sight, withRelapses(sight, new Set(healthy)));
+  const conditions = conditionsIn(observation, withRelapses(observation, new Set(healthy)));
   const open = new Map<string, Spell>();
   for (const [key, spell] of before?.open ?? []) {
     if (doubted.includes(topicOf(spell))) open.set(key, { ...spell, until: at });
@@ -235,16 +235,16 @@ function factsOfEtcd(
 }
 
 /** The next session compares the cluster with these notes. A fact that is already noted keeps its note. */
-export function standingFacts(sight: ClusterMoment, notes: readonly TimelineNote[]): readonly TimelineNote[] {
-  if (sight.problem !== null) return [];
-  const { of } = notesByMachine(notes, sight.nodes);
+export function standingFacts(observation: ClusterMoment, notes: readonly TimelineNote[]): readonly TimelineNote[] {
+  if (observation.problem !== null) return [];
+  const { of } = notesByMachine(notes, observation.nodes);
   return [
-    ...sight.nodes.flatMap((node) => factsOfNode(node, of(node), sight.at)),
+    ...observation.nodes.flatMap((node) => factsOfNode(node, of(node), observation.at)),
     // If the local clock was set back, a note from the future would stay the latest and cause a new note at every
     // observation.
     ...factsOfEtcd(
-      sight,
-      notes.filter(({ at }) => at <= sight.at + watchGapMs),
+      observation,
+      notes.filter(({ at }) => at <= observation.at + watchGapMs),
     ),
   ];
 }

@@ -102,8 +102,8 @@ export function pastFailures(
     if (event.at === null) continue;
     if (hasServiceFailed(event)) failed ??= { at: event.at, reason: lastEventOf(event) };
     else if (failed && event.state === 'Running') {
-      const seen = { sawStart: true, sawEnd: true, until: event.at };
-      spells.push({ kind: 'spell', machine: boot.machine, what: 'service', subject: id, ...failed, ...seen });
+      const observed = { sawStart: true, sawEnd: true, until: event.at };
+      spells.push({ kind: 'spell', machine: boot.machine, what: 'service', subject: id, ...failed, ...observed });
       failed = null;
     }
   }

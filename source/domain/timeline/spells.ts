@@ -20,14 +20,14 @@ export function watchedSpans(watches: readonly WatchedSpan[]): readonly WatchedS
 }
 
 /** A live view has read everything after this long. */
-const firstLookMs = 20_000;
+const initialReadDurationMs = 20_000;
 
 /**
  * An event that was first observed at `at` may date back to when the previous live view closed. The result is empty if
  * the event was observed as it happened, or if no live view was ever open before.
  */
 export function unseenSince(spans: readonly WatchedSpan[], at: number): { readonly notBefore?: number } {
-  const last = spans.findLast((span) => span.at < at - firstLookMs);
+  const last = spans.findLast((span) => span.at < at - initialReadDurationMs);
   return last && last.until < at ? { notBefore: last.until } : {};
 }
 
@@ -62,7 +62,7 @@ export function joinSpells(
       !last?.sawEnd &&
       !spell.sawStart &&
       !boots.some(isBetween) &&
-      !spans.some(({ at, until }) => isBetween(at) && isBetween(until) && until - at > firstLookMs);
+      !spans.some(({ at, until }) => isBetween(at) && isBetween(until) && until - at > initialReadDurationMs);
     if (!last || !(isClose || goesOn())) {
       joined.push({ ...spell, parts: [spell], times: 1, pausedMs: 0, hasGap: false });
       continue;

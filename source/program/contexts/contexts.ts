@@ -12,19 +12,19 @@ import { withAddresses } from '../machine-names.ts';
 import { startNodes } from '../way.ts';
 import { isOnJumpHost } from './other-contexts.ts';
 
-type Look = Awaited<ReturnType<OtherContexts['look']>>;
+type ContextAccess = Awaited<ReturnType<OtherContexts['look']>>;
 
 /** Returns the reason why the cluster cannot be contacted, or null if it can be checked. */
-function findCheckBlocker({ settings }: Look): string | null {
+function findCheckBlocker({ settings }: ContextAccess): string | null {
   const { certificateNotAfter, jumpHost } = settings;
   if (jumpHost) return `only reachable through ${sanitizeLine(jumpHost.destination)}; open it to see`;
   const isExpired = certificateNotAfter !== null && certificateNotAfter <= Date.now();
   return isExpired ? 'the client certificate has expired' : null;
 }
 
-async function ask(look: Look, signal: AbortSignal): Promise<ContextCheck> {
-  const { way } = look;
-  const { settings } = await withAddresses({ ...look, remembered: {} });
+async function ask(access: ContextAccess, signal: AbortSignal): Promise<ContextCheck> {
+  const { way } = access;
+  const { settings } = await withAddresses({ ...access, remembered: {} });
   const runner = way.open(settings.talosctlPath);
   try {
     const nodes = startNodes(settings).nodes.map(hostOf);
@@ -57,11 +57,11 @@ const factsOf = ({ endpoints, nodes, certificateNotAfter, production, readOnly }
 
 async function findContext(entry: ContextEntry, others: OtherContexts): Promise<FoundContext> {
   try {
-    const look = await others.look(entry.name);
-    const reason = findCheckBlocker(look);
-    const facts = { ...entry, ...factsOf(look.settings) };
+    const access = await others.look(entry.name);
+    const reason = findCheckBlocker(access);
+    const facts = { ...entry, ...factsOf(access.settings) };
     if (reason !== null) return { entry: { ...facts, check: { kind: 'unknown', why: reason } }, ask: null };
-    return { entry: facts, ask: (signal) => ask(look, signal) };
+    return { entry: facts, ask: (signal) => ask(access, signal) };
   } catch (error) {
     if (!(error instanceof AppError)) throw error;
     const check = { kind: 'unknown', why: 'it cannot be opened' } as const;

@@ -30,7 +30,7 @@ function openProofs(engine: Engine, stateFolder: string, store: DriftReader['sto
     return boot !== undefined && boot !== bootMarkerOf(node) && isReady && hasNewForm;
   }
 
-  async function look(): Promise<void> {
+  async function check(): Promise<void> {
     if (isBusy || open.size === 0) return;
     const node = selectNodes(engine.store.getState().nodes).find(isDue);
     if (!node) return;
@@ -48,11 +48,11 @@ function openProofs(engine: Engine, stateFolder: string, store: DriftReader['sto
       const proof = { text: text.join('; '), isSame: verdict.exitCode === 0 };
       store.setState({ proofs: [...(store.getState().proofs ?? []), proof] });
     } else open.set(nodeName(node), bootMarkerOf(node));
-    return look();
+    return check();
   }
 
   return {
-    look,
+    look: check,
     expect(names: readonly string[]) {
       const nodes = selectNodes(engine.store.getState().nodes);
       for (const node of nodes.filter((one) => names.includes(nodeName(one)))) {
@@ -70,7 +70,7 @@ export function openConversions(
 ): ConversionSource {
   let isOpen = false;
   /** This is the folder state that was checked last. Each read of the folder creates a new object. */
-  let seen: DriftState['folder'] | null = null;
+  let lastFolder: DriftState['folder'] | null = null;
   const proofs = openProofs(engine, found.stateFolder, store);
   let waiting: { readonly plan: OpenConversion; readonly copied: readonly string[] } | null = null;
 
@@ -85,11 +85,11 @@ export function openConversions(
     return openConversion(found, engine, { isQuick, ...('path' in folder && { folder: folder.path }) });
   }
 
-  async function look(): Promise<void> {
+  async function check(): Promise<void> {
     const { folder } = store.getState();
-    if (!isOpen || folder === seen || folder.kind !== 'read' || folder.comparedAt === null) return;
+    if (!isOpen || folder === lastFolder || folder.kind !== 'read' || folder.comparedAt === null) return;
     if (!hasNewTalos()) return;
-    seen = folder;
+    lastFolder = folder;
     // Errors are ignored because the page already shows what is wrong with the folder.
     const shown = await plan(true).then(
       (opened) => opened.shown,
@@ -97,11 +97,11 @@ export function openConversions(
     );
     const byHand = shown?.files.filter((file) => file.byHand !== null).length ?? 0;
     // The folder may have changed in the meantime.
-    if (folder !== seen) return;
+    if (folder !== lastFolder) return;
     store.setState({ oldForm: shown && { files: changedIn(shown).length, byHand } });
   }
 
-  const endings = [store.subscribe(() => void look()), engine.store.subscribe(() => void proofs.look())];
+  const endings = [store.subscribe(() => void check()), engine.store.subscribe(() => void proofs.look())];
   engine.beforeStop(async () => {
     isOpen = false;
     for (const end of endings) end();
@@ -110,7 +110,7 @@ export function openConversions(
   return {
     open() {
       isOpen = true;
-      void look();
+      void check();
     },
     close() {
       isOpen = false;

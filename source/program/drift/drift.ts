@@ -16,7 +16,7 @@ import { selectNodes } from '../../state/selectors.ts';
 import { runProgram } from '../../talosctl/child.ts';
 import type { DriftSource } from '../../ui/core/data-sources.ts';
 import type { Engine } from '../engine.ts';
-import { type ClusterSetup, lookForProgram } from '../find.ts';
+import { type ClusterSetup, getSearchedPathsIfMissing } from '../find.ts';
 import { driftSource } from './drift-source.ts';
 
 /** @param isInteractive - the user is waiting, so a program that generates configurations may ask for a password */
@@ -38,7 +38,7 @@ export function folderOptions(
     talosctl: program,
     run: runProgram,
     isWanted,
-    isInstalled: (file) => lookForProgram(file, process.env.PATH) === null,
+    isInstalled: (file) => getSearchedPathsIfMissing(file, process.env.PATH) === null,
   };
 }
 

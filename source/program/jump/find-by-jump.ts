@@ -36,7 +36,7 @@ async function readTalosconfigThere({ wire }: SshLink, file: string) {
 }
 
 /** Checks whether the jump host can run this talosctl. Returns null while the host is unreachable. */
-async function lookThere(link: SshLink, program: string): Promise<'found' | 'missing' | 'no shell' | null> {
+async function checkRemoteTalosctl(link: SshLink, program: string): Promise<'found' | 'missing' | 'no shell' | null> {
   if (link.getState().kind !== 'up') return null;
   const { findProgramLine } = await import('../../jump/scripts.ts');
   const { runThere } = await import('../../jump/session.ts');
@@ -78,7 +78,7 @@ export async function findByJump(
     return { settings: asWanted, way: null, settle, openLink: async () => link ?? connect(wanted, handOver) };
   }
   const open = link ?? (await connect(wanted, handOver));
-  const there = wanted.mode === 'remote' ? await lookThere(open, asWanted.talosctlPath) : null;
+  const there = wanted.mode === 'remote' ? await checkRemoteTalosctl(open, asWanted.talosctlPath) : null;
   // If both machines lack talosctl, the error is about the jump host.
   const fallsBack =
     wanted.mayForward === true &&

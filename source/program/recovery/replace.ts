@@ -41,7 +41,7 @@ const joinLines = (node: NodeRecord): readonly SaidLine[] => [
 ];
 
 /** The Kubernetes Node objects are read again at this interval. */
-const lookMs = 3000;
+const nodePollIntervalMs = 3000;
 
 /** Returns whether the step succeeded. */
 async function take(
@@ -53,7 +53,7 @@ async function take(
   switch (step.kind) {
     case 'wait':
       await guide.announce(step.message);
-      await pause(lookMs);
+      await pause(nodePollIntervalMs);
       return true;
     case 'ask':
       await guide.tell('loss', step.message);

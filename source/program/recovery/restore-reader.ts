@@ -8,7 +8,12 @@ import { bootMarkerOf, type NodeRecord } from '../../domain/node.ts';
 import type { PendingConfiguration } from '../../domain/preflight/pending.ts';
 import { detailsOf, isCrashing, listsEtcdImage, showsEmptyEtcd } from '../../domain/recovery/planes.ts';
 import { type RestoreOrders, restoreOrders } from '../../domain/recovery/restore-orders.ts';
-import type { PlaneDetails, RestoreMemory, RestoreSight, SavedData } from '../../domain/recovery/restore-state.ts';
+import type {
+  PlaneDetails,
+  RestoreMemory,
+  RestoreObservation,
+  SavedData,
+} from '../../domain/recovery/restore-state.ts';
 import { backupsOf, newerBackup } from '../../domain/recovery/snapshots.ts';
 import { lostWithEphemeral } from '../../domain/recovery/wipe-loss.ts';
 import { openAnswers, type StoredAnswers } from '../../state/recovery/restore-answers.ts';
@@ -23,9 +28,13 @@ import { clusterIn, type OpenedSnapshot } from './snapshots.ts';
 
 /** Reads the cluster state that `nextRestore` needs. It changes nothing in the cluster. */
 export interface RestoreReader {
-  look(): Promise<RestoreSight>;
+  look(): Promise<RestoreObservation>;
   /** Measures what else a wipe would delete on these control planes, and adds it to `memory`. */
-  measure(sight: RestoreSight, memory: RestoreMemory, planes: readonly NodeRecord[]): Promise<RestoreMemory>;
+  measure(
+    observation: RestoreObservation,
+    memory: RestoreMemory,
+    planes: readonly NodeRecord[],
+  ): Promise<RestoreMemory>;
   readonly answers: StoredAnswers;
 }
 
@@ -148,11 +157,11 @@ export function openRestoreReader(
         now: Date.now(),
       };
     },
-    async measure(sight, memory, planes) {
+    async measure(observation, memory, planes) {
       const measured = await Promise.all(
         planes.map(async (node) => {
           const usage = await read(node, 'usage', '/var');
-          return [node.address, usage && lostWithEphemeral(usage, detailsOf(sight, node).volumes ?? [])] as const;
+          return [node.address, usage && lostWithEphemeral(usage, detailsOf(observation, node).volumes ?? [])] as const;
         }),
       );
       return { ...memory, measured: new Map([...memory.measured, ...measured]) };

@@ -5,8 +5,8 @@ import { isApartOn } from '../../domain/recovery/planes.ts';
 import {
   type RestoreEnd,
   type RestoreMemory,
+  type RestoreObservation,
   type RestoreQuestion,
-  type RestoreSight,
   type RestoreStep,
   type WipeStep,
   withAnswer,
@@ -33,7 +33,7 @@ import type { RecoveryWork } from './work.ts';
 /* Runs the steps that `nextRestore` chooses. Each returns the updated memory, or null to stop the restore. */
 
 export interface RestoreTools {
-  readonly sight: RestoreSight;
+  readonly observation: RestoreObservation;
   readonly work: RecoveryWork;
   readonly reader: RestoreReader;
   readonly memory: RestoreMemory;
@@ -45,7 +45,7 @@ export interface RestoreTools {
 type Of<Kind extends RestoreStep['kind']> = Extract<RestoreStep, { readonly kind: Kind }>;
 type Outcome = Promise<RestoreMemory | null>;
 
-const lookMs = 3000;
+const pollIntervalMs = 3000;
 
 async function choose(tools: RestoreTools, question: Of<'choose'>): Outcome {
   const { work, memory } = tools;
@@ -63,7 +63,7 @@ async function openSaved({ work, signal }: RestoreTools, file: string): Promise<
 
 async function ask(tools: RestoreTools, question: RestoreQuestion): Outcome {
   const { guide } = tools.work;
-  await guide.tell('info', ...askedLines(tools.sight, question));
+  await guide.tell('info', ...askedLines(tools.observation, question));
   if (question.kind === 'choose') return choose(tools, question);
   if (question.kind === 'accept') await guide.confirm(...riskConfirmations[question.risk]);
   else await guide.confirm(nodeName(question.plane), 'continue without it');
@@ -97,8 +97,12 @@ async function save(tools: RestoreTools, { plane, canAsk }: Of<'save'>): Outcome
   return null;
 }
 
-async function sayNotWiped(tools: RestoreTools, { plane }: WipeStep, { nodes, orders }: RestoreSight): Promise<void> {
-  if ((orders.wipes.get(plane.address) ?? 0) < tools.sight.now) return;
+async function sayNotWiped(
+  tools: RestoreTools,
+  { plane }: WipeStep,
+  { nodes, orders }: RestoreObservation,
+): Promise<void> {
+  if ((orders.wipes.get(plane.address) ?? 0) < tools.observation.now) return;
   const name = nodeName(plane);
   const isBack = nodes.some((one) => one.address === plane.address && freshStatus(one) !== null);
   await tools.work.guide.tell(
@@ -113,13 +117,13 @@ async function sayNotWiped(tools: RestoreTools, { plane }: WipeStep, { nodes, or
 }
 
 async function wipe(tools: RestoreTools, step: WipeStep): Outcome {
-  const { work, sight, memory, reader } = tools;
+  const { work, observation, memory, reader } = tools;
   const { plane, planes, hasLeader } = step;
   const { address } = plane;
-  await work.guide.tell('loss', ...wipeReasons(sight, step), ...lossWarnings(sight, memory, planes));
+  await work.guide.tell('loss', ...wipeReasons(observation, step), ...lossWarnings(observation, memory, planes));
   work.guide.doing(`working on the wipe of ${nodeName(plane)}`);
   const unsaved = memory.saved.get(address) === false ? ['nothing of its data was saved'] : [];
-  const isApart = isApartOn(sight, plane) === true;
+  const isApart = isApartOn(observation, plane) === true;
   const request = { kind: 'wipe etcd', address, isApart, isCorrupt: hasLeader } as const;
   if (await change({ ...work, warnings: [...unsaved, ...work.warnings] }, request)) return memory;
   await sayNotWiped(tools, step, await reader.look());
@@ -127,7 +131,7 @@ async function wipe(tools: RestoreTools, step: WipeStep): Outcome {
 }
 
 async function recover(tools: RestoreTools, { plane, saved }: Of<'recover'>): Outcome {
-  const { work, sight, memory, reader } = tools;
+  const { work, observation, memory, reader } = tools;
   const snapshot = saved ? await openSaved(tools, saved.file) : tools.snapshot;
   if (!snapshot) return null;
   const { file, isCopy } = snapshot;
@@ -135,13 +139,13 @@ async function recover(tools: RestoreTools, { plane, saved }: Of<'recover'>): Ou
   if (await change(work, { kind: 'restore etcd', address: plane.address, file, isCopy })) {
     return { ...memory, isRestored: true };
   }
-  const retry = findRestoreRetryReason(await reader.look(), plane, sight.now);
+  const retry = findRestoreRetryReason(await reader.look(), plane, observation.now);
   if (retry !== null) await work.guide.tell('info', retry);
   return retry === null ? null : memory;
 }
 
 export async function doRestoreStep(tools: RestoreTools, step: Exclude<RestoreStep, RestoreEnd>): Outcome {
-  const { work, sight, memory, reader, signal } = tools;
+  const { work, observation, memory, reader, signal } = tools;
   switch (step.kind) {
     case 'give up':
     case 'accept':
@@ -152,19 +156,19 @@ export async function doRestoreStep(tools: RestoreTools, step: Exclude<RestoreSt
     }
     case 'wait':
       await work.guide.announce(describeRestoreWait(step));
-      await pause(lookMs, signal);
+      await pause(pollIntervalMs, signal);
       return memory;
     case 'save':
       return save(tools, step);
     case 'measure':
       await work.guide.announce(`checking what else a wipe deletes on ${nodeNames(step.planes)}`);
-      return reader.measure(sight, memory, step.planes);
+      return reader.measure(observation, memory, step.planes);
     case 'wipe':
       return wipe(tools, step);
     case 'recover':
       return recover(tools, step);
     case 'advise':
-      await work.guide.tell('info', ...adviceLines(sight, step, work.guide.place));
+      await work.guide.tell('info', ...adviceLines(observation, step, work.guide.place));
       return {
         ...memory,
         advised: [...memory.advised, { address: step.plane.address, problem: step.problem }],

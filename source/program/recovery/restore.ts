@@ -1,13 +1,13 @@
 import { hasOnePlane, planesOf } from '../../domain/etcd-members.ts';
 import { nodeNames } from '../../domain/node.ts';
 import type { RecoveryGuide, RecoveryPhase, RecoveryResult } from '../../domain/recovery/guide.ts';
-import { isEtcdUsable, nextRestore, withSight } from '../../domain/recovery/next-restore.ts';
+import { isEtcdUsable, nextRestore, updateRestoreProgress } from '../../domain/recovery/next-restore.ts';
 import { endLines } from '../../domain/recovery/restore-end.ts';
 import {
   isRestoreEnd,
   type RestoreEnd,
   type RestoreMemory,
-  type RestoreSight,
+  type RestoreObservation,
   type RestoreStep,
   startMemory,
 } from '../../domain/recovery/restore-state.ts';
@@ -48,7 +48,11 @@ function enterPhase(guide: RecoveryGuide, step: RestoreStep): void {
   if (phase !== null) guide.phase(phase);
 }
 
-function introduction({ nodes }: RestoreSight, { lost }: RestoreMemory, { place }: RecoveryGuide): readonly string[] {
+function introduction(
+  { nodes }: RestoreObservation,
+  { lost }: RestoreMemory,
+  { place }: RecoveryGuide,
+): readonly string[] {
   const given = planesOf(nodes).silent.filter(({ address }) => lost.includes(address));
   const plan = hasOnePlane(nodes)
     ? 'save what the control plane still has, wipe it, then restore etcd there.'
@@ -98,31 +102,34 @@ export async function restoreFrom(
   const { guide } = work;
   const reader = openRestoreReader(work.engine, work.found, snapshot, signal);
 
-  async function look(): Promise<RestoreSight> {
-    const seen = await reader.look();
+  async function observe(): Promise<RestoreObservation> {
+    const latest = await reader.look();
     // Once the user has left, this never resolves, so nothing more is done or printed.
-    return signal.aborted ? new Promise<never>(() => {}) : seen;
+    return signal.aborted ? new Promise<never>(() => {}) : latest;
   }
 
-  let sight = await look();
-  let memory = withSight(startMemory(reader.answers.read(sight.orders, sight.now)), sight);
-  let step = nextRestore(sight, memory);
-  if (!isRestoreEnd(step) && !isEtcdUsable(sight, memory))
-    await guide.tell('info', ...introduction(sight, memory, guide));
+  let observation = await observe();
+  let memory = updateRestoreProgress(
+    startMemory(reader.answers.read(observation.orders, observation.now)),
+    observation,
+  );
+  let step = nextRestore(observation, memory);
+  if (!isRestoreEnd(step) && !isEtcdUsable(observation, memory))
+    await guide.tell('info', ...introduction(observation, memory, guide));
   while (!isRestoreEnd(step)) {
     enterPhase(guide, step);
-    const next = await doRestoreStep({ work, reader, sight, memory, snapshot, signal }, step);
+    const next = await doRestoreStep({ work, reader, observation, memory, snapshot, signal }, step);
     if (next === null) return stoppedWith(work.left);
     memory = next;
     // Consecutive questions are asked without a new reading, because input typed between them is dropped.
-    if (!isQuestion(step) || !isQuestion(nextRestore(sight, memory))) {
+    if (!isQuestion(step) || !isQuestion(nextRestore(observation, memory))) {
       if (step.kind !== 'wait') guide.doing('checking the control planes');
-      sight = await look();
-      memory = withSight(memory, sight);
+      observation = await observe();
+      memory = updateRestoreProgress(memory, observation);
     }
-    step = nextRestore(sight, memory);
+    step = nextRestore(observation, memory);
   }
-  if (isEtcdUsable(sight, memory) && step.kind !== 'leaderless') reader.answers.forget();
+  if (isEtcdUsable(observation, memory) && step.kind !== 'leaderless') reader.answers.forget();
   if (step.kind === 'finished') await tidy(work, snapshot);
-  return { kind: resultKindOf(step), lines: endLines(sight, step, guide.place) };
+  return { kind: resultKindOf(step), lines: endLines(observation, step, guide.place) };
 }

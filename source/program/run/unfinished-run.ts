@@ -38,7 +38,7 @@ export function openOnce(
     isBegun = true;
     survey.start();
     let isDone = false;
-    const look = (): void => {
+    const openIfIdKnown = (): void => {
       const id = lastValue(surveyStore.getState().cluster.clusterId);
       if (id === null || isDone) return;
       isDone = true;
@@ -52,13 +52,13 @@ export function openOnce(
       await askClusterId(engine).catch(() => {});
       isAsking = false;
     }, againMs);
-    const unsubscribe = surveyStore.subscribe(look);
+    const unsubscribe = surveyStore.subscribe(openIfIdKnown);
     const stop = (): void => {
       clearInterval(timer);
       unsubscribe();
     };
     engine.beforeStop(async () => stop());
-    look();
+    openIfIdKnown();
   };
 }
 

@@ -1,5 +1,5 @@
 import { awaitReboot, rebootAction, recordUpgrade } from '../await-reboot.ts';
-import { type Call, fail, lookedAgain, notAuthorized, passTime, roleOf } from '../call.ts';
+import { type Call, fail, notAuthorized, passTime, roleOf, withCurrentWorld } from '../call.ts';
 import { listedMembers } from '../etcd-member.ts';
 import { holds } from '../faults.ts';
 import { table } from '../go-format.ts';
@@ -26,7 +26,7 @@ export async function legacyUpgrade(
   const problem = imageProblem(call.world, state, image);
   if (problem !== null) return refused(problem);
   if (!(await passTime(call, takes.check))) return fail(call, 'context canceled');
-  const etcd = call.line.force ? null : etcdProblem(lookedAgain(call).world, state);
+  const etcd = call.line.force ? null : etcdProblem(withCurrentWorld(call).world, state);
   if (etcd !== null) return refused(`error validating etcd for upgrade: ${etcd}`);
   const action = begin(call, state, image);
   if (call.line.wait === false) {
@@ -45,7 +45,7 @@ export async function legacyUpgrade(
 
 /** Records everything that the node now does by itself. It lifts only a cordon that it set. */
 function begin(call: Call, state: NodeState, image: string) {
-  const { world } = lookedAgain(call);
+  const { world } = withCurrentWorld(call);
   const { address: node } = state.node;
   const paced = (time: number) => Math.round(time * world.scenario.pace);
   const action = rebootAction(call, state, 'here');

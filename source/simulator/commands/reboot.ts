@@ -1,6 +1,6 @@
 import { awaitDown, withCut } from '../await-down.ts';
 import { awaitReboot, rebootAction } from '../await-reboot.ts';
-import { type Call, fail, lookedAgain, notAuthorized, reachOne, roleOf, targets } from '../call.ts';
+import { type Call, fail, notAuthorized, reachOne, roleOf, targets, withCurrentWorld } from '../call.ts';
 import { downLines, shutdownTasks, taskLines } from '../down-lines.ts';
 import { drainFromHere, drainInNode, takes, uncordonFromHere } from '../drain.ts';
 import { holds } from '../faults.ts';
@@ -90,7 +90,7 @@ export async function shutdown(heard: Call): Promise<number> {
     fail(call, line.wait === false ? `error executing shutdown: ${reason}` : `"${target}": ${reason}`);
   call.stderr(olderServers(call, [target]));
   if ('error' in state) return failed(state.error);
-  const { world } = lookedAgain(call);
+  const { world } = withCurrentWorld(call);
   if (roleOf(world) === 'os:reader') {
     return failed(notAuthorized.error);
   }

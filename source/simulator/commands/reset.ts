@@ -1,5 +1,5 @@
 import { awaitDown, withCut } from '../await-down.ts';
-import { type Call, fail, lookedAgain, notAuthorized, reachOne, roleOf, targets } from '../call.ts';
+import { type Call, fail, notAuthorized, reachOne, roleOf, targets, withCurrentWorld } from '../call.ts';
 import { failureLines, resetTasks, taskLines } from '../down-lines.ts';
 import { olderServers } from '../older-servers.ts';
 import { flagProblem, planReset, recordReset, refusalOf } from '../reset-plan.ts';
@@ -21,7 +21,7 @@ export async function reset(heard: Call): Promise<number> {
     const isStrange = call.world.byName.get(target)?.reachability === 'maintenance' && line.wait !== false;
     return failed(`${state.error}${isStrange ? `\n"${target}": unavailable, retrying...` : ''}`);
   }
-  const { world } = lookedAgain(call);
+  const { world } = withCurrentWorld(call);
   if (roleOf(world) !== 'os:admin') {
     return failed(notAuthorized.error);
   }

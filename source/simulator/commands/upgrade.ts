@@ -1,6 +1,6 @@
 import { withCut } from '../await-down.ts';
 import { awaitReboot, rebootAction, recordUpgrade } from '../await-reboot.ts';
-import { type Call, fail, lookedAgain, notAuthorized, passTime, reachOne, roleOf, targets } from '../call.ts';
+import { type Call, fail, notAuthorized, passTime, reachOne, roleOf, targets, withCurrentWorld } from '../call.ts';
 import { drainFromHere, uncordonFromHere } from '../drain.ts';
 import { holds } from '../faults.ts';
 import { digestOf, pullProblem } from '../images.ts';
@@ -69,7 +69,7 @@ async function fromHere(call: Call, target: string, state: NodeState, image: str
 
 /** Returns the RPC's error, or null if the image can be pulled. */
 function findPullError(call: Call, state: NodeState, image: string): string | null {
-  const { world } = lookedAgain(call);
+  const { world } = withCurrentWorld(call);
   if (roleOf(world) !== 'os:admin') return notAuthorized.error;
   const isBroken = holds(world.faults, 'upgrade-pull-fails', state.node.address);
   const missing = `failed to resolve reference "${image}": ${image}: not found`;
@@ -110,7 +110,7 @@ async function install(
     if (!(await isGoing())) return 'ended';
     say(line());
   }
-  if (holds(lookedAgain(call).world.faults, 'upgrade-install-fails', node.address)) {
+  if (holds(withCurrentWorld(call).world.faults, 'upgrade-install-fails', node.address)) {
     if (!(await isGoing())) return 'ended';
     const failure = timed(`failed to install to ${disk}: no space left on device`);
     say(failure, 'Exit code: 1', 'upgrade failed with exit code 1');

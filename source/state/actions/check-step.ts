@@ -4,7 +4,7 @@ import {
   findNodeDeletionBlockers,
   findUncordonBlockers,
 } from '../../domain/actions/plan-node-object.ts';
-import type { Sight } from '../../domain/actions/sight.ts';
+import type { StepObservation } from '../../domain/actions/sight.ts';
 import type { ActionPlan, ActionRequest, ActionStep } from '../../domain/actions/types.ts';
 import { hostOf } from '../../domain/address.ts';
 import { lastValue } from '../../domain/loaded.ts';
@@ -14,7 +14,7 @@ import { aimCommand } from '../find-machine.ts';
 import { findStaleEtcdListBlocker, readLive } from '../preflight/read-live.ts';
 import { updateSurvey, withClusterFact } from '../preflight/survey-store.ts';
 import { selectMembers, selectNodes } from '../selectors.ts';
-import { lookForAction } from './look.ts';
+import { observeActionTarget } from './look.ts';
 import { changesNodeObject, nodeObjects } from './node-objects.ts';
 import type { ActionOptions } from './options.ts';
 
@@ -22,7 +22,7 @@ import type { ActionOptions } from './options.ts';
 export interface CheckedStep {
   readonly step: ActionStep;
   /** This is null if the step is blocked, because there is then nothing to compare. */
-  readonly before: Sight | null;
+  readonly before: StepObservation | null;
 }
 
 export interface StepCheck {
@@ -163,7 +163,7 @@ export async function checkStep(options: ActionOptions, check: StepCheck): Promi
   const warnings = [...found.warnings, ...planned.warnings];
   const checked = await withMachine(options, { ...planned, warnings }, step, signal);
   if (checked.blocked.length > 0) return { step: checked, before: null };
-  return { step: checked, before: await lookForAction(options, request, checked, signal) };
+  return { step: checked, before: await observeActionTarget(options, request, checked, signal) };
 }
 
 /** Adds the ID of the responding machine to the step, or blocks the step if it is not the chosen machine. */

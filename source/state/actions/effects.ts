@@ -1,4 +1,4 @@
-import type { Sight } from '../../domain/actions/sight.ts';
+import type { StepObservation } from '../../domain/actions/sight.ts';
 import type {
   ActionEffect,
   ActionEvent,
@@ -69,7 +69,7 @@ export function createActionEffects(given: ActionEffectsOptions): ActionEffects 
   const { options, planAnew, answer, signal: ended } = given;
   let checking: { readonly ticket: number; readonly abort: () => void } | null = null;
   /** The state of the current step's target at the time of the check. */
-  let before: Sight | null = null;
+  let before: StepObservation | null = null;
 
   const teller =
     (ticket: number) =>

@@ -1,5 +1,5 @@
 import { describeStepTimeout, judge, serviceTargetOf } from '../../domain/actions/judge.ts';
-import { blindSight, type Sight } from '../../domain/actions/sight.ts';
+import { createEmptyObservation, type StepObservation } from '../../domain/actions/sight.ts';
 import type { ActionEffect, ActionRequest, ActionStep } from '../../domain/actions/types.ts';
 import { summarizeEtcd } from '../../domain/etcd.ts';
 import type { Failure } from '../../domain/failure.ts';
@@ -15,12 +15,12 @@ import type { ActionOptions } from './options.ts';
 
 const noAnswer: Failure = { kind: 'unavailable', message: 'returned no etcd status', hint: null };
 
-async function lookAtService(
+async function observeService(
   options: ActionOptions,
   address: string,
   service: string,
   signal: AbortSignal,
-): Promise<Sight> {
+): Promise<StepObservation> {
   const { feed, client, limits, now } = options;
   const { values } = await feed.askAll([address], (nodes, via) => client.readFact('services', nodes, via), {
     signal,
@@ -29,14 +29,14 @@ async function lookAtService(
   feed.note('services', values);
   const services = values.get(address);
   return {
-    ...blindSight(now()),
+    ...createEmptyObservation(now()),
     answers: services !== undefined,
     service: services?.find(({ id }) => id === service) ?? null,
   };
 }
 
 /** Updates the nodes from this check. Those with a status count as responding, and the rest lose their status. */
-function nodesSeen(state: ClusterState, statuses: readonly Reading<EtcdStatus>[]) {
+function applyEtcdStatuses(state: ClusterState, statuses: readonly Reading<EtcdStatus>[]) {
   const values = new Map(statuses.flatMap((reading) => [...reading.values]));
   const silent = selectNodes(state.nodes).filter(({ address }) => !values.has(address));
   const errors = new Map(silent.map(({ address }) => [address, noAnswer]));
@@ -46,7 +46,7 @@ function nodesSeen(state: ClusterState, statuses: readonly Reading<EtcdStatus>[]
 }
 
 /** Reads the current state of etcd from its members. A hanging member does not delay the others. */
-async function lookAtEtcd(options: ActionOptions, address: string, signal: AbortSignal): Promise<Sight> {
+async function observeEtcd(options: ActionOptions, address: string, signal: AbortSignal): Promise<StepObservation> {
   const { cluster, feed, client, limits, now } = options;
   const others = selectNodes(cluster.getState().nodes)
     .filter((node) => node.address !== address && roleOfNode(node) === 'controlplane')
@@ -58,18 +58,18 @@ async function lookAtEtcd(options: ActionOptions, address: string, signal: Abort
     feed.askAll([address], (_, via) => client.readEtcdMembers(address, via), until),
     ...groups.map((group) => feed.askAll(group, (nodes, via) => client.readFact('etcdStatus', nodes, via), until)),
   ]);
-  const { values, nodes } = nodesSeen(cluster.getState(), statuses);
+  const { values, nodes } = applyEtcdStatuses(cluster.getState(), statuses);
   feed.note('etcdStatus', values);
   const list = listed.values.get(address) ?? null;
-  const blind = { ...blindSight(now()), answers: values.has(address), status: values.get(address) ?? null };
+  const blind = { ...createEmptyObservation(now()), answers: values.has(address), status: values.get(address) ?? null };
   if (list === null) return blind;
   const { members, leaderId, alarms } = summarizeEtcd(nodes, { status: 'ok', value: list, at: 0 });
   return { ...blind, members, leaderId, alarms, listed: list.map(({ id }) => id) };
 }
 
-async function lookAtNodeObjects(options: ActionOptions, signal: AbortSignal): Promise<Sight> {
+async function observeNodeObjects(options: ActionOptions, signal: AbortSignal): Promise<StepObservation> {
   const found = await nodeObjects(options, signal);
-  const blind = blindSight(options.now());
+  const blind = createEmptyObservation(options.now());
   if (!('nodes' in found)) return blind;
   return {
     ...blind,
@@ -79,30 +79,30 @@ async function lookAtNodeObjects(options: ActionOptions, signal: AbortSignal): P
 }
 
 /** Observes a step's target once, and passes the new data on to the live view. */
-export async function lookForAction(
+export async function observeActionTarget(
   options: ActionOptions,
   request: ActionRequest,
   step: ActionStep,
   signal: AbortSignal,
-): Promise<Sight> {
-  if (changesNodeObject(request)) return lookAtNodeObjects(options, signal);
+): Promise<StepObservation> {
+  if (changesNodeObject(request)) return observeNodeObjects(options, signal);
   // The command's address is preferred, because the listed one may be a virtual IP, which can move.
   const address = step.command?.node ?? step.address;
-  if (address === null) return blindSight(options.now());
+  if (address === null) return createEmptyObservation(options.now());
   const target = serviceTargetOf(request, step);
-  return target ? lookAtService(options, address, target.service, signal) : lookAtEtcd(options, address, signal);
+  return target ? observeService(options, address, target.service, signal) : observeEtcd(options, address, signal);
 }
 
 interface StepWatch {
   readonly request: ActionRequest;
   readonly effect: Extract<ActionEffect, { readonly type: 'watch' }>;
-  readonly before: Sight | null;
+  readonly before: StepObservation | null;
   readonly tell: (words: string) => void;
   readonly signal: AbortSignal;
 }
 
 /** The returned function gives the time in ms for which the service has been observed unchanged. */
-function createHeld(): (sight: Sight) => number {
+function createHeld(): (observation: StepObservation) => number {
   let last: { readonly text: string; readonly since: number } | null = null;
   return ({ service, at }) => {
     const text = service === null ? '' : [service.state, service.health, service.message].join('\n');
@@ -124,9 +124,9 @@ export async function watchStep(
   const target = serviceTargetOf(request, step);
   const forLog = target ? options.forLog?.(target.service, step.machine?.name ?? target.address) : undefined;
   for (;;) {
-    const seen = await lookForAction(options, request, step, signal);
-    const looked = { now: seen, before, startedAt, isLost: lost !== null, heldMs: held(seen), forLog };
-    const judgement = judge(request, step, looked);
+    const observation = await observeActionTarget(options, request, step, signal);
+    const evidence = { now: observation, before, startedAt, isLost: lost !== null, heldMs: held(observation), forLog };
+    const judgement = judge(request, step, evidence);
     const { is, words } = judgement;
     if (is !== 'not yet') return { isSo: is === 'so', words };
     if (now() - begun >= limit || signal.aborted) {

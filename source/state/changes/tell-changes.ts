@@ -1,24 +1,30 @@
 import { asTold, beganAt, type Followed, follow, tellableAt } from '../../domain/changes/follow.ts';
-import { type HealthLook, lookOfEtcd, lookOfNode, type NoticedChange } from '../../domain/changes/looks.ts';
+import {
+  type HealthObservation,
+  type NoticedChange,
+  observeEtcdHealth,
+  observeNodeHealth,
+} from '../../domain/changes/looks.ts';
 import type { EtcdSummary } from '../../domain/etcd.ts';
 import type { ClusterState } from '../cluster.ts';
 import { memoize, selectEtcd, selectNodes } from '../selectors.ts';
 import type { ClusterStore } from '../store.ts';
 
 /** The key is a node's address or "etcd". A value is null while that health is unknown. */
-type Looks = ReadonlyMap<string, HealthLook | null>;
+type HealthByKey = ReadonlyMap<string, HealthObservation | null>;
 
-const lookOf = memoize(lookOfNode);
+const getCachedNodeHealth = memoize(observeNodeHealth);
 
-const looksOf = memoize((nodes: ClusterState['nodes']) =>
-  memoize((etcd: EtcdSummary): Looks => {
-    const looks = selectNodes(nodes).map((node) => [node.address, lookOf(node)] as const);
-    return new Map([...looks, ['etcd', lookOfEtcd(etcd)]]);
+const getCachedHealthByKey = memoize((nodes: ClusterState['nodes']) =>
+  memoize((etcd: EtcdSummary): HealthByKey => {
+    const observations = selectNodes(nodes).map((node) => [node.address, getCachedNodeHealth(node)] as const);
+    return new Map([...observations, ['etcd', observeEtcdHealth(etcd)]]);
   }),
 );
 
 /** Returns the same object as long as the nodes and etcd are unchanged. */
-export const selectLooks = (state: ClusterState): Looks => looksOf(state.nodes)(selectEtcd(state));
+export const selectHealthByKey = (state: ClusterState): HealthByKey =>
+  getCachedHealthByKey(state.nodes)(selectEtcd(state));
 
 /** `wait` means that the decision is repeated soon, and `drop` that the user already knows of the change. */
 export type WhatToDo = 'tell' | 'wait' | 'drop';
@@ -41,24 +47,24 @@ export interface ChangesOptions {
 /** A postponed change is considered again after this delay. */
 const againMs = 10_000;
 
-type Book = Map<string, Followed<HealthLook>>;
+type Book = Map<string, Followed<HealthObservation>>;
 
 /** A machine keeps its tracked state when its address changes. */
-function underNewAddresses(book: Book, moved: ClusterState['moved'], looks: Looks): Book {
+function underNewAddresses(book: Book, moved: ClusterState['moved'], observations: HealthByKey): Book {
   const newKey = (key: string): string => {
     const next = moved[key];
-    return next === undefined || looks.has(key) || book.has(next) ? key : next;
+    return next === undefined || observations.has(key) || book.has(next) ? key : next;
   };
   return new Map([...book].map(([key, followed]) => [newKey(key), followed]));
 }
 
-function updated(book: Book, looks: Looks, at: number, steadyMs: number, tellsNew: boolean): Book {
-  const next = new Map<string, Followed<HealthLook>>();
-  for (const key of new Set([...book.keys(), ...looks.keys()])) {
+function updated(book: Book, observations: HealthByKey, at: number, steadyMs: number, tellsNew: boolean): Book {
+  const next = new Map<string, Followed<HealthObservation>>();
+  for (const key of new Set([...book.keys(), ...observations.keys()])) {
     const before = book.get(key);
-    const look = looks.get(key);
+    const observation = observations.get(key);
     // While the health is unknown, the previous state is kept.
-    const followed = look === null ? before : follow(before, look ?? null, at, steadyMs);
+    const followed = observation === null ? before : follow(before, observation ?? null, at, steadyMs);
     if (!followed || (followed.now === null && followed.told === null)) continue;
     next.set(key, before || tellsNew ? followed : asTold(followed));
   }
@@ -68,8 +74,8 @@ function updated(book: Book, looks: Looks, at: number, steadyMs: number, tellsNe
 /** Reports lasting changes to the nodes and etcd after the initial state. Returns a function that stops this. */
 export function tellChanges(options: ChangesOptions): () => void {
   const { cluster, steadyMs, gatherMs, pauseMs, tellsNew, whatToDo, tell } = options;
-  let seen = selectLooks(cluster.getState());
-  let book = updated(new Map(), seen, Date.now(), steadyMs, false);
+  let lastObserved = selectHealthByKey(cluster.getState());
+  let book = updated(new Map(), lastObserved, Date.now(), steadyMs, false);
   /** This holds the time at which each postponed change is considered again. */
   const waiting = new Map<string, number>();
   let toldAt = Number.NEGATIVE_INFINITY;
@@ -87,7 +93,7 @@ export function tellChanges(options: ChangesOptions): () => void {
   };
 
   /** Returns the change if it should be reported now. */
-  const settle = (key: string, followed: Followed<HealthLook>, at: number): NoticedChange | null => {
+  const settle = (key: string, followed: Followed<HealthObservation>, at: number): NoticedChange | null => {
     const change = { before: followed.told, now: followed.now, since: beganAt(followed) };
     const wanted = whatToDo(key, change);
     if (wanted === 'wait') {
@@ -113,11 +119,11 @@ export function tellChanges(options: ChangesOptions): () => void {
 
   const unsubscribe = cluster.subscribe(() => {
     const state = cluster.getState();
-    const looks = selectLooks(state);
-    if (looks === seen) return;
-    seen = looks;
-    const known = underNewAddresses(book, state.moved, looks);
-    book = updated(known, looks, Date.now(), steadyMs, tellsNew);
+    const observations = selectHealthByKey(state);
+    if (observations === lastObserved) return;
+    lastObserved = observations;
+    const known = underNewAddresses(book, state.moved, observations);
+    book = updated(known, observations, Date.now(), steadyMs, tellsNew);
     arm();
   });
   return () => {

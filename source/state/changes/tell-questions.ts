@@ -23,7 +23,7 @@ export function tellQuestions({ run, awayMs, patienceMs, tell }: QuestionsOption
     }, ms);
   };
 
-  const look = (): void => {
+  const checkRun = (): void => {
     const view = run.getState();
     // A run that another talos-tui owns prompts that process's user instead.
     const awaited = view.kind === 'ours' ? awaitedAnswer(view.run.state) : null;
@@ -34,8 +34,8 @@ export function tellQuestions({ run, awayMs, patienceMs, tell }: QuestionsOption
     if (awaited) wait(awaited.words, patienceMs);
   };
 
-  look();
-  const unsubscribe = run.subscribe(look);
+  checkRun();
+  const unsubscribe = run.subscribe(checkRun);
   return () => {
     unsubscribe();
     clearTimeout(timer);

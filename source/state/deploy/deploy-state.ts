@@ -13,7 +13,7 @@ import type { UnmetCondition } from '../../domain/node.ts';
 import type { DeployRecord } from './record.ts';
 
 /** How a machine responds to the talosconfig, and how far it has booted. */
-export interface MemberLook {
+export interface MemberObservation {
   readonly response: WithTalosconfig;
   /** The machine's stage, such as "installing" or "booting", or null if it is unknown. */
   readonly stage: string | null;
@@ -24,17 +24,17 @@ export interface MemberLook {
 }
 
 /** The last observed state of a machine. */
-export interface DeploySight {
+export interface DeployObservation {
   readonly situation: Situation;
   /** This is null until the machine has its configuration. */
-  readonly member: MemberLook | null;
+  readonly member: MemberObservation | null;
 }
 
 export interface DeployState {
   /** The addresses are in the order in which the user gave them. */
   readonly addresses: readonly string[];
   /** The key is the address. A machine has no entry until its first read finishes. */
-  readonly seen: Readonly<Record<string, DeploySight>>;
+  readonly seen: Readonly<Record<string, DeployObservation>>;
   /** The hardware of the machines that are waiting for a configuration. */
   readonly machines: Readonly<Record<string, BareMachine>>;
   /** The fingerprints of the machines' certificates, as shown on their consoles. */

@@ -123,11 +123,11 @@ const failureOf = (error: unknown): Failure =>
 async function findVirtualIpConflict(
   { cluster: { endpoint, isVirtual, joins } }: DeployChoices,
   isListed: boolean,
-  look: (address: string) => Promise<WithoutCredentials>,
+  probe: (address: string) => Promise<WithoutCredentials>,
 ): Promise<Failure | null> {
   // The check is skipped when joining, because a running cluster's virtual IP is expected to respond.
   if (!isVirtual || joins || endpoint === null) return null;
-  if (!isListed && (await look(endpoint)) === 'silent') return null;
+  if (!isListed && (await probe(endpoint)) === 'silent') return null;
   const reason = isListed ? 'it is in your list of machines' : 'a machine responds there';
   return {
     kind: 'configuration',
@@ -151,9 +151,9 @@ export function createDeployment(tools: DeployTools, unfinished: DeployRecord | 
   const store = createStore<DeployState>(() => startState(unfinished));
   const stopped = new AbortController();
   const { signal } = stopped;
-  const lookSoon = watchMachines({ ...tools, store, signal });
+  const pollSoon = watchMachines({ ...tools, store, signal });
   const { change, changeMachine, machineOf } = createJournal(store, tools);
-  if (unfinished) lookSoon();
+  if (unfinished) pollSoon();
 
   /** Runs one operation at a time, and returns whether it succeeded. */
   async function doing(busy: string, work: () => Promise<Failure | null>): Promise<boolean> {
@@ -161,7 +161,7 @@ export function createDeployment(tools: DeployTools, unfinished: DeployRecord | 
     store.setState({ busy, trouble: null });
     const trouble = await work().catch(failureOf);
     store.setState({ busy: null, trouble });
-    lookSoon();
+    pollSoon();
     return trouble === null;
   }
 
@@ -193,7 +193,7 @@ export function createDeployment(tools: DeployTools, unfinished: DeployRecord | 
     store,
     add(addresses) {
       store.setState((state) => ({ addresses: [...new Set([...state.addresses, ...addresses])] }));
-      lookSoon();
+      pollSoon();
     },
     remove: (address) => store.setState((state) => withoutMachine(state, address)),
     planFiles: (choices) =>
@@ -239,7 +239,7 @@ export function createDeployment(tools: DeployTools, unfinished: DeployRecord | 
     again(address) {
       const isBack = store.getState().seen[address]?.situation === 'returned';
       changeMachine(address, { isLeftOut: false, ...(isBack ? { configuredAt: null } : {}) });
-      lookSoon();
+      pollSoon();
     },
     leaveOut: (address) => changeMachine(address, { isLeftOut: true }),
     finish: () => change({ isFinished: true }),

@@ -15,7 +15,7 @@ import type { ActionEnd } from '../../talosctl/action-client.ts';
 import type { Client } from '../../talosctl/client.ts';
 import type { MaintenanceClient } from '../../talosctl/maintenance.ts';
 import type { Via } from '../../talosctl/reading.ts';
-import type { DeployState, MemberLook } from './deploy-state.ts';
+import type { DeployState, MemberObservation } from './deploy-state.ts';
 
 /** No service starts without time and network. The other conditions are met eventually. */
 const waitsFor = ({ unmetConditions }: MachineStatus): UnmetCondition | null =>
@@ -29,7 +29,7 @@ const crashedKubelet = (services: readonly Service[] | undefined): UnmetConditio
 
 /** Talks to machines that have their configuration. Each is its own endpoint, because no other may be running yet. */
 export interface Members {
-  look(address: string, signal: AbortSignal): Promise<MemberLook>;
+  look(address: string, signal: AbortSignal): Promise<MemberObservation>;
   /**
    * Starts etcd on a control plane. This must happen only once per cluster.
    * @param others - the other machines' names. The address may now belong to one of them, and bootstrapping a second
@@ -38,7 +38,7 @@ export interface Members {
   bootstrap(address: string, signal: AbortSignal, others: readonly string[]): Promise<ActionEnd>;
 }
 
-const lookMs = 5000;
+const readTimeoutMs = 5000;
 const bootstrapMs = 30_000;
 
 const responses: Partial<Record<FailureKind, WithTalosconfig>> = {
@@ -76,7 +76,7 @@ export function createMembers(client: Pick<Client, 'readFact' | 'act'>): Members
 
   return {
     async look(address, signal) {
-      const how = via(address, lookMs, signal);
+      const how = via(address, readTimeoutMs, signal);
       const { values, errors, endpointFailure } = await client.readFact('machineStatus', [address], how);
       const status = values.get(address);
       if (!status) {
@@ -95,7 +95,7 @@ export function createMembers(client: Pick<Client, 'readFact' | 'act'>): Members
       };
     },
     async bootstrap(address, signal, others) {
-      const { values } = await client.readFact('hostname', [address], via(address, lookMs, signal));
+      const { values } = await client.readFact('hostname', [address], via(address, readTimeoutMs, signal));
       const name = values.get(address);
       // Only other machines' names are rejected, since a generated configuration may set a name that differs from ours.
       if (name && others.some((one) => isAlike(name, one))) {
@@ -133,7 +133,7 @@ export function watchMachines(options: WatchOptions): () => void {
   /** These members missed the last poll. One miss is tolerated, because the member may just have been slow. */
   const missed = new Set<string>();
 
-  async function askMember(address: string): Promise<MemberLook | null> {
+  async function askMember(address: string): Promise<MemberObservation | null> {
     const told = (await options.members()?.look(address, signal)) ?? null;
     const last = store.getState().seen[address]?.member ?? null;
     const isSlow = last?.response === 'answers' && told?.response === 'silent' && !missed.has(address);
@@ -156,7 +156,7 @@ export function watchMachines(options: WatchOptions): () => void {
     if (!signal.aborted) store.setState(({ machines }) => ({ machines: { ...machines, [address]: machine } }));
   }
 
-  async function look(address: string): Promise<void> {
+  async function observeMachine(address: string): Promise<void> {
     const member = await askMember(address);
     const isKnown = member?.response === 'answers' || member?.response === 'expired';
     const without = isKnown ? 'configured' : await maintenance.look(address, signal);
@@ -171,15 +171,15 @@ export function watchMachines(options: WatchOptions): () => void {
     if (isWithoutConfiguration(situation) && hasStarted) await inspect(address);
   }
 
-  function lookAtAll(): void {
+  function observeAll(): void {
     clearTimeout(timer);
     if (signal.aborted || looking) return;
-    looking = Promise.all(store.getState().addresses.map(look)).then(() => {
+    looking = Promise.all(store.getState().addresses.map(observeMachine)).then(() => {
       looking = null;
-      if (!signal.aborted) timer = setTimeout(lookAtAll, intervalMs);
+      if (!signal.aborted) timer = setTimeout(observeAll, intervalMs);
     });
   }
 
   signal.addEventListener('abort', () => clearTimeout(timer));
-  return () => void (looking ?? Promise.resolve()).then(lookAtAll);
+  return () => void (looking ?? Promise.resolve()).then(observeAll);
 }

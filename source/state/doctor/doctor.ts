@@ -90,7 +90,11 @@ async function readStops(options: DoctorOptions, store: DoctorStore, signal: Abo
   if (stops && !signal.aborted) store.setState({ stops });
 }
 
-async function lookAtSilent({ cluster, look }: DoctorOptions, store: DoctorStore, signal: AbortSignal): Promise<void> {
+async function probeUnresponsiveNodes(
+  { cluster, look }: DoctorOptions,
+  store: DoctorStore,
+  signal: AbortSignal,
+): Promise<void> {
   const silent = selectNodes(cluster.getState().nodes).filter(isSilent).slice(0, maxInsecureProbes);
   const told = await Promise.all(silent.map(async ({ address }) => [address, await look(address, signal)] as const));
   if (!signal.aborted) store.setState({ strangers: Object.fromEntries(told) });
@@ -159,7 +163,12 @@ export function createDoctor(options: DoctorOptions): Doctor {
     const first = readParts(firstPass(selectNodes(cluster.getState().nodes), now()), signal).then(
       () => store.getState().nodes,
     );
-    const known = Promise.all([first, check?.(first), lookAtSilent(options, store, signal), askKubernetes(signal)]);
+    const known = Promise.all([
+      first,
+      check?.(first),
+      probeUnresponsiveNodes(options, store, signal),
+      askKubernetes(signal),
+    ]);
     // Reading the stops needs the boot times, which the live view may still be loading.
     const booted = isSettled(cluster.getState()) ? Promise.resolve() : known;
     await Promise.all([

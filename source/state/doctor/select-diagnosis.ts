@@ -76,7 +76,7 @@ export function logsWanted(cluster: ClusterState, read: DoctorState, round: numb
   ].flatMap(({ finding, addresses }) => addresses.flatMap((one) => byPlace.get(`${finding.key} ${one}`) ?? []));
   const patients = patientsOf(cluster, read);
   // In an outage every service logs errors, so the time is better spent on the logs of the failing ones.
-  const looksWell = !shown.some(({ gravity }) => gravity === 'bad');
-  const running = looksWell && round === 0 ? logsOfRunning(patients, shown) : [];
+  const seemsHealthy = !shown.some(({ gravity }) => gravity === 'bad');
+  const running = seemsHealthy && round === 0 ? logsOfRunning(patients, shown) : [];
   return [...logsToRead(shown, patients, round), ...running];
 }

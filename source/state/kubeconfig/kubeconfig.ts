@@ -24,7 +24,7 @@ export interface KubeconfigRequest extends Wishes {
   readonly path: string;
 }
 
-export interface KubeconfigLook {
+export interface KubeconfigPreview {
   readonly request: KubeconfigRequest;
   /** The file's real path, with symbolic links resolved. */
   readonly path: string;
@@ -41,7 +41,7 @@ export interface KubeconfigState {
   /** The reason why the kubeconfig could not be read from the cluster. */
   readonly failure: Failure | null;
   /** The preview of the last request, or null while that is being checked. */
-  readonly look: KubeconfigLook | null;
+  readonly look: KubeconfigPreview | null;
 }
 
 /** The result of writing, or the reason why nothing was written. */
@@ -153,9 +153,9 @@ export function createKubeconfigFiles(options: KubeconfigOptions): KubeconfigFil
   const { writers, listed, describeFileError, now } = options;
   const store = createStore<KubeconfigState>()(() => initial);
   let offer: KubeconfigOffer | null = null;
-  let seen: { readonly target: KubeconfigTarget; readonly plan: KubeconfigPlan } | null = null;
+  let checked: { readonly target: KubeconfigTarget; readonly plan: KubeconfigPlan } | null = null;
   let session = new AbortController();
-  let looks = 0;
+  let previewCount = 0;
   let writing: Promise<KubeconfigWritten> | null = null;
 
   /** @throws the error itself if it is a bug rather than an AppError or a file system error. */
@@ -165,31 +165,31 @@ export function createKubeconfigFiles(options: KubeconfigOptions): KubeconfigFil
     return `${reason}. ${next}`;
   }
 
-  async function look(request: KubeconfigRequest): Promise<void> {
-    looks += 1;
-    const own = looks;
-    seen = null;
+  async function preview(request: KubeconfigRequest): Promise<void> {
+    previewCount += 1;
+    const own = previewCount;
+    checked = null;
     store.setState({ look: null });
-    let found: KubeconfigLook;
+    let found: KubeconfigPreview;
     try {
       const target = await readKubeconfigTarget(request.path);
-      if (own !== looks || !offer) return;
+      if (own !== previewCount || !offer) return;
       const { text } = target;
       const isSummarised = text !== null && request.way === 'merge';
       const there = isSummarised ? offer.summarise(text) : text === null ? null : nothing;
       const plan = planKubeconfig(offer.offered, there, request, await readListed(target, listed, offer));
-      if (own !== looks) return;
-      seen = { target, plan };
+      if (own !== previewCount) return;
+      checked = { target, plan };
       found = { request, path: target.path, plan, problem: null };
     } catch (error) {
       found = { request, path: request.path, plan: null, problem: problemOf(error) };
     }
-    if (own === looks) store.setState({ look: found });
+    if (own === previewCount) store.setState({ look: found });
   }
 
   async function write(): Promise<KubeconfigWritten> {
-    if (!offer || !seen) return { problem: 'not checked yet' };
-    const { target, plan } = seen;
+    if (!offer || !checked) return { problem: 'not checked yet' };
+    const { target, plan } = checked;
     if (plan.blocked !== null) return { problem: plan.blocked };
     const isOwn = store.getState().look?.request.way === 'own';
     try {
@@ -205,7 +205,7 @@ export function createKubeconfigFiles(options: KubeconfigOptions): KubeconfigFil
   return {
     getState: store.getState,
     subscribe: store.subscribe,
-    look,
+    look: preview,
     async open() {
       session.abort();
       const own = new AbortController();
@@ -231,9 +231,9 @@ export function createKubeconfigFiles(options: KubeconfigOptions): KubeconfigFil
     },
     close() {
       session.abort();
-      looks += 1;
+      previewCount += 1;
       offer = null;
-      seen = null;
+      checked = null;
       store.setState(initial, true);
     },
   };

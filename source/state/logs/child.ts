@@ -92,11 +92,11 @@ export async function runChild(options: LogChildOptions): Promise<StreamEnd | nu
   const feed = createFeeder(tracks);
   const errors = createLineSplitter();
   let errorLines = 0;
-  const lookForTail = (): void => {
+  const checkTailLength = (): void => {
     const isShort = tracks.some((track) => track.needsRecovery || (!isLong && track.needsLongTail));
     if (isShort) onTooShort();
   };
-  const silence = createSilence(tracks, lookForTail);
+  const silence = createSilence(tracks, checkTailLength);
   const quiet = setTimeout(() => {
     for (const track of tracks) track.quiet();
   }, dialledMs);
@@ -110,7 +110,7 @@ export async function runChild(options: LogChildOptions): Promise<StreamEnd | nu
         onPiece();
         feed(piece);
         silence.break();
-        lookForTail();
+        checkTailLength();
       },
       onErrors(text) {
         if (wanted.aborted || errorLines >= maxErrorLines) return;

@@ -50,7 +50,7 @@ export interface StallWatchOptions {
 /** The result of comparing a silent follower with the end of its logs. */
 type Finding = 'well' | 'behind' | 'hung';
 
-async function look(options: StallWatchOptions): Promise<Finding> {
+async function probeLogTail(options: StallWatchOptions): Promise<Finding> {
   const { tracks, follow, isAnswering, signal } = options;
   const sources = tracks.map(({ current }) => current);
   const { lines, outcome } = await readTail(follow, sources, 1, probeMs, signal);
@@ -65,14 +65,14 @@ async function look(options: StallWatchOptions): Promise<Finding> {
 }
 
 /** Checks whether a silence is a stall. Returns null if lines arrive in the meantime. */
-async function lookAtSilence(options: StallWatchOptions): Promise<Finding | null> {
+async function checkSilence(options: StallWatchOptions): Promise<Finding | null> {
   const { gate, lastPieceAt, signal } = options;
   const begun = lastPieceAt();
   const isBroken = (): boolean => signal.aborted || lastPieceAt() !== begun;
   await gate(signal);
   if (isBroken()) return null;
   const askedAt = performance.now();
-  const finding = await look(options);
+  const finding = await probeLogTail(options);
   // A follower that has just started may need as long as the probe took.
   const onItsWay = Math.max(onItsWayMs, performance.now() - askedAt);
   if (finding === 'behind' && !isBroken()) await pause(onItsWay, signal);
@@ -105,7 +105,7 @@ export async function watchForStall(options: StallWatchOptions): Promise<boolean
     await pause(Math.max(0, next - performance.now()), signal);
     const isOther = lastPieceAt() !== silentSince;
     if (isOther && before === 'well') wait = Math.min(patience.longest, wait + patience.more);
-    const finding = isOther || signal.aborted ? null : await lookAtSilence(options);
+    const finding = isOther || signal.aborted ? null : await checkSilence(options);
     if (finding === 'behind' || (finding === 'hung' && before === 'hung')) return true;
     before = finding;
     const now = performance.now();

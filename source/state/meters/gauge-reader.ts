@@ -74,21 +74,21 @@ export class GaugeReader {
     this.#options = options;
     this.#unsubscribe = options.store.subscribe((state, before) => {
       if (state.refreshed !== before.refreshed) this.#outdate();
-      if (state.nodes !== before.nodes || state.clock !== before.clock) this.#lookSoon();
+      if (state.nodes !== before.nodes || state.clock !== before.clock) this.#scheduleRead();
     });
-    this.#lookSoon();
+    this.#scheduleRead();
   }
 
   readonly want = (wanted: WantedMeters): void => {
     if (isDeepStrictEqual(wanted, this.#wanted)) return;
     this.#wanted = wanted;
     this.#timer?.refresh();
-    this.#lookSoon();
+    this.#scheduleRead();
   };
 
   /** Reads the gauges that expired while the user was away. */
   wake(): void {
-    this.#lookSoon();
+    this.#scheduleRead();
   }
 
   stop(): void {
@@ -99,18 +99,18 @@ export class GaugeReader {
 
   #outdate(): void {
     for (const { dueAt } of this.#visits.values()) for (const gauge of gauges) dueAt[gauge] &&= 1;
-    this.#lookSoon();
+    this.#scheduleRead();
   }
 
-  #lookSoon(): void {
+  #scheduleRead(): void {
     if (this.#abort.signal.aborted) return;
     this.#timer ??= setTimeout(() => {
       this.#timer = null;
-      this.#look();
+      this.#readDueGauges();
     }, settleMs);
   }
 
-  #look(): void {
+  #readDueGauges(): void {
     const state = this.#options.store.getState();
     this.#forgetVisits(state);
     const visits = selectNodes(state.nodes)
@@ -230,7 +230,7 @@ export class GaugeReader {
   /** A rate needs two samples. */
   #readSecond({ dueAt }: Visit, gauge: Gauge): void {
     dueAt[gauge] = Date.now() + firstRateMs;
-    setTimeout(() => this.#lookSoon(), firstRateMs).unref();
+    setTimeout(() => this.#scheduleRead(), firstRateMs).unref();
   }
 
   async #readTemperature(visit: Visit): Promise<void> {

@@ -14,7 +14,7 @@ import type { ClusterStore } from '../store.ts';
 import { type Result, type SurveyStore, updateSurvey, withFact, withoutOthers } from './survey-store.ts';
 
 /** During a read, its nodes are checked this often to see whether one has been given up on. */
-const lookMs = 500;
+const lostNodeCheckIntervalMs = 500;
 /** The number is limited because each call needs a process. */
 const callsAtOnce = 8;
 /** A call that failed to connect to an otherwise responding node is retried after this delay. */
@@ -94,10 +94,10 @@ async function askUnlessGone<K extends SurveyFact>(
   isGone: (address: string) => boolean,
 ): Promise<Reading<SurveyValues[K]> | 'ended'> {
   const lostOne = new AbortController();
-  const look = setInterval(() => batch.some(isGone) && lostOne.abort(), lookMs);
+  const checkTimer = setInterval(() => batch.some(isGone) && lostOne.abort(), lostNodeCheckIntervalMs);
   const ends = AbortSignal.any([signal, lostOne.signal]);
   const read = (nodes: readonly string[], via: Via) => client.readSurvey(fact, nodes, via);
-  const reading = await channel.askAll(batch, read, { signal: ends }).finally(() => clearInterval(look));
+  const reading = await channel.askAll(batch, read, { signal: ends }).finally(() => clearInterval(checkTimer));
   const isCancelled = [...reading.errors.values()].some(({ kind }) => kind === 'cancelled');
   return lostOne.signal.aborted && isCancelled ? 'ended' : reading;
 }

@@ -76,7 +76,7 @@ export function refusalOf(held: Held): string | null {
 }
 
 /** Resumes the run of this cluster, or only shows it if another talos-tui holds the lock. */
-export function lookAtRun(place: RunPlace, clusterId: string): void {
+export function resumeOrWatchRun(place: RunPlace, clusterId: string): void {
   const { stateFolder, tools, hold, isReadOnly } = place;
   try {
     const found = findRun(stateFolder, clusterId);

@@ -71,7 +71,7 @@ export interface EffectContext {
   /** Shows a message until the run advances. */
   readonly say: (words: string) => void;
   readonly onChecks: (checks: readonly RunCheck[]) => void;
-  readonly onLook: (observation: Observation) => void;
+  readonly onObservation: (observation: Observation) => void;
   readonly answeredAt: () => number | null;
   /** Returns the time at which the last step started, in ms. */
   readonly stepAt: () => number | null;

@@ -193,7 +193,7 @@ function endStep({ tasks, hand, state, say }: EffectContext, { address, ticket }
 function setCordon(
   { tools, tasks, state, answer }: EffectContext,
   { type, address, ticket }: Of<'cordon' | 'uncordon'>,
-  lookAnew: () => void,
+  observeAgain: () => void,
 ): void {
   const node = nodeOf(state(), address);
   tasks.begin(
@@ -202,7 +202,7 @@ function setCordon(
     async (signal) => {
       const reason = await tools.hands.setCordon(node, type === 'cordon', signal).catch(explainError);
       if (signal.aborted) return;
-      if (reason === null) lookAnew();
+      if (reason === null) observeAgain();
       else answer({ type: 'cordon failed', address, ticket, reason });
     },
   );

@@ -111,7 +111,7 @@ export function followOutput(options: FollowedStepOptions): Following {
       options.onExit(state, progress.progress());
     },
   });
-  const look = (): FollowedStep => ({
+  const buildView = (): FollowedStep => ({
     ticket: step.ticket,
     address,
     told: told(),
@@ -121,7 +121,7 @@ export function followOutput(options: FollowedStepOptions): Following {
   });
   return {
     step() {
-      view ??= look();
+      view ??= buildView();
       return view;
     },
     stop,

@@ -64,7 +64,12 @@ export function replayTrack(plan: RunPlan, entries: readonly JournalEntry[]): Pr
 }
 
 /** Applies an observation of the current node, whether or not it is recorded in the journal. */
-export function seen(sightings: Sightings | null, state: RunState, now: Observation, at: number): Sightings | null {
+export function withObservation(
+  sightings: Sightings | null,
+  state: RunState,
+  now: Observation,
+  at: number,
+): Sightings | null {
   if (sightings === null) return null;
   if (!now.answers) return { ...sightings, downAt: sightings.downAt ?? at };
   const { before } = turnOf(state)?.own ?? {};
@@ -103,7 +108,7 @@ function begun(state: RunState): Sightings | null {
 
 function sighted(sightings: Sightings | null, before: RunState, { at, event }: JournalEntry): Sightings | null {
   const isOfStep = event.type === 'observed' && event.ticket === before.step?.ticket;
-  return isOfStep ? seen(sightings, before, event.observation, at) : sightings;
+  return isOfStep ? withObservation(sightings, before, event.observation, at) : sightings;
 }
 
 /** Sets `verifiedAt` when the node is done or has failed, and clears it when the node is watched again. */
@@ -187,8 +192,8 @@ export function tellMeanwhile(live: Live, isRunning: (ticket: number) => boolean
   const { step, phase } = state;
   const isOpen = (phase === 'working' || phase === 'failed') && step !== null;
   const isKnown = !isOpen || step.end !== null || isRunning(step.ticket);
-  const isSeen = !isOpen || (turnOf(state)?.own.seen ?? null) !== null;
-  if (!isKnown || !isSeen) return;
+  const isObserved = !isOpen || (turnOf(state)?.own.seen ?? null) !== null;
+  if (!isKnown || !isObserved) return;
   live.meanwhile = sinceOf(before, state);
   live.hadEnded = phase === 'ended';
   live.before = null;

@@ -1,4 +1,4 @@
-import type { StepSight } from '../../domain/run/node-steps.ts';
+import type { NodeMilestoneTimes } from '../../domain/run/node-steps.ts';
 import type { ToldProgress } from '../../domain/run/progress.ts';
 import type { RunCheck } from '../../domain/run/recheck-power.ts';
 import type { RunReport } from '../../domain/run/report.ts';
@@ -33,7 +33,7 @@ export interface FollowedStep {
 }
 
 /** Records when the current node reached each stage, in ms since the epoch, or null if it has not yet. */
-export interface Sightings extends StepSight {
+export interface Sightings extends NodeMilestoneTimes {
   readonly answeredAt: number | null;
 }
 

@@ -2,7 +2,7 @@ import { leftRunningOf } from '../../domain/run/left-running.ts';
 import { turnOf } from '../../domain/run/turn.ts';
 import type { Choice, RunEvent, RunPlan } from '../../domain/run/types.ts';
 import type { Audit } from '../audit.ts';
-import { beginRun, type Held, lookAtRun, type RunPlace, refusalOf, runViewOf } from './current-run.ts';
+import { beginRun, type Held, type RunPlace, refusalOf, resumeOrWatchRun, runViewOf } from './current-run.ts';
 import { unfinishedRun } from './find-run.ts';
 import type { Hands } from './hands.ts';
 import { type RunLimits, type RunTools, realSteps, runLimits, type Steps } from './run-tools.ts';
@@ -106,7 +106,7 @@ export function createRunner(options: RunnerOptions): RunDriver {
     getState: publisher.getState,
     subscribe: publisher.subscribe,
     open(clusterId) {
-      if (held.kind !== 'ours' && held.kind !== 'theirs') lookAtRun(place, clusterId);
+      if (held.kind !== 'ours' && held.kind !== 'theirs') resumeOrWatchRun(place, clusterId);
     },
     begin(plan) {
       const blocker = isReadOnly ? 'read only: nothing is changed' : refusalOf(held);
@@ -115,7 +115,7 @@ export function createRunner(options: RunnerOptions): RunDriver {
       const problem = beginRun(place, plan);
       if (problem !== null) {
         // The run that is in the way is loaded, so that the user can see it.
-        if (before.kind !== 'ours' && before.kind !== 'theirs') lookAtRun(place, plan.clusterId);
+        if (before.kind !== 'ours' && before.kind !== 'theirs') resumeOrWatchRun(place, plan.clusterId);
         return problem;
       }
       letGo(before);

@@ -15,10 +15,10 @@ import {
   liveOf,
   type ProgressTrack,
   progressOf,
-  seen,
   tellerOf,
   tellMeanwhile,
   trackAfter,
+  withObservation,
 } from './run-progress.ts';
 import type { RunTools } from './run-tools.ts';
 import type { RunProgress } from './run-view.ts';
@@ -149,9 +149,9 @@ function createSession(options: SessionOptions, entries: readonly JournalEntry[]
     onChecks(checks) {
       live.checks = checks;
     },
-    onLook(observation) {
+    onObservation(observation) {
       const { sightings } = live.track;
-      live.track = { ...live.track, sightings: seen(sightings, state(), observation, tools.now()) };
+      live.track = { ...live.track, sightings: withObservation(sightings, state(), observation, tools.now()) };
       onChange();
     },
     answeredAt: () => live.track.sightings?.answeredAt ?? null,

@@ -81,7 +81,7 @@ export interface StepHandOptions {
 }
 
 /** If a step ended longer ago than this, its exit was not noticed as it happened. */
-const seenLateMs = 2000;
+const lateExitThresholdMs = 2000;
 
 /** Reports 'sequence done' once per step, because talosctl may wait on for a node that will never return. */
 function createSequenceTeller(answer: StepHandOptions['answer']) {
@@ -136,7 +136,7 @@ function explainStartFailure(error: unknown, journal: string): string {
 function agoOf({ steps, now }: RunTools, folder: string): { readonly ago?: number } {
   const endedAt = steps.endOfStep(folder);
   const ago = endedAt === null ? 0 : Math.round(now() - endedAt);
-  return ago > seenLateMs ? { ago } : {};
+  return ago > lateExitThresholdMs ? { ago } : {};
 }
 
 /** @throws Error if the configuration to be sent is not available */

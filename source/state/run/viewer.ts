@@ -9,7 +9,7 @@ import type { RunTools } from './run-tools.ts';
 import type { RunProgress } from './run-view.ts';
 
 /** The lock is not tried on every poll, because without /proc each attempt spawns `ps`. */
-const looksForLock = 5;
+const pollsPerLockAttempt = 5;
 
 export interface ViewerOptions {
   readonly tools: RunTools;
@@ -48,7 +48,7 @@ export function createViewer({ tools, journal, onChange, takeOver }: ViewerOptio
   let live: Live | null = null;
   let size: number | null = null;
   let following: { readonly ticket: number; readonly output: Following } | null = null;
-  let looks = 0;
+  let polls = 0;
 
   /** Only a started step is followed, because its folder may not exist before that. */
   function follow({ state, stepAt }: ProgressTrack): void {
@@ -89,7 +89,7 @@ export function createViewer({ tools, journal, onChange, takeOver }: ViewerOptio
     following?.output.stop();
   }
 
-  function look(): void {
+  function poll(): void {
     readAgain();
     if (live?.track.state.phase === 'ended' && live.report === null) {
       live.report = readReport(journal);
@@ -99,11 +99,11 @@ export function createViewer({ tools, journal, onChange, takeOver }: ViewerOptio
         return;
       }
     }
-    looks += 1;
-    if (looks % looksForLock === 0 && takeOver()) close();
+    polls += 1;
+    if (polls % pollsPerLockAttempt === 0 && takeOver()) close();
   }
 
-  const timer = setInterval(look, limits.view);
+  const timer = setInterval(poll, limits.view);
   readAgain();
   return {
     progress: () => live && progressOf(live, following?.output.step() ?? null, null),

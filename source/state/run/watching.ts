@@ -21,9 +21,9 @@ export function createWatching(context: EffectContext): Watching {
 
   /** An observation that cannot be recorded now is dropped, because the next one will repeat it. */
   function observed(observation: Observation, { address, ticket }: Of<'watch'>): void {
-    context.onLook(observation);
-    const seen = turnOf(state())?.own.seen ?? null;
-    if (isStuck() || isDeepStrictEqual(observation, seen)) return;
+    context.onObservation(observation);
+    const previous = turnOf(state())?.own.seen ?? null;
+    if (isStuck() || isDeepStrictEqual(observation, previous)) return;
     answer({ type: 'observed', address, ticket, observation });
     newsAt = now();
   }

@@ -4,7 +4,7 @@ import type { Channel } from '../channel.ts';
 import { type TakenFile, takeFile } from '../take-file.ts';
 
 /** A file counts as text if this many leading bytes contain no NUL, as in git and grep. */
-const lookedAt = 8000;
+const binaryCheckBytes = 8000;
 
 export interface NodeFile {
   /** Lines are produced lazily, with control characters removed. */
@@ -40,7 +40,7 @@ function problemOf({ bytes, cut, end }: TakenFile, path: string): string | null 
       : `${path} could not be read: ${message}`;
   }
   if (bytes.length === 0) return cut === null ? `${path} is empty` : `${path}: no data received`;
-  const isText = isOfKernel(path) || !bytes.subarray(0, lookedAt).includes(0);
+  const isText = isOfKernel(path) || !bytes.subarray(0, binaryCheckBytes).includes(0);
   return isText ? null : `${path} is not text: save it with talosctl read`;
 }
 

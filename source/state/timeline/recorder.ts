@@ -10,7 +10,7 @@ import type { KnownBoot } from '../../domain/timeline/known-boots.ts';
 import { notesOf, withoutPartialWatches } from '../../domain/timeline/notes.ts';
 import { type ClusterMoment, standingFacts, type Watching, watchSpells } from '../../domain/timeline/observe.ts';
 import type { Timeline } from '../../domain/timeline/types.ts';
-import { selectLooks } from '../changes/tell-changes.ts';
+import { selectHealthByKey } from '../changes/tell-changes.ts';
 import type { ClusterState } from '../cluster.ts';
 import { selectLiveProblems } from '../findings.ts';
 import { selectEtcd, selectNodes } from '../selectors.ts';
@@ -49,7 +49,7 @@ const gatherMs = 1000;
 /** The history is read after this long, even if some node has neither responded nor failed. */
 const patienceMs = 15_000;
 
-const sightOf = (state: ClusterState, at: number): ClusterMoment => ({
+const toClusterMoment = (state: ClusterState, at: number): ClusterMoment => ({
   at,
   nodes: selectNodes(state.nodes),
   etcd: selectEtcd(state),
@@ -64,12 +64,12 @@ const sightOf = (state: ClusterState, at: number): ClusterMoment => ({
  */
 function withNews(state: ClusterState, before: ClusterState): readonly string[] {
   if (state.nodes === before.nodes) return [];
-  const [looks, earlier] = [selectLooks(state), selectLooks(before)];
+  const [current, earlier] = [selectHealthByKey(state), selectHealthByKey(before)];
   return state.nodes.ids.filter((address) => {
     const [old, node] = [before.nodes.byId[address], state.nodes.byId[address]];
     const [then, memory] = [old, node].map((one) => one && lastValue(one.facts.memory));
     const hasFreed = then && memory && then.usedBytes - memory.usedBytes > memory.totalBytes / 10;
-    return hasFreed || hasBooted(old, node) || looks.get(address)?.healthKey !== earlier.get(address)?.healthKey;
+    return hasFreed || hasBooted(old, node) || current.get(address)?.healthKey !== earlier.get(address)?.healthKey;
   });
 }
 
@@ -79,8 +79,8 @@ function openRecord(options: RecorderOptions, store: StoreApi<Timeline>) {
   const book = openNotebook(options.folder, now);
   const known = () => withoutPartialWatches(book.all(), only);
   const ends = notesOf(known(), 'watch').map(({ until }) => Math.min(until, now()));
-  const lastLookedAt = ends.length === 0 ? null : Math.max(...ends);
-  const asker = createAsker(book, options, lastLookedAt ?? 0);
+  const lastObservedAt = ends.length === 0 ? null : Math.max(...ends);
+  const asker = createAsker(book, options, lastObservedAt ?? 0);
   /** The reads take turns, so that the doctor and the live view never read the same file twice. */
   const inTurn = pLimit(1);
   let watching: Watching | null = null;
@@ -93,19 +93,19 @@ function openRecord(options: RecorderOptions, store: StoreApi<Timeline>) {
   });
 
   /** Returns true if anything other than the time has changed. */
-  function look(isLive: boolean): boolean {
-    const sight = sightOf(cluster.getState(), now());
-    const { ended, watching: next } = watchSpells(watching, sight);
+  function observe(isLive: boolean): boolean {
+    const moment = toClusterMoment(cluster.getState(), now());
+    const { ended, watching: next } = watchSpells(watching, moment);
     const hasChanged =
       ended.length > 0 || next.open.size !== watching?.open.size || next.watch.at !== watching.watch.at;
     watching = next;
     // A CLI command records no period, because one moment says nothing about the time around it.
     if (isLive) book.add([{ ...next.watch, ...(only && { only }) }, ...next.open.values(), ...ended]);
-    return book.add(standingFacts(sight, book.all())) || hasChanged;
+    return book.add(standingFacts(moment, book.all())) || hasChanged;
   }
 
   function publish(isLive: boolean, isReading: boolean): Timeline {
-    look(isLive);
+    observe(isLive);
     const unsaved = book.save();
     const notes = [...known(), ...(isLive ? [] : (watching?.open.values() ?? []))];
     const entries = timelineEntries({ ...input(), notes });
@@ -113,9 +113,9 @@ function openRecord(options: RecorderOptions, store: StoreApi<Timeline>) {
     const missing = [
       ...(unsaved === null ? [] : [unsaved]),
       ...asker.missing(nodes()),
-      ...(lastLookedAt === null ? [first] : []),
+      ...(lastObservedAt === null ? [first] : []),
     ];
-    const timeline = { entries, lastLookedAt, missing, isReading };
+    const timeline = { entries, lastLookedAt: lastObservedAt, missing, isReading };
     if (!isDeepStrictEqual(timeline, store.getState())) store.setState(timeline, true);
     return store.getState();
   }
@@ -123,7 +123,7 @@ function openRecord(options: RecorderOptions, store: StoreApi<Timeline>) {
   return {
     book,
     input,
-    look,
+    look: observe,
     publish,
     isLogDue: () => asker.isLogDue(nodes()),
     readLogs: (signal: AbortSignal, since?: number) => inTurn(() => asker.readLogs(nodes(), signal, since)),

@@ -1,6 +1,6 @@
 import * as YAML from 'yaml';
 import { isSecretKey } from '../../domain/tabs/resources.ts';
-import { looksSecret } from '../../domain/tabs/secrets.ts';
+import { isLikelySecret } from '../../domain/tabs/secrets.ts';
 
 /* For editing, the secrets of a configuration are replaced by placeholders, even in comments. */
 
@@ -89,7 +89,7 @@ const isSecretField = (key: string): boolean => isSecretKey(key) && !key.endsWit
 export function secretComments(text: string, hidden: readonly HiddenValue[]): readonly Part[] {
   const quotes = createQuoteFinder(hidden);
   const isSecret = (part: string): boolean =>
-    quotes(part) || resemblesPlaceholder(part) || part.split(/["'\s]+/).some(looksSecret) || looksSecret(part);
+    quotes(part) || resemblesPlaceholder(part) || part.split(/["'\s]+/).some(isLikelySecret) || isLikelySecret(part);
   /** This is the indent of the secret field above. Lines that are indented further belong to it. */
   let above = Number.POSITIVE_INFINITY;
 

@@ -19,50 +19,50 @@ const attributes: readonly (readonly [on: string, off: string])[] = [
 ];
 
 /** These are underline, inverse and strikethrough. */
-const seenOnBlanks = ['4', '7', '9'];
+const attributesVisibleOnBlank = ['4', '7', '9'];
 
-interface Look {
+interface ParsedStyle {
   readonly attributes: ReadonlySet<string>;
   /** Colours are SGR parameters such as "31" or "38;5;208", or empty for the terminal's default. */
   readonly foreground: string;
   readonly background: string;
 }
 
-const plain: Look = { attributes: new Set(), foreground: '', background: '' };
+const plain: ParsedStyle = { attributes: new Set(), foreground: '', background: '' };
 
 /** The parameters after 38 or 48 are either `5;N` or `2;R;G;B`. */
 const colourLengths: Readonly<Record<string, number>> = { 5: 2, 2: 4 };
 
-function withParameter(look: Look, parameter: string): Look {
+function withParameter(parsed: ParsedStyle, parameter: string): ParsedStyle {
   if (parameter === '' || Number(parameter) === 0) return plain;
   if (attributes.some(([on]) => on === parameter)) {
-    return { ...look, attributes: new Set([...look.attributes, parameter]) };
+    return { ...parsed, attributes: new Set([...parsed.attributes, parameter]) };
   }
   const ended = attributes.flatMap(([on, off]) => (off === parameter ? [on] : []));
   if (ended.length > 0) {
-    return { ...look, attributes: new Set([...look.attributes].filter((on) => !ended.includes(on))) };
+    return { ...parsed, attributes: new Set([...parsed.attributes].filter((on) => !ended.includes(on))) };
   }
-  if (parameter === '39') return { ...look, foreground: '' };
-  if (parameter === '49') return { ...look, background: '' };
-  if (/^(?:3[0-8]|9[0-7])\b/.test(parameter)) return { ...look, foreground: parameter };
-  if (/^(?:4[0-8]|10[0-7])\b/.test(parameter)) return { ...look, background: parameter };
-  return look;
+  if (parameter === '39') return { ...parsed, foreground: '' };
+  if (parameter === '49') return { ...parsed, background: '' };
+  if (/^(?:3[0-8]|9[0-7])\b/.test(parameter)) return { ...parsed, foreground: parameter };
+  if (/^(?:4[0-8]|10[0-7])\b/.test(parameter)) return { ...parsed, background: parameter };
+  return parsed;
 }
 
 /** Parsing starts from the plain style. An empty parameter means 0, which resets everything. */
-function lookOf(parameters: string): Look {
-  let look = plain;
+function parseStyle(parameters: string): ParsedStyle {
+  let parsed = plain;
   const list = parameters.split(';');
   for (let at = 0; at < list.length; at++) {
     const isLong = list[at] === '38' || list[at] === '48';
     const more = isLong ? (colourLengths[list[at + 1] ?? ''] ?? 0) : 0;
-    look = withParameter(look, list.slice(at, at + 1 + more).join(';'));
+    parsed = withParameter(parsed, list.slice(at, at + 1 + more).join(';'));
     at += more;
   }
-  return look;
+  return parsed;
 }
 
-function styleOf({ attributes: on, foreground, background }: Look): Style {
+function styleOf({ attributes: on, foreground, background }: ParsedStyle): Style {
   const parameters = attributes.flatMap(([parameter]) => (on.has(parameter) ? [parameter] : []));
   return [...parameters, foreground, background].filter((one) => one !== '').join(';');
 }
@@ -82,12 +82,12 @@ function remembered(make: (first: string, second: string) => string): (first: st
 }
 
 /** Returns the style that is in effect after `CSI parameters m`. */
-export const withSgr = remembered((style, parameters) => styleOf(lookOf(`${style};${parameters}`)));
+export const withSgr = remembered((style, parameters) => styleOf(parseStyle(`${style};${parameters}`)));
 
 const blank = remembered((style) => {
-  const { attributes: on, background } = lookOf(style);
-  const seen = seenOnBlanks.filter((parameter) => on.has(parameter));
-  if (seen.length === 0) return background;
+  const { attributes: on, background } = parseStyle(style);
+  const visible = attributesVisibleOnBlank.filter((parameter) => on.has(parameter));
+  if (visible.length === 0) return background;
   return style;
 });
 
@@ -98,7 +98,7 @@ export const styleOfBlank = (style: Style): Style => (style === '' ? '' : blank(
 export const sgrBetween = remembered((from, to) => {
   if (from === to) return '';
   if (to === '') return '\x1b[m';
-  const [before, after] = [lookOf(from), lookOf(to)];
+  const [before, after] = [parseStyle(from), parseStyle(to)];
   const ends = attributes.filter(([on]) => before.attributes.has(on) && !after.attributes.has(on));
   const ended = new Set(ends.map(([, off]) => off));
   const begins = attributes.filter(

@@ -1,7 +1,7 @@
 import { Box, Text } from 'ink';
 import type { ReactElement, ReactNode } from 'react';
 import { clip, displayWidth } from '../../text/width.ts';
-import { selectedProblems, selectedRow, toneLooks } from '../core/theme.ts';
+import { selectedProblems, selectedRow, stylesByTone } from '../core/theme.ts';
 import type { Line, Tone } from '../text/lines.ts';
 
 interface Props {
@@ -49,7 +49,7 @@ export function Rule({ title, columns, focused = false, joint }: RuleProps): Rea
   return (
     <Text wrap="truncate">
       <Text dimColor>─</Text>
-      <Text {...toneLooks[focused ? 'accent' : 'plain']}>{text}</Text>
+      <Text {...stylesByTone[focused ? 'accent' : 'plain']}>{text}</Text>
       <Text dimColor>{line}</Text>
     </Text>
   );
@@ -59,7 +59,7 @@ export function Rule({ title, columns, focused = false, joint }: RuleProps): Rea
 export function Pieces({ line }: { readonly line: Line }): ReactNode {
   return line.map(({ text, tone }, index) => (
     // biome-ignore lint/suspicious/noArrayIndexKey: pieces of one line have no other identity.
-    <Text key={index} {...toneLooks[tone]}>
+    <Text key={index} {...stylesByTone[tone]}>
       {text}
     </Text>
   ));

@@ -12,10 +12,10 @@ export interface LogPause {
   readonly top: LinePlace;
   /** The line that keys act on. */
   readonly cursor: LinePlace;
-  readonly seen: SeenLog;
+  readonly seen: LineCountsAtPause;
 }
 
-export interface SeenLog {
+export interface LineCountsAtPause {
   /** The count of all lines (`LogArchive.arrived`). */
   readonly all: number;
   /** The count of lines that passed the filter at that time. `order` is the reader's ID for that filter. */
@@ -57,7 +57,7 @@ export interface LogView {
   /** The selection extends from here to the cursor. */
   readonly rangeFrom: LinePlace | null;
   /** This increases as a search or filter makes progress, so that its results are drawn. */
-  readonly looked: number;
+  readonly scanRevision: number;
 }
 
 export const initialLogView: LogView = {
@@ -75,7 +75,7 @@ export const initialLogView: LogView = {
   raw: false,
   marks: [],
   rangeFrom: null,
-  looked: 0,
+  scanRevision: 0,
 };
 
 /** Drops all positions, which belong to the old logs, and retains the display settings. */

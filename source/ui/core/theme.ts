@@ -34,14 +34,14 @@ export const levelColours: Readonly<Record<Level, 'gray' | 'yellow' | 'red' | nu
   5: 'red',
 };
 
-interface Looks {
+interface TextStyle {
   readonly color?: string;
   readonly dimColor?: boolean;
   readonly bold?: boolean;
 }
 
 /** These are only colour names. The theme decides how they look (terminal/theme.ts). */
-export const toneLooks: Readonly<Record<Tone, Looks>> = {
+export const stylesByTone: Readonly<Record<Tone, TextStyle>> = {
   plain: {},
   bold: { bold: true },
   dim: { dimColor: true },

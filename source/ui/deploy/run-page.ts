@@ -1,6 +1,6 @@
 import { type DeployedMachine, deployStateTexts } from '../../domain/deploy/next-step.ts';
 import { deployPhases } from '../../domain/deploy/phases.ts';
-import { type DeployState, deployedMachines, type MemberLook } from '../../state/deploy/deploy-state.ts';
+import { type DeployState, deployedMachines, type MemberObservation } from '../../state/deploy/deploy-state.ts';
 import { displayWidth, toWidth } from '../../text/width.ts';
 import type { Screen } from '../core/screen.ts';
 import { fieldByKind, pageView } from '../pages/commands.ts';
@@ -52,7 +52,10 @@ function giveUpContent({ record }: DeployState, columns: number): PageContent {
   };
 }
 
-function standing({ situation, isReady, isLeftOut, etcd }: DeployedMachine, member: MemberLook | null): [string, Tone] {
+function standing(
+  { situation, isReady, isLeftOut, etcd }: DeployedMachine,
+  member: MemberObservation | null,
+): [string, Tone] {
   if (isLeftOut) return ['excluded', 'dim'];
   if (situation !== 'member') {
     return [deployStateTexts[situation].short, ['waiting', 'installing'].includes(situation) ? 'plain' : 'warning'];

@@ -225,7 +225,7 @@ interface Named {
 }
 
 /** Returns whether any of these names become identical when truncated to this width. */
-export function lookAlike(names: readonly string[], columns: number): boolean {
+export function hasAmbiguousNames(names: readonly string[], columns: number): boolean {
   return new Set(names.map((name) => clipMiddle(name, columns))).size < names.length;
 }
 

@@ -4,7 +4,7 @@ import { hostnameOf, type NodeRecord } from '../../domain/node.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { memoizeSteady, selectEtcd, selectLate, selectNodes } from '../../state/selectors.ts';
 import { displayWidth } from '../../text/width.ts';
-import { configTexts, fitNames, lookAlike, type NodeCells, nodeCells, type Surroundings } from './cells.ts';
+import { configTexts, fitNames, hasAmbiguousNames, type NodeCells, nodeCells, type Surroundings } from './cells.ts';
 import { type NodeColumn, placeNodeColumns, wishedName } from './columns.ts';
 import { type RowChoice, type Sort, shownNodes, sortMark } from './rows.ts';
 
@@ -43,7 +43,7 @@ const namesOf = memoizeSteady((nodes: ClusterState['nodes']) => {
     nodes: all.length,
     name: maxWidth(names),
     address: maxWidth(nodes.ids),
-    areAlike: lookAlike(names, wishedName),
+    areAlike: hasAmbiguousNames(names, wishedName),
   };
 });
 

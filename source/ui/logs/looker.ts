@@ -26,7 +26,7 @@ export interface LookerOptions {
   /** Calls back soon, after pending keys and timers. Returns a function that cancels the call. */
   readonly later: (callback: () => void) => () => void;
   /** This is called when a search or filter has made progress or finished. */
-  readonly onLooked: () => void;
+  readonly onObserved: () => void;
 }
 
 /** A slice is short enough to handle a key within a frame, however many lines there are. */
@@ -61,7 +61,7 @@ function filterOf(view: LogView): LogFilter {
 
 export const hasFilter = ({ filter, level }: LogView): boolean => filter.trim() !== '' || level > 0;
 
-export function createLooker({ archive, now, later, onLooked }: LookerOptions): Looker {
+export function createLooker({ archive, now, later, onObserved }: LookerOptions): Looker {
   let callOff: (() => void) | null = null;
   let drawnAt = 0;
   let looking: readonly Selection[] = [];
@@ -79,20 +79,20 @@ export function createLooker({ archive, now, later, onLooked }: LookerOptions): 
   const hits = (view: LogView) => searched(`${view.level} ${view.filter}\n${view.search}`, view);
 
   /** Returns true if lines remain to be scanned. */
-  function lookOn(): boolean {
+  function scanSlice(): boolean {
     const end = now() + sliceMs;
     return looking.some((selection) => selection.advance(Math.max(1, end - now()), now));
   }
 
-  function lookLater(): void {
+  function scheduleScan(): void {
     callOff ??= later(() => {
       callOff = null;
-      const isMore = lookOn();
+      const isMore = scanSlice();
       if (!isMore || now() - drawnAt >= drawnEveryMs) {
         drawnAt = now();
-        onLooked();
+        onObserved();
       }
-      if (isMore) lookLater();
+      if (isMore) scheduleScan();
     });
   }
 
@@ -102,7 +102,7 @@ export function createLooker({ archive, now, later, onLooked }: LookerOptions): 
     hits,
     look(view) {
       looking = [passed(view), hits(view)].filter((selection) => selection !== null);
-      if (looking.length > 0 && lookOn()) lookLater();
+      if (looking.length > 0 && scanSlice()) scheduleScan();
     },
     async finish(view) {
       const selection = passed(view);

@@ -36,14 +36,15 @@ const seekMs = 200;
 const maxSeekAttempts = 15;
 
 /** Jumps to the time as soon as its line has arrived, unless the user has moved on. */
-function seek(screen: Screen, source: LogSource, at: number, looks = 0): void {
+function seek(screen: Screen, source: LogSource, at: number, attempts = 0): void {
   screen.later(seekMs, () => {
     const { picked, pause } = screen.view.getState().log;
     if (picked?.[0] !== source || pause !== null) return;
     const problem = goToMoment(screen, at);
     if (problem === null) return;
     const status = screen.log().sources[0]?.status;
-    if (status !== 'ended' && looks < maxSeekAttempts) seek(screen, source, at, looks + Number(status === 'following'));
+    if (status !== 'ended' && attempts < maxSeekAttempts)
+      seek(screen, source, at, attempts + Number(status === 'following'));
     else if (screen.reader.archive.rings.some(({ next }) => next > 0)) screen.tell(problem);
   });
 }

@@ -2,12 +2,12 @@ import { findIn } from '../../domain/logs/filter.ts';
 import { allLines, type LinePlace, type LogOrder } from '../../domain/logs/order.ts';
 import type { Selection } from '../../domain/logs/selection.ts';
 import {
+  type LineCountsAtPause,
   type LogPage,
   type LogPause,
   type LogReader,
   type LogView,
   type SearchHit,
-  type SeenLog,
   samePlace,
   type WindowSize,
 } from '../core/log-view.ts';
@@ -93,7 +93,7 @@ export function createLogReader(options: LookerOptions): LogReader {
     standingOf(order, pause, size, numberOf(order) === pause.seen.order);
 
   /** Counts the lines since the pause. A filter that was set later only counts from then on. */
-  function arrivedSince(order: LogOrder, seen: SeenLog): number {
+  function arrivedSince(order: LogOrder, seen: LineCountsAtPause): number {
     const all = archive.arrived - seen.all;
     if (order === everything) return all;
     return Math.min(all, order.arrived - (numberOf(order) === seen.order ? seen.passed : 0));
@@ -114,14 +114,14 @@ export function createLogReader(options: LookerOptions): LogReader {
     return pause ? standing(order, pause, size)?.top : followed.places(order, size)[0];
   }
 
-  function seenNow({ pause }: LogView, order: LogOrder): SeenLog {
+  function getLineCounts({ pause }: LogView, order: LogOrder): LineCountsAtPause {
     return pause?.seen ?? { all: archive.arrived, passed: order.arrived, order: numberOf(order) };
   }
 
   function pausedWith(view: LogView, size: WindowSize, cursor: LinePlace, isUpwards: boolean): LogPause {
     const order = passing(view);
     const top = topNow(view, order, size) ?? cursor;
-    return { ...followCursor(order, { top, cursor }, size, isUpwards), seen: seenNow(view, order) };
+    return { ...followCursor(order, { top, cursor }, size, isUpwards), seen: getLineCounts(view, order) };
   }
 
   function moved(view: LogView, size: WindowSize, steps: number): LogPause | null {
@@ -144,7 +144,7 @@ export function createLogReader(options: LookerOptions): LogReader {
     if (places.some((one) => samePlace(one, cursor))) return pausedWith(view, size, cursor, false);
     // Centre the line the user jumped to, to show what happened around it.
     const middle = topOf(order, cursor, Math.ceil(size.rows / 2), size.heightOf) ?? cursor;
-    return { top: middle, cursor, seen: seenNow(view, order) };
+    return { top: middle, cursor, seen: getLineCounts(view, order) };
   }
 
   return {

@@ -9,7 +9,7 @@ import { MouseRows } from '../components/mouse-areas.tsx';
 import { Notice } from '../components/notice.tsx';
 import type { EverydaySources } from '../core/data-sources.ts';
 import { useCluster, useView } from '../core/stores.tsx';
-import { selectedRow, selectedTint, toneLooks } from '../core/theme.ts';
+import { selectedRow, selectedTint, stylesByTone } from '../core/theme.ts';
 import { cursorIndex } from '../core/view-state.ts';
 import { headingLine } from '../format/columns.ts';
 import { windowAround } from '../format/layout.ts';
@@ -43,7 +43,7 @@ const NodeRow = memo(function NodeRow(props: NodeRowProps): ReactElement {
     <Text wrap="truncate">
       <Text {...(focused && { backgroundColor: selectedRow })}>
         {marked ? '*' : ' '}
-        <Text {...toneLooks[remembered ? 'dim' : focused ? 'accent' : selected ? 'bold' : 'plain']}>
+        <Text {...stylesByTone[remembered ? 'dim' : focused ? 'accent' : selected ? 'bold' : 'plain']}>
           {`${selected ? '▸' : ' '} ${name}`}
         </Text>
       </Text>

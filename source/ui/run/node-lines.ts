@@ -62,8 +62,8 @@ const tookOf = ({ startedAt, endedAt }: TurnTimes): number | null =>
 
 /** Returns e.g. "last seen 20 s ago · the last node took 2 min 41 s". */
 function describeWaitTime({ state, sightings, turns }: RunProgress, now: number): string {
-  const seen = state.nodes[state.at]?.seen ?? null;
-  const isAway = seen !== null && !seen.answers;
+  const observation = state.nodes[state.at]?.seen ?? null;
+  const isAway = observation !== null && !observation.answers;
   const isBackSoon = !staysAway(taskAt(state.plan, state.at));
   const done = turns.filter((_, index) => state.nodes[index]?.state === 'done').flatMap((one) => tookOf(one) ?? []);
   return [

@@ -4,7 +4,7 @@ import { Fragment, type ReactElement, useSyncExternalStore } from 'react';
 import { actionHeaderText } from '../actions/action-view.ts';
 import { practiceMark, type Screen } from '../core/screen.ts';
 import { useCluster, useView } from '../core/stores.tsx';
-import { healthTones, toneLooks } from '../core/theme.ts';
+import { healthTones, stylesByTone } from '../core/theme.ts';
 import {
   actionPart,
   type HeaderContent,
@@ -62,7 +62,7 @@ export function Header({ columns, screen }: HeaderProps): ReactElement {
     ...(isActionOpen || action === null ? [] : [actionPart(action)]),
   ];
   const placed = placeHeader(parts, columns - (content.isAsking ? spinnerWidth : 0));
-  const looksOf = (one: PlacedPart) => toneLooks[toneOf(one, content, planned !== null)];
+  const getPartStyle = (one: PlacedPart) => stylesByTone[toneOf(one, content, planned !== null)];
   const sides = {
     left: placed.filter(({ side }) => side === 'left'),
     right: placed.filter(({ side }) => side === 'right'),
@@ -74,7 +74,7 @@ export function Header({ columns, screen }: HeaderProps): ReactElement {
         {sides.left.map((one, index) => (
           <Fragment key={one.kind}>
             <Text dimColor>{index === 0 ? '' : separators.left}</Text>
-            <Text {...looksOf(one)}>{one.text}</Text>
+            <Text {...getPartStyle(one)}>{one.text}</Text>
           </Fragment>
         ))}
       </Text>
@@ -87,7 +87,7 @@ export function Header({ columns, screen }: HeaderProps): ReactElement {
                 <Spinner type="dots" />{' '}
               </>
             ) : null}
-            <Text {...looksOf(one)}>{one.text}</Text>
+            <Text {...getPartStyle(one)}>{one.text}</Text>
           </Fragment>
         ))}{' '}
       </Text>

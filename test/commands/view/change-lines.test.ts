@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest';
 import { changeLines, troubleLines } from '../../../source/commands/view/plain/change-lines.ts';
-import { type HealthLook, lookOfNode } from '../../../source/domain/changes/looks.ts';
+import { type HealthObservation, observeNodeHealth } from '../../../source/domain/changes/looks.ts';
 import type { NodeRecord } from '../../../source/domain/node.ts';
 import { type FactOverrides, failingContact, makeNode } from '../../helpers/nodes.ts';
 
 const since = Date.parse('2026-11-23T18:41:30Z');
 
-function lookOf(hostname: string, facts: FactOverrides = {}, rest: Partial<NodeRecord> = {}): HealthLook {
+function lookOf(hostname: string, facts: FactOverrides = {}, rest: Partial<NodeRecord> = {}): HealthObservation {
   const node = makeNode('10.0.0.1', { hostname, ...facts }, rest);
-  const look = lookOfNode(node);
+  const look = observeNodeHealth(node);
   if (!look) throw new Error(`nothing is known of ${hostname}`);
   return look;
 }

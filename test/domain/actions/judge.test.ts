@@ -1,7 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { describeStepTimeout, judge } from '../../../source/domain/actions/judge.ts';
 import { planAction } from '../../../source/domain/actions/plan-action.ts';
-import { blindSight, type Looked, type Sight } from '../../../source/domain/actions/sight.ts';
+import {
+  createEmptyObservation,
+  type StepEvaluationContext,
+  type StepObservation,
+} from '../../../source/domain/actions/sight.ts';
 import type { ActionRequest } from '../../../source/domain/actions/types.ts';
 import type { Service } from '../../../source/domain/node.ts';
 import type { ServiceVerb } from '../../../source/domain/service-verbs.ts';
@@ -10,9 +14,17 @@ import { inputOf, intel, ryzen, serviceOf, serviceRequest, status } from './lab.
 
 const startedAt = 1_000_000;
 
-const sight = (seen: Partial<Sight>): Sight => ({ ...blindSight(startedAt + 9000), answers: true, ...seen });
+const sight = (seen: Partial<StepObservation>): StepObservation => ({
+  ...createEmptyObservation(startedAt + 9000),
+  answers: true,
+  ...seen,
+});
 
-function judged(request: ActionRequest, now: Partial<Sight>, rest: Partial<Omit<Looked, 'now'>> = {}) {
+function judged(
+  request: ActionRequest,
+  now: Partial<StepObservation>,
+  rest: Partial<Omit<StepEvaluationContext, 'now'>> = {},
+) {
   const [step] = planAction(request, inputOf()).steps;
   if (!step) throw new Error('no step');
   return judge(request, step, {
@@ -26,7 +38,11 @@ function judged(request: ActionRequest, now: Partial<Sight>, rest: Partial<Omit<
 }
 
 describe('a service', () => {
-  const ofKubelet = (verb: ServiceVerb, changes: Partial<Service>, rest: Partial<Omit<Looked, 'now'>> = {}) => {
+  const ofKubelet = (
+    verb: ServiceVerb,
+    changes: Partial<Service>,
+    rest: Partial<Omit<StepEvaluationContext, 'now'>> = {},
+  ) => {
     const service = serviceOf('kubelet', { changedAt: startedAt + 4000, ...changes });
     return judged(serviceRequest('kubelet', verb, intel), { service }, rest);
   };

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { judge } from '../../../source/domain/actions/judge.ts';
-import { blindSight } from '../../../source/domain/actions/sight.ts';
+import { createEmptyObservation } from '../../../source/domain/actions/sight.ts';
 import { loading } from '../../../source/domain/loaded.ts';
 import type { NodeRecord } from '../../../source/domain/node.ts';
 import { homelabNode, ok, readAt } from '../../helpers/nodes.ts';
@@ -75,8 +75,8 @@ it('warns of a second cluster, and of a file without a checksum', () => {
 it('a machine is wiped once it is back and its etcd waits', () => {
   const step = stepOf(wipe);
   const looked = (changes: object, heldMs: number) => ({
-    now: { ...blindSight(readAt + 60_000), answers: true, ...changes },
-    before: { ...blindSight(readAt), service: serviceOf('etcd') },
+    now: { ...createEmptyObservation(readAt + 60_000), answers: true, ...changes },
+    before: { ...createEmptyObservation(readAt), service: serviceOf('etcd') },
     startedAt: readAt,
     isLost: false,
     heldMs,

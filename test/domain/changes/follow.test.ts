@@ -4,22 +4,25 @@ import {
   beganAt,
   type Followed,
   follow,
-  type Look,
+  type KeyedObservation,
   tellableAt,
 } from '../../../source/domain/changes/follow.ts';
 
 const steadyMs = 10;
-const well: Look = { key: 'healthy', gravity: 0 };
-const bad: Look = { key: 'degraded', gravity: 2 };
-const worse: Look = { key: 'unhealthy', gravity: 3 };
+const well: KeyedObservation = { key: 'healthy', gravity: 0 };
+const bad: KeyedObservation = { key: 'degraded', gravity: 2 };
+const worse: KeyedObservation = { key: 'unhealthy', gravity: 3 };
 
 /** The looks at these times, after `told` was told at 0. */
-function seen(told: Look, ...looks: readonly (readonly [number, Look | null])[]): Followed<Look> {
+function seen(
+  told: KeyedObservation,
+  ...looks: readonly (readonly [number, KeyedObservation | null])[]
+): Followed<KeyedObservation> {
   const start = asTold(follow(undefined, told, 0, steadyMs));
   return looks.reduce((followed, [at, look]) => follow(followed, look, at, steadyMs), start);
 }
 
-const toldFrom = (followed: Followed<Look>) => tellableAt(followed, steadyMs);
+const toldFrom = (followed: Followed<KeyedObservation>) => tellableAt(followed, steadyMs);
 
 describe('a change', () => {
   it('is told once it has lasted', () => {

@@ -1,16 +1,16 @@
 import { describe, expect, it } from 'vitest';
 import {
   describeHealthChanges,
-  type HealthLook,
+  type HealthObservation,
   isOfHealth,
-  lookOfNode,
   type NoticedChange,
+  observeNodeHealth,
 } from '../../../source/domain/changes/looks.ts';
 import type { NodeRecord, Service } from '../../../source/domain/node.ts';
 import { failingContact, makeNode } from '../../helpers/nodes.ts';
 
-function lookOf(node: NodeRecord): HealthLook {
-  const look = lookOfNode(node);
+function lookOf(node: NodeRecord): HealthObservation {
+  const look = observeNodeHealth(node);
   if (!look) throw new Error(`nothing is known of ${node.address}`);
   return look;
 }

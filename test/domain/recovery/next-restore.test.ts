@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import { nodeName } from '../../../source/domain/node.ts';
-import { nextRestore, withSight } from '../../../source/domain/recovery/next-restore.ts';
+import { nextRestore, updateRestoreProgress } from '../../../source/domain/recovery/next-restore.ts';
 import { listsEtcdImage, showsEmptyEtcd } from '../../../source/domain/recovery/planes.ts';
 import {
   previewRestore,
   restoreOutlook,
   restorePreviewLines,
 } from '../../../source/domain/recovery/restore-preview.ts';
-import { type RestoreSight, startMemory } from '../../../source/domain/recovery/restore-state.ts';
+import { type RestoreObservation, startMemory } from '../../../source/domain/recovery/restore-state.ts';
 import { selectEtcd, selectNodes } from '../../../source/state/selectors.ts';
 import { homelabNode, readAt } from '../../helpers/nodes.ts';
 import { etcdStates } from '../../ui/etcd/etcd-states.ts';
@@ -21,10 +21,10 @@ const named = (value: unknown) =>
   JSON.parse(JSON.stringify(value, (_key, one) => (one?.contact ? nodeName(one) : one)));
 
 /** The dry run, after nothing has changed for so long. */
-function dryRun(planes: readonly Plane[], rest: Partial<RestoreSight> = {}, waitedMs = 0) {
+function dryRun(planes: readonly Plane[], rest: Partial<RestoreObservation> = {}, waitedMs = 0) {
   const sight = sightOf(planes, rest);
   const measured = new Map(sight.nodes.map(({ address }) => [address, []]));
-  const memory = { ...withSight(startMemory(), { ...sight, now: sight.now - waitedMs }), measured };
+  const memory = { ...updateRestoreProgress(startMemory(), { ...sight, now: sight.now - waitedMs }), measured };
   const preview = previewRestore(sight, memory);
   const lines = restorePreviewLines(sight, preview, {
     file: 'db',

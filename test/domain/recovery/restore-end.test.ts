@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
 import { endLines } from '../../../source/domain/recovery/restore-end.ts';
-import type { RestoreEnd, RestoreSight } from '../../../source/domain/recovery/restore-state.ts';
+import type { RestoreEnd, RestoreObservation } from '../../../source/domain/recovery/restore-state.ts';
 import { homelabNodes } from '../../helpers/cluster.ts';
 import { homelabNode } from '../../helpers/nodes.ts';
 
 const planes = [homelabNode('intel')];
-const sight = { nodes: homelabNodes, orders: { wipes: new Map() }, now: 0 } as unknown as RestoreSight;
+const sight = { nodes: homelabNodes, orders: { wipes: new Map() }, now: 0 } as unknown as RestoreObservation;
 
 it.each<[RestoreEnd, string, string]>([
   [{ kind: 'has quorum' }, 'press P', 'talos-tui replace NODE'],

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { nextRestore, withSight } from '../../../source/domain/recovery/next-restore.ts';
+import { nextRestore, updateRestoreProgress } from '../../../source/domain/recovery/next-restore.ts';
 import {
   isRestoreEnd,
   type RestoreMemory,
@@ -187,7 +187,7 @@ function play(world: World): readonly string[] {
     all = withLeaders(all, world.isCorrupt);
     const newestSaved = heard.has('newer data') ? { file: 'saved.db', revision: 200, at: now } : null;
     const sight = sightOf(all, { now, snapshot, newestSaved, orders: { restore, wipes, removed: [] } });
-    memory = withSight(memory, sight);
+    memory = updateRestoreProgress(memory, sight);
     const step = nextRestore(sight, memory);
     kinds.push(step.kind);
     expect(objections(step, all, heard, world), kinds.join(', ')).toEqual([]);

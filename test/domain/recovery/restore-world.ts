@@ -1,7 +1,7 @@
 import type { VolumeStatus } from '../../../source/domain/disks.ts';
 import { loading } from '../../../source/domain/loaded.ts';
 import type { NodeRecord, Service } from '../../../source/domain/node.ts';
-import type { PlaneDetails, RestoreSight } from '../../../source/domain/recovery/restore-state.ts';
+import type { PlaneDetails, RestoreObservation } from '../../../source/domain/recovery/restore-state.ts';
 import { etcdStatusOf, failingContact, makeNode, readAt } from '../../helpers/nodes.ts';
 
 /** What `talosctl service` shows. The messages are those of Talos 1.13 (system/service_runner.go, system/services/etcd.go). */
@@ -94,7 +94,7 @@ function detailsOf({ etcd, isInit = false, isUnread, partitions = [], configurat
 }
 
 /** What a restore sees of these control planes, which are called cp1, cp2, … */
-export function sightOf(planes: readonly Plane[], rest: Partial<RestoreSight> = {}): RestoreSight {
+export function sightOf(planes: readonly Plane[], rest: Partial<RestoreObservation> = {}): RestoreObservation {
   return {
     now: readAt,
     nodes: planes.flatMap((plane, index) => (plane.isForgotten ? [] : [nodeOf(plane, index, planes)])),

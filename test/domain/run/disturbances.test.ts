@@ -2,11 +2,11 @@ import { describe, expect, it } from 'vitest';
 import { summarizeEtcd } from '../../../source/domain/etcd.ts';
 import { loading } from '../../../source/domain/loaded.ts';
 import type { NodeRecord } from '../../../source/domain/node.ts';
-import { type ClusterLook, disturbancesOf, lookOf } from '../../../source/domain/run/disturbances.ts';
+import { type ClusterObservation, disturbancesOf, observeCluster } from '../../../source/domain/run/disturbances.ts';
 import { denied, type FactOverrides, failingContact, makeNode, ok, readAt } from '../../helpers/nodes.ts';
 import { controlPlanes, makeInput, workers } from '../../helpers/plans.ts';
 
-const lookAt = (nodes: readonly NodeRecord[]): ClusterLook => lookOf(nodes, makeInput({ nodes }).etcd);
+const lookAt = (nodes: readonly NodeRecord[]): ClusterObservation => observeCluster(nodes, makeInput({ nodes }).etcd);
 
 const nodes = [...controlPlanes(3), ...workers(1)];
 const baseline = lookAt(nodes);
@@ -58,7 +58,7 @@ describe('disturbancesOf', () => {
     ['a node that is new', [...nodes, makeNode('10.0.9.9', { hostname: 'new', ...status('booting') })]],
     ['a node that is gone', nodes.slice(0, 3)],
   ])('is none for %s', (_, now) => {
-    const looked = lookOf(now, makeInput({ nodes }).etcd);
+    const looked = observeCluster(now, makeInput({ nodes }).etcd);
     expect(disturbancesOf(baseline, looked, null)).toEqual([]);
     expect(disturbancesOf(looked, baseline, null)).toEqual([]);
   });
@@ -136,8 +136,8 @@ describe('the quorum', () => {
     const { etcdStatus } = one.facts;
     const leaderless = etcdStatus.status === 'ok' ? ok({ ...etcdStatus.value, errors: ['stopped'] }) : etcdStatus;
     const ill = [{ ...one, facts: { ...one.facts, etcdStatus: leaderless } }];
-    const look = lookOf(ill, summarizeEtcd(ill, members));
-    const before = lookOf([one], summarizeEtcd([one], members));
+    const look = observeCluster(ill, summarizeEtcd(ill, members));
+    const before = observeCluster([one], summarizeEtcd([one], members));
     expect(disturbancesOf(before, look, one.address)).toEqual([]);
     expect(disturbancesOf(before, look, null)).toEqual(['etcd has lost its quorum: 0 of 1 healthy, 1 needed']);
   });
@@ -153,7 +153,7 @@ describe('the quorum', () => {
   });
 
   it('is not known without the list of members', () => {
-    const look = lookOf(silent(0, 1), summarizeEtcd(silent(0, 1), denied));
+    const look = observeCluster(silent(0, 1), summarizeEtcd(silent(0, 1), denied));
     expect(look.voters).toBeNull();
     expect(disturbancesOf(baseline, look, null)).toEqual(['cp-1 stopped responding', 'cp-2 stopped responding']);
   });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { nodeSteps, type StepSight } from '../../../source/domain/run/node-steps.ts';
+import { type NodeMilestoneTimes, nodeSteps } from '../../../source/domain/run/node-steps.ts';
 import type { FollowedCommand, ToldProgress } from '../../../source/domain/run/progress.ts';
 import type { RunState } from '../../../source/domain/run/types.ts';
 import { createUpgradeProgress } from '../../../source/talosctl/parse/upgrade-progress.ts';
@@ -9,7 +9,7 @@ import { type Recorder, record } from './recorder.ts';
 import { before, exit, rolledBack, runNode, runPlan, silent, unchanged, upgraded } from './run-lab.ts';
 
 const address = '10.0.0.3';
-const nothingSeen: StepSight = { address, downAt: null, bootedAt: null, runningAt: null, verifiedAt: null };
+const nothingSeen: NodeMilestoneTimes = { address, downAt: null, bootedAt: null, runningAt: null, verifiedAt: null };
 const drained = ['upgrade', '--image', 'i', '--drain-timeout', '300s'];
 const undrained = ['upgrade', '--image', 'i', '--drain=false'];
 const legacyCommand = ['upgrade', '--image', 'i', '--wait'];
@@ -45,7 +45,7 @@ function recorded(version: string, scenario: string, command: FollowedCommand, u
 
 const followed = (state: RunState, told: ToldProgress) => ({ ticket: state.step?.ticket ?? -1, told });
 
-function shown(state: RunState, told: ToldProgress | null, seen: Partial<StepSight> | null = null): string {
+function shown(state: RunState, told: ToldProgress | null, seen: Partial<NodeMilestoneTimes> | null = null): string {
   const rows = nodeSteps({
     state,
     step: told && followed(state, told),

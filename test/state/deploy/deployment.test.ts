@@ -2,14 +2,14 @@ import { describe, expect, it, vi } from 'vitest';
 import { defaultChoices } from '../../../source/domain/deploy/choices.ts';
 import type { WithoutCredentials } from '../../../source/domain/machine.ts';
 import { releases } from '../../../source/domain/releases.ts';
-import type { MemberLook } from '../../../source/state/deploy/deploy-state.ts';
+import type { MemberObservation } from '../../../source/state/deploy/deploy-state.ts';
 import { createDeployment, type DeployTools } from '../../../source/state/deploy/deployment.ts';
 import type { DeployRecord } from '../../../source/state/deploy/record.ts';
 import { AppError } from '../../../source/text/errors.ts';
 import { machineOf } from '../../helpers/machines.ts';
 
 const address = '192.168.1.101';
-const unknown: MemberLook = { response: 'unknown', stage: null, isReady: false, waitsFor: null, etcd: null };
+const unknown: MemberObservation = { response: 'unknown', stage: null, isReady: false, waitsFor: null, etcd: null };
 
 const record: DeployRecord = {
   version: 1,
@@ -169,11 +169,11 @@ describe('a deployment', () => {
   it('takes a machine that is slow once for no other than it was', async () => {
     vi.useFakeTimers();
     const { tools, world } = openLab();
-    const running: MemberLook = { ...unknown, response: 'answers', stage: 'running', isReady: true };
-    const silent: MemberLook = { ...unknown, response: 'silent' };
+    const running: MemberObservation = { ...unknown, response: 'answers', stage: 'running', isReady: true };
+    const silent: MemberObservation = { ...unknown, response: 'silent' };
     const looks = [running, silent, running, silent, silent];
     let looked = 0;
-    const look = async (): Promise<MemberLook> => looks[Math.min(looked++, looks.length - 1)] ?? silent;
+    const look = async (): Promise<MemberObservation> => looks[Math.min(looked++, looks.length - 1)] ?? silent;
     world.without = 'silent';
     const deployment = createDeployment(
       { ...tools, members: () => ({ look, bootstrap: async () => ({ kind: 'taken' }) }) },

@@ -30,7 +30,7 @@ it('lines of a log draw the log again, and neither the table nor the services', 
   const cluster = createStore(() => state);
   const log = createLogStore();
   const archive = createArchive(100_000);
-  const reader = createLogReader({ archive, now: () => 0, later: () => () => {}, onLooked: () => {} });
+  const reader = createLogReader({ archive, now: () => 0, later: () => () => {}, onObserved: () => {} });
   const frame = await renderFrame(
     <StoresProvider cluster={cluster} log={log} reader={reader} view={createViewStore()}>
       <Box flexDirection="column">

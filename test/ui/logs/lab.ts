@@ -33,7 +33,7 @@ export interface ReaderLab {
   readonly archive: LogArchive;
   readonly reader: ReturnType<typeof createLogReader>;
   /** How often it was told that more was looked at. */
-  looked(): number;
+  scanRevision(): number;
   /** Whether something waits to be gone on with. */
   isWaiting(): boolean;
   /** Lets it go on, one slice. */
@@ -60,14 +60,14 @@ export function readerLab(options: { readonly memoryBytes?: number; readonly msP
         waiting = null;
       };
     },
-    onLooked: () => {
+    onObserved: () => {
       looked++;
     },
   });
   return {
     archive,
     reader,
-    looked: () => looked,
+    scanRevision: () => looked,
     isWaiting: () => waiting !== null,
     goOn: () => {
       const callback = waiting;

@@ -173,11 +173,11 @@ describe('a search that takes long', () => {
     expect(lab.reader.hits(view)?.progress).toBeLessThan(1);
     for (let slices = 0; lab.isWaiting() && slices < 1000; slices++) lab.goOn();
     expect(lab.reader.hits(view)).toEqual({ count: 1200, progress: 1 });
-    expect(lab.looked()).toBeGreaterThan(0);
-    const told = lab.looked();
+    expect(lab.scanRevision()).toBeGreaterThan(0);
+    const told = lab.scanRevision();
     lab.reader.page(view, rows);
     expect(lab.isWaiting()).toBe(false);
-    expect(lab.looked()).toBe(told);
+    expect(lab.scanRevision()).toBe(told);
   });
 
   it('is given up with its reader, and for another one', () => {

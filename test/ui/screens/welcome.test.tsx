@@ -6,7 +6,7 @@ afterEach(unmountAllFrames);
 
 const missing = {
   message: 'No talosconfig was found.',
-  lookedFor: [
+  searched: [
     { place: 'TALOSCONFIG', found: 'not set' },
     { place: '/home/日本語/.talos/config', found: 'no such file' },
   ],

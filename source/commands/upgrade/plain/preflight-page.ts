@@ -91,7 +91,7 @@ function watchChecks({ dialogue, upgrade, cluster }: Planning, choices: Choices,
     clearInterval(life);
     resolve();
   }, readingMs);
-  const look = (): void => {
+  const printChanges = (): void => {
     timer = null;
     const plan = upgrade.plan(choices);
     void dialogue.say(changedCheckLines(told.plan, plan));
@@ -102,11 +102,11 @@ function watchChecks({ dialogue, upgrade, cluster }: Planning, choices: Choices,
     resolve();
   };
   const onChange = (): void => {
-    timer ??= setTimeout(look, gatherMs);
+    timer ??= setTimeout(printChanges, gatherMs);
   };
   const unsubscribes = [upgrade.survey.subscribe(onChange), cluster.subscribe(onChange)];
   dialogue.setStanding(() => standingOf(told));
-  look();
+  printChanges();
   return {
     known,
     stop() {

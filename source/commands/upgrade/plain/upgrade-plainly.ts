@@ -7,7 +7,7 @@ import { selectNodes } from '../../../state/selectors.ts';
 import { AppError, exitCodes } from '../../../text/errors.ts';
 import type { UpgradeSource } from '../../../ui/core/screen.ts';
 import { planVerdict } from '../../../ui/pages/plan-lines.ts';
-import { finishRun, whenLooked } from '../../run/run-flow.ts';
+import { finishRun, waitForRunLookup } from '../../run/run-flow.ts';
 import { option } from '../../shared/question.ts';
 import { askForTarget, chooseNodes, type Planning, pick } from './planning.ts';
 import { preflight } from './preflight-page.ts';
@@ -124,11 +124,11 @@ async function connect(options: PlainOptions): Promise<Choices | null> {
   await dialogue.say([`connecting to ${name}`, ...(unfinished === null ? [] : [unfinished])]);
   dialogue.setStanding(() => [`still connecting to ${name}`, ...nodeLines(options).slice(0, maxPrintedNodes)]);
   run.open();
-  const looked = whenLooked(run);
+  const runLookup = waitForRunLookup(run);
   const choosing = upgrade.commandLine?.() ?? Promise.resolve(upgrade.defaults);
   // Once `choosing` settles, every node is listed, including those that only other nodes or Kubernetes know.
   const heard = choosing.catch(() => {}).then(() => whenHeard(options));
-  await Promise.race([looked, heard]);
+  await Promise.race([runLookup, heard]);
   // An existing run continues whichever nodes respond. A new run is planned from what the nodes report.
   if (['looking', 'none'].includes(run.getState().kind)) {
     await heard;
@@ -136,7 +136,7 @@ async function connect(options: PlainOptions): Promise<Choices | null> {
     // With an unfinished run, the only node may simply be rebooting.
     const isHopeless = unfinished === null && selectNodes(cluster.getState().nodes).every(isSilent);
     if (isHopeless) throw new AppError('unavailable', 'no node responds', 'see the lines above');
-    await looked;
+    await runLookup;
   }
   dialogue.setStanding(() => []);
   return run.getState().kind === 'none' ? choosing : null;

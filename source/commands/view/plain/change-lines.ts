@@ -1,4 +1,4 @@
-import type { HealthLook, NoticedChange } from '../../../domain/changes/looks.ts';
+import type { HealthObservation, NoticedChange } from '../../../domain/changes/looks.ts';
 import { someOf } from '../../../domain/words.ts';
 import { clockTime } from '../../../views/words.ts';
 
@@ -14,12 +14,12 @@ const maxReasonsPerLine = 3;
 const maxNamesPerLine = 30;
 
 /** `since` is a suffix such as " since 18:41". */
-function describeHealth({ health, reasons, short }: HealthLook, since: string, isShort: boolean): string {
+function describeHealth({ health, reasons, short }: HealthObservation, since: string, isShort: boolean): string {
   const reasonText = isShort ? short : reasons.length === 0 ? null : someOf(reasons, maxReasonsPerLine);
   return `${health}${since}${reasonText === null ? '' : `: ${reasonText}`}`;
 }
 
-function describeCordonChange(before: HealthLook, now: HealthLook): string | null {
+function describeCordonChange(before: HealthObservation, now: HealthObservation): string | null {
   if (before.isCordoned === now.isCordoned || now.isCordoned === null) return null;
   return now.isCordoned ? 'cordoned' : 'no longer cordoned';
 }
@@ -58,8 +58,10 @@ export function changeLines(changes: readonly NoticedChange[]): readonly string[
 }
 
 /** Lists everything that is currently not healthy. */
-export function troubleLines(looks: readonly HealthLook[]): readonly string[] {
-  const troubled = looks.filter(({ health }) => health !== 'healthy');
+export function troubleLines(observations: readonly HealthObservation[]): readonly string[] {
+  const troubled = observations.filter(({ health }) => health !== 'healthy');
   const isShort = troubled.length > maxDetailedLines;
-  return joined(troubled.map((look) => ({ name: look.name, words: describeHealth(look, '', isShort) })));
+  return joined(
+    troubled.map((observation) => ({ name: observation.name, words: describeHealth(observation, '', isShort) })),
+  );
 }

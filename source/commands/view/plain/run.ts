@@ -5,7 +5,7 @@ import type { ClusterSetup } from '../../../program/find.ts';
 import type { ProgramOptions } from '../../../program/program-options.ts';
 import { showReleases } from '../../../program/releases/show-releases.ts';
 import { openTimeline } from '../../../program/timeline/timeline.ts';
-import { selectLooks, tellChanges } from '../../../state/changes/tell-changes.ts';
+import { selectHealthByKey, tellChanges } from '../../../state/changes/tell-changes.ts';
 import type { ClusterState } from '../../../state/cluster.ts';
 import { problemText, selectOtherProblems, selectUnavailable } from '../../../state/findings.ts';
 import { selectReleaseNotices } from '../../../state/release-notices.ts';
@@ -29,7 +29,9 @@ function isHealthKnown(state: ClusterState): boolean {
   const isListed = state.members.status !== 'loading' && state.clusterName.status !== 'loading';
   const isUnreachable = state.trouble !== null;
   if (state.isCheckingApi && !isUnreachable) return false;
-  return (isListed || isUnreachable) && [...selectLooks(state).values()].every((look) => look !== null);
+  return (
+    (isListed || isUnreachable) && [...selectHealthByKey(state).values()].every((observation) => observation !== null)
+  );
 }
 
 /** Lists data that became unavailable or available again. An unreadable storage system proves no recovery. */
@@ -46,11 +48,11 @@ export function dataLines(before: ClusterState | null, now: ClusterState): reado
 
 /** Returns the header of the live view, followed by everything that is not healthy. */
 export function summaryLines(state: ClusterState): readonly string[] {
-  const looks = [...selectLooks(state).values()].flatMap((look) => look ?? []);
+  const observations = [...selectHealthByKey(state).values()].flatMap((observation) => observation ?? []);
   const incomplete = selectIncompleteReason(state);
   return [
     headerTexts(state).join(', '),
-    ...troubleLines(looks),
+    ...troubleLines(observations),
     ...dataLines(null, state),
     ...selectOtherProblems(state).map((one) => problemText(state, one)),
     ...releaseLines(selectReleaseNotices(state)),

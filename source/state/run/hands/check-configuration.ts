@@ -122,7 +122,7 @@ export function createConfigurationChecks(
       tell('comparing the node with its previous state');
       const problem = await configurations.takeActive(node.address, before.configuration, signal);
       if (problem !== null) return blockedBy(problem);
-      const seen = await watch.complete(state, node, await observe(options, state, node, signal), signal);
+      const observation = await watch.complete(state, node, await observe(options, state, node, signal), signal);
       const input = inputNow(options, state.plan.choices);
       const record = input.nodes.find(({ address }) => address === node.address);
       const command = record ? commandOn(input, record, keepCommand) : null;
@@ -130,8 +130,8 @@ export function createConfigurationChecks(
       const via = { endpoint: command.endpoint, timeoutMs: readMs, signal };
       const baseline = baselines.get(node.address);
       const changes = await changesSince(options, baseline, node, via);
-      const ailments = ailmentsIn(state, node, seen).filter((one) => !baseline?.ailments.includes(one));
-      const worse = [...new Set([...ailments, ...(seen.lacks ?? [])])];
+      const ailments = ailmentsIn(state, node, observation).filter((one) => !baseline?.ailments.includes(one));
+      const worse = [...new Set([...ailments, ...(observation.lacks ?? [])])];
       // The user is not asked during a Kubernetes upgrade: the node is rechecked until it is healthy or reverts.
       const isAsked = upgradeIn(taskAt(state.plan, state.at)) === null;
       if (!isAsked && worse.length > 0) return blockedBy(worse.join('; '));
@@ -150,8 +150,12 @@ export function createConfigurationChecks(
   };
 }
 
-function ailmentsIn({ nodes, at }: RunState, { role }: RunNode, seen: Observation): readonly string[] {
-  return ailmentsOf(nodes[at]?.before ?? { cordoned: seen.cordoned }, { isMember: role === 'controlplane' }, seen);
+function ailmentsIn({ nodes, at }: RunState, { role }: RunNode, observation: Observation): readonly string[] {
+  return ailmentsOf(
+    nodes[at]?.before ?? { cordoned: observation.cordoned },
+    { isMember: role === 'controlplane' },
+    observation,
+  );
 }
 
 /** Explains why there is no configuration to apply, and adds the remedy if there is one. */

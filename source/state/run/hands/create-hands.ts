@@ -119,8 +119,8 @@ export function createHands(given: Omit<HandsOptions, 'runGate'> & Partial<Pick<
     configurationFor: (node) => options.configurations.textFor(at(node).address),
     async observe(run, planned, signal) {
       const [state, node] = [now(run), at(planned)];
-      const seen = await watch.complete(state, node, await observe(options, state, node, signal), signal);
-      return workloads.complete(state, node, seen, signal);
+      const observation = await watch.complete(state, node, await observe(options, state, node, signal), signal);
+      return workloads.complete(state, node, observation, signal);
     },
     drain: (run, node, ...rest) => drain(options, run, at(node), ...rest),
     setCordon: (node, ...rest) => setCordon(options, at(node), ...rest),

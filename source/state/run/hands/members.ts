@@ -93,7 +93,7 @@ export async function askMembers(
 
 type Member = Observation['member'];
 
-interface Seen {
+interface EtcdReadings {
   readonly statuses: readonly Reading<EtcdStatus>[];
   readonly memberId: Reading<string | null>;
   /** This is null if the member list could not be read. */
@@ -101,7 +101,11 @@ interface Seen {
 }
 
 /** Returns the nodes with only the statuses just read. A node that reported one counts as responding. */
-function nodesSeen(state: ClusterState, address: string, { statuses, memberId }: Seen): readonly NodeRecord[] {
+function applyEtcdReadings(
+  state: ClusterState,
+  address: string,
+  { statuses, memberId }: EtcdReadings,
+): readonly NodeRecord[] {
   const values = new Map(statuses.flatMap((reading) => [...reading.values]));
   const asked = withStatuses(state, values, [address]);
   return selectNodes(applyReading(asked, 'etcdMemberId', memberId.values, new Map(), 0).nodes);
@@ -128,7 +132,7 @@ function otherControlPlanes({ cluster }: HandsOptions, address: string): readonl
  * Checks with another control plane whether the member of a machine that is gone is still listed. `before` provides the
  * member ID, because a talos-tui that resumed the run may never have reached the node.
  */
-export async function lookForMember(
+export async function checkMemberRemoved(
   options: HandsOptions,
   { address }: RunNode,
   before: Before | null,
@@ -145,7 +149,7 @@ export async function lookForMember(
 }
 
 /** Returns the condition of a control plane's etcd member, as reported by itself and by the others. */
-export async function lookAtMember(options: HandsOptions, record: NodeRecord | null, via: Via): Promise<Member> {
+export async function observeEtcdMember(options: HandsOptions, record: NodeRecord | null, via: Via): Promise<Member> {
   if (record === null) return 'not known';
   const { cluster, client, feed } = options;
   const { address } = record;
@@ -162,5 +166,5 @@ export async function lookAtMember(options: HandsOptions, record: NodeRecord | n
   feed.note('etcdMemberId', memberId.values);
   const list = listed.values.get(teller) ?? null;
   if (list === null) return 'not known';
-  return conditionOf(nodesSeen(cluster.getState(), address, { statuses, memberId, list }), address, list);
+  return conditionOf(applyEtcdReadings(cluster.getState(), address, { statuses, memberId, list }), address, list);
 }

@@ -9,7 +9,7 @@ import type { Before, Observation, RunNode, RunState, RunTask } from '../../../d
 import type { Reading, Via } from '../../../talosctl/reading.ts';
 import { isSilence } from '../../contact-keeper.ts';
 import type { HandsOptions } from '../hands.ts';
-import { lookAtMember, lookForMember } from './members.ts';
+import { checkMemberRemoved, observeEtcdMember } from './members.ts';
 import { inputNow } from './read.ts';
 
 /** This is short because the next observation follows soon. */
@@ -59,18 +59,20 @@ const configurationOf = async (
 ) => before?.configuration && configurations.digests(address, before.configuration, signal);
 
 /** Returns true if the node has rebooted into its previous version during an upgrade or rollback. */
-const isBackUnchanged = ({ kind }: RunTask, before: Before | null, seen: Observation): boolean =>
-  (kind === 'upgrade' || kind === 'rollback') && before?.version === seen.version && hasRebooted(before, seen) === true;
+const isBackUnchanged = ({ kind }: RunTask, before: Before | null, observation: Observation): boolean =>
+  (kind === 'upgrade' || kind === 'rollback') &&
+  before?.version === observation.version &&
+  hasRebooted(before, observation) === true;
 
 /** The default boot entry shows whether Talos rolled back, or somebody chose the old entry for one boot. */
 async function withDefault(
-  seen: Observation,
+  observation: Observation,
   task: RunTask,
   before: Before | null,
   read: () => Promise<string | null | undefined>,
 ): Promise<Observation> {
-  const defaultVersion = isBackUnchanged(task, before, seen) ? await read() : null;
-  return defaultVersion ? { ...seen, defaultVersion } : seen;
+  const defaultVersion = isBackUnchanged(task, before, observation) ? await read() : null;
+  return defaultVersion ? { ...observation, defaultVersion } : observation;
 }
 
 /**
@@ -98,7 +100,7 @@ export async function observe(
     const isAwayForGood = staysAway(taskAt(plan, at));
     if (!isAwayForGood) feed.seek(address);
     if (!isMember || !isAwayForGood) return { ...silent, ...wayTo(node, via) };
-    return observationOf({ member: await lookForMember(options, node, before, via) });
+    return observationOf({ member: await checkMemberRemoved(options, node, before, via) });
   }
   const note = <K extends FactName>(fact: K, { values }: Reading<FactValues[K]>): FactValues[K] | undefined => {
     feed.note(fact, values);
@@ -112,11 +114,11 @@ export async function observe(
     read('services'),
     read('kubernetes'),
     read('extensions'),
-    isMember ? lookAtMember(options, record ?? null, via) : null,
+    isMember ? observeEtcdMember(options, record ?? null, via) : null,
     configurationOf(options, before, address, signal),
   ]);
   const machineStatus = note('machineStatus', first.reading);
-  const seen = observationOf({
+  const observation = observationOf({
     machineStatus,
     version,
     bootId,
@@ -126,7 +128,7 @@ export async function observe(
     member,
     configuration,
   });
-  return withDefault(seen, taskAt(plan, at), before, async () =>
+  return withDefault(observation, taskAt(plan, at), before, async () =>
     (await client.readSurvey('defaultVersion', [address], via)).values.get(address),
   );
 }

@@ -17,7 +17,7 @@ import { containersBefore, kubeletTrouble, readExits } from './pod-exits.ts';
 
 const causesMs = 15_000;
 
-interface PodLook {
+interface PodObservation {
   /** These pods must not restart. */
   readonly pods: readonly StaticPod[];
   /** This is null if the step does not wait for an API server. */
@@ -39,7 +39,12 @@ export interface PodWatch {
   /** Records the node's state before its step. */
   readonly noteBefore: (node: RunNode, server: ApiServerState | undefined, signal: AbortSignal) => Promise<void>;
   /** Adds the step's unmet conditions to an observation of the node. */
-  readonly complete: (state: RunState, node: RunNode, seen: Observation, signal: AbortSignal) => Promise<Observation>;
+  readonly complete: (
+    state: RunState,
+    node: RunNode,
+    observation: Observation,
+    signal: AbortSignal,
+  ) => Promise<Observation>;
 }
 
 /** The baseline is taken before a node's step, and is lost when talos-tui restarts. */
@@ -57,8 +62,8 @@ interface Watched {
   readonly signal: AbortSignal;
 }
 
-async function lookAtImage(upgrade: KubernetesUpgrade, watched: Watched): Promise<PodLook> {
-  const { options, planes, node, before, seen, signal } = watched;
+async function observeImageUpgrade(upgrade: KubernetesUpgrade, watched: Watched): Promise<PodObservation> {
+  const { options, planes, node, before, seen: observation, signal } = watched;
   const { address, role } = node;
   const [pods, kubelet] = await Promise.all([
     role === 'worker' ? [] : planes.podsOf(address, signal),
@@ -74,18 +79,21 @@ async function lookAtImage(upgrade: KubernetesUpgrade, watched: Watched): Promis
     server: role === 'worker' || isRepairedLater ? null : await planes.serverOf(address, pods, signal),
     lacks: [
       ...unmetConditions(upgrade, { pods, kubelet: kubelet.values.get(address) }),
-      ...(seen.servicesDown === null ? ['its services cannot be read'] : []),
-      ...(seen.servicesDown?.includes('kubelet') ? ['its kubelet is not healthy'] : []),
-      ...(seen.kubernetesReady === true ? [] : ['not ready in Kubernetes']),
+      ...(observation.servicesDown === null ? ['its services cannot be read'] : []),
+      ...(observation.servicesDown?.includes('kubelet') ? ['its kubelet is not healthy'] : []),
+      ...(observation.kubernetesReady === true ? [] : ['not ready in Kubernetes']),
     ],
   };
 }
 
 /** Returns null if the step changes no image or static pod, or the user has already kept the configuration. */
-async function lookAt({ plan, nodes, at, step }: RunState, watched: Watched): Promise<PodLook | null> {
+async function observeChangedPods(
+  { plan, nodes, at, step }: RunState,
+  watched: Watched,
+): Promise<PodObservation | null> {
   const { planes, node, signal } = watched;
   const upgrade = upgradeIn(taskAt(plan, at));
-  if (upgrade?.part) return lookAtImage(upgrade, watched);
+  if (upgrade?.part) return observeImageUpgrade(upgrade, watched);
   const changed = nodes[at]?.before?.configuration?.pods;
   if (!changed || step?.action !== 'apply') return null;
   const all = await planes.podsOf(node.address, signal);
@@ -94,18 +102,18 @@ async function lookAt({ plan, nodes, at, step }: RunState, watched: Watched): Pr
   return { pods: pods ?? [], server, lacks: unreadyPods(pods) };
 }
 
-const problemsOf = ({ lacks, server }: PodLook): readonly string[] =>
+const problemsOf = ({ lacks, server }: PodObservation): readonly string[] =>
   server?.kind === 'down' ? [...lacks, `its API server is not serving: ${server.why}`] : lacks;
 
-async function findCauses(memory: StepMemory, { pods }: PodLook, watched: Watched): Promise<void> {
-  const { options, node, before, seen, signal } = watched;
+async function findCauses(memory: StepMemory, { pods }: PodObservation, watched: Watched): Promise<void> {
+  const { options, node, before, seen: observation, signal } = watched;
   if (options.now() - memory.causesAt < causesMs) return;
   memory.causesAt = options.now();
   const exits = await readExits(options, node.address, { pods, before: before?.containers ?? new Set() }, signal);
   for (const [pod, { words: text, hasLog }] of exits) {
     if (hasLog || !memory.causes.has(pod)) memory.causes.set(pod, text);
   }
-  const isKubeletDown = seen.servicesDown?.includes('kubelet');
+  const isKubeletDown = observation.servicesDown?.includes('kubelet');
   const ofKubelet = isKubeletDown ? await kubeletTrouble(options, node.address, signal) : null;
   if (ofKubelet === null) memory.causes.delete('kubelet');
   else memory.causes.set('kubelet', ofKubelet);
@@ -115,17 +123,17 @@ async function findCauses(memory: StepMemory, { pods }: PodLook, watched: Watche
 async function lacksOfTrial(
   { plan, at, step }: RunState,
   memory: StepMemory,
-  look: PodLook,
+  observed: PodObservation,
   watched: Watched,
 ): Promise<Pick<Observation, 'lacks' | 'causes'>> {
-  const [problems, now] = [problemsOf(look), watched.options.now()];
+  const [problems, now] = [problemsOf(observed), watched.options.now()];
   const isWell = problems.length === 0;
   // The time counts from talosctl's exit, because the old pods are still running before that.
-  memory.steady = isWell && step?.end ? steadyAfter(memory.steady, look.pods, now) : null;
+  memory.steady = isWell && step?.end ? steadyAfter(memory.steady, observed.pods, now) : null;
   const changed = upgradeIn(taskAt(plan, at))?.part ?? 'configuration';
-  const lacks = isWell ? steadyWait(changed, look.server, now - (memory.steady?.since ?? now)) : problems;
-  const isSuspect = !isWell || look.pods.some(({ lastExit }) => lastExit);
-  if (lacks.length > 0 && isSuspect) await findCauses(memory, look, watched);
+  const lacks = isWell ? steadyWait(changed, observed.server, now - (memory.steady?.since ?? now)) : problems;
+  const isSuspect = !isWell || observed.pods.some(({ lastExit }) => lastExit);
+  if (lacks.length > 0 && isSuspect) await findCauses(memory, observed, watched);
   return { lacks, ...(memory.causes.size > 0 && { causes: [...memory.causes.values()] }) };
 }
 
@@ -148,21 +156,21 @@ export function createPodWatch(options: HandsOptions, planes: ControlPlanes): Po
       // The state is cleared because tickets start again with each run.
       last = null;
     },
-    async complete(state, node, seen, signal) {
+    async complete(state, node, observation, signal) {
       const memory = memoryOf(state);
-      const watched = { options, planes, node, before: befores.get(node.address), seen, signal };
-      const look = seen.answers ? await lookAt(state, watched) : null;
+      const watched = { options, planes, node, before: befores.get(node.address), seen: observation, signal };
+      const observed = observation.answers ? await observeChangedPods(state, watched) : null;
       // An aborted observation is dropped, so that it does not reset the time for which the pods were healthy.
-      if (signal.aborted) return seen;
-      if (!look) {
+      if (signal.aborted) return observation;
+      if (!observed) {
         memory.steady = null;
-        return seen;
+        return observation;
       }
       const isTrial = state.step?.action === 'apply';
       return {
-        ...seen,
-        ...(look.server?.kind === 'serving' && { servesKubernetes: true }),
-        ...(isTrial ? await lacksOfTrial(state, memory, look, watched) : { lacks: problemsOf(look) }),
+        ...observation,
+        ...(observed.server?.kind === 'serving' && { servesKubernetes: true }),
+        ...(isTrial ? await lacksOfTrial(state, memory, observed, watched) : { lacks: problemsOf(observed) }),
       };
     },
   };

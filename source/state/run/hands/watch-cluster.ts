@@ -1,4 +1,4 @@
-import { type ClusterLook, disturbancesOf, lookOf } from '../../../domain/run/disturbances.ts';
+import { type ClusterObservation, disturbancesOf, observeCluster } from '../../../domain/run/disturbances.ts';
 import { mayBreakQuorum } from '../../../domain/run/etcd.ts';
 import { staysAway } from '../../../domain/run/kinds.ts';
 import { taskAt } from '../../../domain/run/turn.ts';
@@ -7,11 +7,11 @@ import type { ClusterState } from '../../cluster.ts';
 import { selectEtcd, selectNodes } from '../../selectors.ts';
 import type { HandsOptions } from '../hands.ts';
 
-type NodeLook = ClusterLook['nodes'][string];
+type ObservedNodeState = ClusterObservation['nodes'][string];
 
-const nothing: ClusterLook = { nodes: {}, voters: null };
+const nothing: ClusterObservation = { nodes: {}, voters: null };
 
-function filled(before: NodeLook | undefined, now: NodeLook): NodeLook {
+function filled(before: ObservedNodeState | undefined, now: ObservedNodeState): ObservedNodeState {
   return {
     ...now,
     stage: now.stage ?? before?.stage ?? null,
@@ -24,8 +24,12 @@ function filled(before: NodeLook | undefined, now: NodeLook): NodeLook {
  * A value that disturbs the run keeps its old baseline, so that it is reported until it recovers. Every other value
  * becomes the new baseline. `activeAddress` is the node that the run is working on, or null.
  */
-function nextBaseline(baseline: ClusterLook, now: ClusterLook, atAddress: string | null): ClusterLook {
-  const disturbs = (before: ClusterLook, after: ClusterLook): boolean =>
+function nextBaseline(
+  baseline: ClusterObservation,
+  now: ClusterObservation,
+  atAddress: string | null,
+): ClusterObservation {
+  const disturbs = (before: ClusterObservation, after: ClusterObservation): boolean =>
     disturbancesOf({ ...nothing, ...before }, { ...nothing, ...after }, atAddress).length > 0;
   const nodes = Object.entries(now.nodes).map(([address, node]) => {
     const before = baseline.nodes[address];
@@ -42,7 +46,7 @@ function nextBaseline(baseline: ClusterLook, now: ClusterLook, atAddress: string
 }
 
 /** Resets the baseline of a node that the run has finished with to its current state. */
-function withNode(baseline: ClusterLook, now: ClusterLook, address: string): ClusterLook {
+function withNode(baseline: ClusterObservation, now: ClusterObservation, address: string): ClusterObservation {
   const node = now.nodes[address];
   return node ? { ...baseline, nodes: { ...baseline.nodes, [address]: node } } : baseline;
 }
@@ -83,15 +87,15 @@ function bootsByRun({ plan, nodes }: RunState, address: string): readonly (strin
  * Masks what the run does on purpose. Nodes that it took offline always count as silent, and its own reboots do not
  * count as reboots, even if they are noticed late.
  */
-function asMeant(look: ClusterLook, run: RunState): ClusterLook {
+function asMeant(observation: ClusterObservation, run: RunState): ClusterObservation {
   const away = awayByRun(run);
-  const voters = mayBreakQuorum(run) ? null : look.voters;
-  const nodes = Object.entries(look.nodes).map(([address, { bootMarker, ...node }]) => {
+  const voters = mayBreakQuorum(run) ? null : observation.voters;
+  const nodes = Object.entries(observation.nodes).map(([address, { bootMarker, ...node }]) => {
     const isOwnBoot = bootMarker !== null && bootsByRun(run, address).includes(bootMarker);
     const meant = { ...node, bootMarker: isOwnBoot ? 'of the run' : bootMarker };
     return [address, away.includes(address) ? { ...meant, isSilent: true, stage: null } : meant] as const;
   });
-  return { ...look, nodes: Object.fromEntries(nodes), voters };
+  return { ...observation, nodes: Object.fromEntries(nodes), voters };
 }
 
 /**
@@ -104,11 +108,11 @@ export function watchCluster(
   current: () => RunState,
   onDisturbed: (reasons: readonly string[]) => void,
 ): () => void {
-  const look = (): ClusterLook => {
+  const observation = (): ClusterObservation => {
     const state = cluster.getState();
-    return asMeant(lookOf(selectNodes(state.nodes), selectEtcd(state)), current());
+    return asMeant(observeCluster(selectNodes(state.nodes), selectEtcd(state)), current());
   };
-  let baseline = look();
+  let baseline = observation();
   let told: ReadonlySet<string> = new Set();
   let isPaused = current().phase === 'paused';
   let lastAtWork = addressAtWork(current());
@@ -126,7 +130,7 @@ export function watchCluster(
     const wait = blindFor();
     timer = wait > 0 ? setTimeout(judge, wait) : null;
     if (wait > 0) return;
-    const now = look();
+    const now = observation();
     const state = current();
     const atWork = addressAtWork(state);
     const isContinued = isPaused && state.phase !== 'paused';

@@ -22,7 +22,12 @@ export interface WorkloadWatch {
   /** Adds the workloads that are ready on the node now to the result of its check. */
   readonly note: (run: RunState, node: RunNode, found: Asked, signal: AbortSignal) => Promise<Asked>;
   /** Adds the state of the recorded workloads to an observation of the rebooted node. */
-  readonly complete: (run: RunState, node: RunNode, seen: Observation, signal: AbortSignal) => Promise<Observation>;
+  readonly complete: (
+    run: RunState,
+    node: RunNode,
+    observation: Observation,
+    signal: AbortSignal,
+  ) => Promise<Observation>;
   /** Returns one sentence for each thing that has broken on nodes since they were verified. */
   readonly regressions: (run: RunState, signal: AbortSignal) => Promise<readonly string[]>;
 }
@@ -104,24 +109,24 @@ export function createWorkloadWatch(
       last = { step: '', timer: newWorkloadTimer };
       return { ...found, before: { ...found.before, workloads }, warnings: [...found.warnings, ...warnings] };
     },
-    async complete(run, node, seen, signal) {
+    async complete(run, node, observation, signal) {
       const { task, own } = turnOf(run) ?? {};
       const noted = own?.before?.workloads;
-      if (!own?.before || !noted) return seen;
-      const step = `${run.step?.ticket} ${seen.bootId}`;
+      if (!own?.before || !noted) return observation;
+      const step = `${run.step?.ticket} ${observation.bootId}`;
       const timer = last.step === step ? last.timer : newWorkloadTimer;
-      if (!seen.answers || hasRebooted(own.before, seen) !== true) {
+      if (!observation.answers || hasRebooted(own.before, observation) !== true) {
         last = { step, timer: newWorkloadTimer };
-        return seen;
+        return observation;
       }
       const reading = await read(node, noted, signal);
       // An aborted observation is dropped, so that it does not reset the time for which the pods were healthy.
-      if (signal.aborted) return seen;
+      if (signal.aborted) return observation;
       const [at, steadyMs, isReconfigured] = [options.now(), options.steadyMs, task?.kind === 'apply'];
-      const judged = judgeWorkloads({ noted, reading, isReconfigured, node: seen, at, steadyMs }, timer);
+      const judged = judgeWorkloads({ noted, reading, isReconfigured, node: observation, at, steadyMs }, timer);
       last = { step, timer: judged.timer };
       const report = await withFaults(node, noted, judged, signal);
-      return signal.aborted ? seen : { ...seen, workloads: report };
+      return signal.aborted ? observation : { ...observation, workloads: report };
     },
     async regressions(run, signal) {
       const verified = run.nodes.flatMap(({ state, before }, index) =>
