@@ -49,11 +49,11 @@ it.each([
   ['reboot --wait', 1],
   ['reboot --wait', 0],
 ])('it is also one 25 minutes after: %s (exit code %i)', (what, code) => {
-  const { json: _, ...told } = doctor({
+  const { json: _, ...reported } = doctor({
     cluster: dead,
     changes: logged([25 * minute, addresses.m1mac, what, code]),
   });
-  expect(told).toEqual({ code: 1, head: 'doctor: 1 problem' });
+  expect(reported).toEqual({ code: 1, head: 'doctor: 1 problem' });
 });
 
 it('a machine that was wiped and reinstalled did not "come back" from its old upgrade', () => {

@@ -24,15 +24,15 @@ const leaving: readonly string[] = ['escape', 'ctrl+c', 'ctrl+z'];
 function clashes(own: OwnKeys): ReadonlyMap<string, ReadonlySet<string | null>> {
   const owners = new Map<string, string | null>();
   const found = new Map<string, Set<string | null>>();
-  const tell = (name: string | null, other: string | null): void => {
+  const addConflict = (name: string | null, other: string | null): void => {
     if (name !== null) found.set(name, (found.get(name) ?? new Set()).add(other));
   };
   for (const { name = null, keys, focus } of withOwnKeys(table, own)) {
     for (const at of keys.flatMap((key) => focus.map((place) => `${place} ${key}`))) {
       const other = owners.get(at);
       if (other !== undefined && other !== name) {
-        tell(name, other);
-        tell(other, name);
+        addConflict(name, other);
+        addConflict(other, name);
       }
       owners.set(at, name);
     }

@@ -119,20 +119,20 @@ export function freshStatus(node: NodeRecord): EtcdStatus | null {
 }
 
 /** Returns true for a responding node that is, or may be, a control plane. */
-function mayTell(node: NodeRecord): boolean {
+function canReportStatus(node: NodeRecord): boolean {
   const role = roleOfNode(node);
   const mayRunEtcd = role === 'controlplane' || (role === null && node.facts.machineType.status === 'loading');
   return mayRunEtcd && node.contact.failures < triesUntilUnhealthy;
 }
 
 function isPending(node: NodeRecord): boolean {
-  return mayTell(node) && node.facts.etcdStatus.status === 'loading';
+  return canReportStatus(node) && node.facts.etcdStatus.status === 'loading';
 }
 
 /** The list counts as failed once no node is left that could return it. */
 function listState(nodes: readonly NodeRecord[], listed: Loaded<readonly EtcdMember[]>): EtcdSummary['list'] {
   if (lastValue(listed)) return 'read';
-  return listed.status === 'loading' && nodes.some(mayTell) ? 'loading' : 'failed';
+  return listed.status === 'loading' && nodes.some(canReportStatus) ? 'loading' : 'failed';
 }
 
 /** If the role may not read a node's status, its member is neither healthy nor lost. */

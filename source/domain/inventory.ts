@@ -99,15 +99,20 @@ const maxNearbyHosts = 32;
 const isReachable = ({ contact, sources }: NodeRecord): boolean =>
   contact.state === 'answering' || sources.includes('endpoint');
 
-function isSame(node: NodeRecord, said: Announcement, lists: Lists, { shared }: Pick<AddressHints, 'shared'>): boolean {
+function isSame(
+  node: NodeRecord,
+  listed: Announcement,
+  lists: Lists,
+  { shared }: Pick<AddressHints, 'shared'>,
+): boolean {
   const identity = identityOf(node);
-  if (said.nodeId && identity) return said.nodeId === identity;
-  if (said.memberId && memberIdOf(node, lists.etcdMembers) === said.memberId) return true;
-  if (said.source === 'kubernetes' && kubernetesNameOf(node) === said.hostname) return true;
+  if (listed.nodeId && identity) return listed.nodeId === identity;
+  if (listed.memberId && memberIdOf(node, lists.etcdMembers) === listed.memberId) return true;
+  if (listed.source === 'kubernetes' && kubernetesNameOf(node) === listed.hostname) return true;
   const host = hostOf(node.address);
   const known = [host, ...node.announced.addresses];
   const isKnown = (address: string): boolean => known.includes(address) && !shared.has(address);
-  return said.addresses.some(isKnown) || nameOf(said) === host;
+  return listed.addresses.some(isKnown) || nameOf(listed) === host;
 }
 
 /** Host names are case-insensitive. */
@@ -115,17 +120,17 @@ function nameOf({ hostname }: Announcement): string | null {
   return hostname === null ? null : hostOf(hostname);
 }
 
-function withAnnouncement(node: NodeRecord, said: Announcement, isFirst: boolean): NodeRecord {
+function withAnnouncement(node: NodeRecord, listed: Announcement, isFirst: boolean): NodeRecord {
   // Addresses listed earlier may belong to another machine now.
   const others = isFirst ? [] : node.announced.addresses;
-  const nodeId = said.nodeId ?? node.announced.nodeId;
+  const nodeId = listed.nodeId ?? node.announced.nodeId;
   const announced = {
-    hostname: said.hostname ?? node.announced.hostname,
-    role: said.role ?? node.announced.role,
-    addresses: [...new Set([...others, ...said.addresses])],
+    hostname: listed.hostname ?? node.announced.hostname,
+    role: listed.role ?? node.announced.role,
+    addresses: [...new Set([...others, ...listed.addresses])],
     ...(nodeId === undefined ? {} : { nodeId }),
   };
-  const sources = node.sources.includes(said.source) ? node.sources : [...node.sources, said.source];
+  const sources = node.sources.includes(listed.source) ? node.sources : [...node.sources, listed.source];
   return { ...node, announced, sources };
 }
 
@@ -147,18 +152,18 @@ function unlessSame(before: NodeRecord | undefined, now: NodeRecord): NodeRecord
 /** Returns true if a listed machine should update or add a row. */
 function isTaken(
   row: NodeRecord | undefined,
-  said: Announcement,
+  listed: Announcement,
   { fixed, isPartial }: { readonly fixed: boolean; readonly isPartial: boolean },
 ): boolean {
-  if (!row && (fixed || said.addresses.length === 0)) return false;
-  return isPartial || mayBeOf(row, said);
+  if (!row && (fixed || listed.addresses.length === 0)) return false;
+  return isPartial || mayBeOf(row, listed);
 }
 
 /** A machine has left if it came only from the lists, is no longer in any of them and does not respond. */
-function hasLeft(node: NodeRecord, said: readonly Announcement[], lists: Lists, hints: AddressHints): boolean {
+function hasLeft(node: NodeRecord, listed: readonly Announcement[], lists: Lists, hints: AddressHints): boolean {
   const onlyListed = node.sources.every((source) => listSources.includes(source));
   if (!onlyListed || node.contact.failures < triesUntilUnhealthy || !lists.members) return false;
-  return !said.some((announcement) => mayBeOf(node, announcement) && isSame(node, announcement, lists, hints));
+  return !listed.some((announcement) => mayBeOf(node, announcement) && isSame(node, announcement, lists, hints));
 }
 
 const listSources: readonly NodeSource[] = ['members', 'etcd', 'kubernetes'];
@@ -199,7 +204,7 @@ function withoutSpellings(nodes: readonly NodeRecord[]): readonly NodeRecord[] {
 /** Finds the rows of a listed machine by any of its names, without scanning all rows. */
 interface Register {
   /** The indexes are sorted, and the first row represents the machine. */
-  find(said: Announcement): readonly number[];
+  find(listed: Announcement): readonly number[];
   put(node: NodeRecord, index: number): void;
 }
 
@@ -212,13 +217,13 @@ function createRegister(nodes: readonly NodeRecord[], lists: Lists, hints: Addre
     else if (!known.includes(index)) known.push(index);
   };
   const register: Register = {
-    find(said) {
-      const names = [said.nodeId, said.memberId, nameOf(said), ...said.addresses];
+    find(listed) {
+      const names = [listed.nodeId, listed.memberId, nameOf(listed), ...listed.addresses];
       const found = new Set(names.flatMap((name) => (name === null ? [] : (byName.get(name) ?? []))));
       const same = [...found].filter((index) => {
         const node = records[index];
         // A reinstalled machine has a new identity at its old address, and an address has only one row.
-        return node && (isSame(node, said, lists, hints) || said.addresses[0] === hostOf(node.address));
+        return node && (isSame(node, listed, lists, hints) || listed.addresses[0] === hostOf(node.address));
       });
       return same.sort((a, b) => a - b);
     },
@@ -246,7 +251,7 @@ export function mergeInventory(nodes: Nodes, lists: Lists, fixed: boolean): Node
     nodes.ids.flatMap((id) => nodes.byId[id] ?? []),
     lists,
   );
-  const said = announcements(lists).map((one) => ({
+  const listed = announcements(lists).map((one) => ({
     ...one,
     addresses: rankAddresses(one.addresses, hints),
   }));
@@ -257,7 +262,7 @@ export function mergeInventory(nodes: Nodes, lists: Lists, fixed: boolean): Node
   const secondNames = new Set<number>();
   const announcedNow = new Set<number>();
   const isPartial = isDiscoveryPartial(lists);
-  for (const announcement of said) {
+  for (const announcement of listed) {
     const [found, ...others] = register.find(announcement);
     const [address] = announcement.addresses;
     const row = found === undefined ? undefined : records[found];
@@ -274,7 +279,7 @@ export function mergeInventory(nodes: Nodes, lists: Lists, fixed: boolean): Node
   }
   const merged = records.map((node, index) => unlessSame(before[index], node));
   const left = withoutSecondNames(merged.filter((_, index) => !secondNames.has(index)));
-  const ofCluster = left.filter((node) => !hasLeft(node, said, lists, hints));
+  const ofCluster = left.filter((node) => !hasLeft(node, listed, lists, hints));
   return {
     ids: ofCluster.map((node) => node.address),
     byId: Object.fromEntries(ofCluster.map((node) => [node.address, node])),

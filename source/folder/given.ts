@@ -95,19 +95,19 @@ export function givenBy({ documents, talos, kubernetes }: NodeAnswer): Given | {
 
 /** The folder's own values take precedence, so that an upgraded node shows up as a difference. */
 export function withWritten(
-  told: Given | { readonly missing: string },
+  reported: Given | { readonly missing: string },
   { clusterName, endpoint, talosVersion, kubernetesVersion }: WrittenValues,
 ): Given | { readonly missing: string } {
-  if (!('missing' in told)) {
+  if (!('missing' in reported)) {
     return {
-      ...told,
-      clusterName: clusterName ?? told.clusterName,
-      endpoint: endpoint ?? told.endpoint,
-      talosVersion: talosVersion ?? told.talosVersion,
-      kubernetesVersion: kubernetesVersion ?? told.kubernetesVersion,
+      ...reported,
+      clusterName: clusterName ?? reported.clusterName,
+      endpoint: endpoint ?? reported.endpoint,
+      talosVersion: talosVersion ?? reported.talosVersion,
+      kubernetesVersion: kubernetesVersion ?? reported.kubernetesVersion,
     };
   }
-  if (!clusterName || !endpoint || !talosVersion || !kubernetesVersion) return told;
+  if (!clusterName || !endpoint || !talosVersion || !kubernetesVersion) return reported;
   return { clusterName, endpoint, talosVersion, kubernetesVersion, installImage: 'installer' };
 }
 
@@ -123,16 +123,16 @@ export function describeInferredInputs(
   patches: readonly Documents[],
   left: readonly LeftToNode[],
 ): { readonly ofCluster: readonly string[]; readonly ofNodes: readonly string[] } {
-  const isSaid = (where: (documents: Documents) => string | null): boolean =>
+  const isSet = (where: (documents: Documents) => string | null): boolean =>
     patches.some((documents) => where(documents) !== null);
   const lacking = (lines: readonly (readonly [isSaid: boolean, words: string])[]): readonly string[] =>
     lines.flatMap(([isThere, text]) => (isThere ? [] : [sanitizeLine(text)]));
   const ofCluster = lacking([
-    [written.clusterName !== undefined || isSaid(clusterName), `cluster name ${given.clusterName}`],
-    [written.endpoint !== undefined || isSaid(endpoint), `endpoint ${given.endpoint}`],
+    [written.clusterName !== undefined || isSet(clusterName), `cluster name ${given.clusterName}`],
+    [written.endpoint !== undefined || isSet(endpoint), `endpoint ${given.endpoint}`],
     [written.talosVersion !== undefined, `Talos version ${given.talosVersion}`],
     [
-      written.kubernetesVersion !== undefined || isSaid((documents) => factsOf(documents).kubeletImage),
+      written.kubernetesVersion !== undefined || isSet((documents) => factsOf(documents).kubeletImage),
       `Kubernetes version ${given.kubernetesVersion}`,
     ],
   ]);

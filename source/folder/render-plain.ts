@@ -91,8 +91,8 @@ function partOf(
 ): Partial<FolderConfiguration> {
   const layers = patches.map(clearOf);
   const kubernetes = withV(folder.written.kubernetesVersion ?? null);
-  const said = layers.map((documents) => ({ documents, sets: new Set<string>() }));
-  const wanted = wantedWith({ talos: null, schematic: null, kubernetes }, said);
+  const contents = layers.map((documents) => ({ documents, sets: new Set<string>() }));
+  const wanted = wantedWith({ talos: null, schematic: null, kubernetes }, contents);
   const unread = [...(refused ? [refused] : []), ...patches.filter(({ isJsonPatch }) => isJsonPatch)];
   const alsoSet = new Set(namesIn(unread.flatMap(({ documents }) => documents.map(({ value }) => value))));
   return { role: node.role, layers, wanted, ...(!missingPatch(folder, patches) && { alsoSet }) };

@@ -181,9 +181,9 @@ function extractSafeErrorLine(stderr: string, secrets: readonly string[] = []): 
     .map(sanitizeLine)
     .filter((one) => one !== '' && !noFault.test(one));
   if (line === undefined) return null;
-  const said = /errors? occurred:$/.test(line) && next !== undefined ? next.replace(/^\* /, '') : line;
+  const cause = /errors? occurred:$/.test(line) && next !== undefined ? next.replace(/^\* /, '') : line;
   const hidden = secrets
-    .reduce((words, secret) => words.replaceAll(secret, '…'), said)
+    .reduce((words, secret) => words.replaceAll(secret, '…'), cause)
     .replace(secretTokenPattern, '…')
     .replace(/unknown keys? found during decoding:$/, (words) => {
       const field = unknownField(text);

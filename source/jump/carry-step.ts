@@ -22,7 +22,7 @@ const inputDescriptor = 3;
 const kept = 8192;
 const pause = () => new Promise((resolve) => setTimeout(resolve, pauseMs));
 
-const say = (text: string): void => void writeSync(2, `${text}\n`);
+const printError = (text: string): void => void writeSync(2, `${text}\n`);
 
 type RemoteStep = Extract<Carried, { mode: 'remote' }>;
 
@@ -40,8 +40,8 @@ function createAccess(wire: SshTarget) {
       return { ...wire, controlPath: standing ?? wire.controlPath, isOnlyShared: isRefused };
     },
     /** Records that ssh itself failed with this output. */
-    failed(said: string): void {
-      isRefused ||= !sshFailure(wire.host.destination, said).isWorthAnotherTry;
+    failed(sshOutput: string): void {
+      isRefused ||= !sshFailure(wire.host.destination, sshOutput).isWorthAnotherTry;
     },
   };
 }
@@ -63,7 +63,7 @@ async function begin(
       const { exitCode, stderr } = await runThere(wire, beginLine(step, program, args), { input });
       if (exitCode === 0) return true;
       if (exitCode !== 255) {
-        say(`the jump host cannot start it: ${stderr.trim()}`);
+        printError(`the jump host cannot start it: ${stderr.trim()}`);
         return false;
       }
       access.failed(stderr);
@@ -81,24 +81,24 @@ function follow(access: Access, step: string, known: { out: number; err: number 
       stdio: ['ignore', 'pipe', 'pipe'],
     });
     let code: number | null = null;
-    let said = '';
+    let sshOutput = '';
     ssh.stderr.setEncoding('utf8').on('data', (piece: string) => {
-      said = (said + piece).slice(-kept);
+      sshOutput = (sshOutput + piece).slice(-kept);
     });
-    const read = createFrameReader((told) => {
+    const read = createFrameReader((frame) => {
       // The result is unknown, so this is reported as a killed talosctl. The cluster's state shows what happened.
-      if (told.kind === 'gone') code = 128 + constants.signals.SIGKILL;
-      else if (told.kind === 'exit') code = told.code;
+      if (frame.kind === 'gone') code = 128 + constants.signals.SIGKILL;
+      else if (frame.kind === 'exit') code = frame.code;
       else {
-        writeSync(told.kind === 'out' ? 1 : 2, told.bytes);
-        known[told.kind] += told.bytes.length;
+        writeSync(frame.kind === 'out' ? 1 : 2, frame.bytes);
+        known[frame.kind] += frame.bytes.length;
       }
     });
     const filter = createMarkFilter();
     ssh.stdout.on('data', (piece: Buffer) => read(filter(piece)));
     ssh.on('error', () => resolve(null));
     ssh.on('close', (exitCode) => {
-      if (exitCode === 255) access.failed(behindMark(said));
+      if (exitCode === 255) access.failed(behindMark(sshOutput));
       resolve(code);
     });
   });
@@ -136,7 +136,7 @@ async function carryThrough({ wire, program, arguments: args, hasInput }: Extrac
     });
     process.on('SIGTERM', () => talosctl.kill('SIGTERM'));
     talosctl.on('error', ({ message }) => {
-      say(message);
+      printError(message);
       resolve(127);
     });
     talosctl.on('exit', (code, signal) => resolve(code ?? 128 + (signal ? constants.signals[signal] : 0)));

@@ -13,7 +13,7 @@ const kept = 1024;
  */
 export function dialThrough(wire: SshTarget, to: string): Duplex {
   const ssh = spawn('ssh', throughArguments(wire, to), { detached: true, stdio: ['pipe', 'pipe', 'pipe'] });
-  let said = '';
+  let stderrTail = '';
   // `Duplex.from` is not used, because it drops received data when the other side closes first, as servers do.
   const stream = new Duplex({
     read: () => void ssh.stdout.resume(),
@@ -28,7 +28,7 @@ export function dialThrough(wire: SshTarget, to: string): Duplex {
     if (!stream.push(piece)) ssh.stdout.pause();
   });
   ssh.stderr.setEncoding('utf8').on('data', (piece: string) => {
-    said = (said + piece).slice(-kept);
+    stderrTail = (stderrTail + piece).slice(-kept);
   });
   // stdin breaks when the connection is lost, which the `close` handler reports.
   ssh.stdin.on('error', () => {});
@@ -38,7 +38,7 @@ export function dialThrough(wire: SshTarget, to: string): Duplex {
   ssh.on('error', ({ message }) => fail(message));
   ssh.on('close', (code) => {
     if (code === 0) stream.push(null);
-    else fail(said.trim().split('\n').at(-1) || 'ssh has exited');
+    else fail(stderrTail.trim().split('\n').at(-1) || 'ssh has exited');
   });
   // Whoever uses the connection sees the error in its own request. If nobody does, the error does not matter.
   stream.on('error', () => {});

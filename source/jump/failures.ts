@@ -101,14 +101,14 @@ const rules: readonly Rule[] = [
  */
 export function sshFailure(
   destination: string,
-  said: string,
+  stderr: string,
   wasUp = false,
   cause: SshCause | null = null,
 ): SshFailure {
   const name = sanitizeLine(destination);
-  const last = sanitizeLine(said.trim().split('\n').at(-1) ?? '');
+  const last = sanitizeLine(stderr.trim().split('\n').at(-1) ?? '');
   const quoted = last === '' ? '' : `: ${last}`;
-  const rule = rules.find((one) => (cause === null ? one.pattern?.test(said) : one.cause === cause));
+  const rule = rules.find((one) => (cause === null ? one.pattern?.test(stderr) : one.cause === cause));
   if (rule) {
     const { message, hint, isWorthAnotherTry } = rule;
     return {

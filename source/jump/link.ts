@@ -73,11 +73,11 @@ export function createLink(wire: SshTarget, runsThere: boolean): SshLink {
     timer = setTimeout(run, ms);
   }
 
-  function lose(said: string, cause: SshCause | null): void {
+  function lose(output: string, cause: SshCause | null): void {
     clearTimeout(timer);
     master = null;
     if (closing.signal.aborted) return;
-    const { isWorthAnotherTry, ...failure } = sshFailure(wire.host.destination, said, wasUp, cause);
+    const { isWorthAnotherTry, ...failure } = sshFailure(wire.host.destination, output, wasUp, cause);
     const pause = pauses[Math.min(tries++, pauses.length - 1)] ?? 1;
     if (isWorthAnotherTry) countDown(failure, pause);
     else set({ kind: 'lost', failure, retryInSeconds: null });
@@ -108,10 +108,10 @@ export function createLink(wire: SshTarget, runsThere: boolean): SshLink {
         later(roundTripMs === null && isTimed ? 0 : pingIntervalMs, check);
         set({ kind: 'up', roundTripMs });
       },
-      onEnd(said, cause) {
+      onEnd(output, cause) {
         const mayBeBare = !runsThere && talosconfig === null;
-        const isRefused = mayBeBare && !isBare && !wasUp && isBareOnly(said, cause);
-        if (!isRefused || closing.signal.aborted) return lose(said, cause);
+        const isRefused = mayBeBare && !isBare && !wasUp && isBareOnly(output, cause);
+        if (!isRefused || closing.signal.aborted) return lose(output, cause);
         isBare = true;
         connect(isAsking);
       },

@@ -21,7 +21,7 @@ export interface Master {
 export interface MasterEvents {
   readonly onAnswer: () => void;
   /** This is called once, with the output of ssh or the login shell. */
-  readonly onEnd: (said: string, cause: SshCause | null) => void;
+  readonly onEnd: (sshOutput: string, cause: SshCause | null) => void;
 }
 
 const leaveMs = 1500;
@@ -42,14 +42,14 @@ export function startMaster(
     // In its own session, ssh cannot prompt and does not receive Ctrl+C.
     detached: !isAsking,
   });
-  let said = '';
+  let sshOutput = '';
   let line = '';
   let isConnected = false;
   /** This is true once our remote script runs. Until then, the last line comes from another program. */
   let hasBegun = false;
   let last = '';
   ssh.stderr.setEncoding('utf8').on('data', (piece: string) => {
-    said = (said + piece).slice(-kept);
+    sshOutput = (sshOutput + piece).slice(-kept);
     // A refused session is not printed, because either our own message reports it or it does not matter.
     if (isAsking && !isConnected && !refusedSession.test(piece)) process.stderr.write(piece);
   });
@@ -71,8 +71,8 @@ export function startMaster(
     setImmediate(() => {
       // When ssh itself fails, it exits with 255 or is killed by a signal.
       const isRefused = !hasBegun && code !== null && code !== 255;
-      if (isRefused) onEnd(line || last || said.trim(), 'no-commands');
-      else onEnd(behindMark(said), code === noSpaceCode ? 'no-space' : null);
+      if (isRefused) onEnd(line || last || sshOutput.trim(), 'no-commands');
+      else onEnd(behindMark(sshOutput), code === noSpaceCode ? 'no-space' : null);
     }),
   );
   return {
@@ -96,8 +96,8 @@ export function startMaster(
  * Returns true if the login worked and only our command was refused, either by an account without a shell or by a
  * server with `MaxSessions 0`, which ssh may not report at all.
  */
-export const isBareOnly = (said: string, cause: SshCause | null): boolean =>
-  cause === null ? said.trim() === '' || refusedSession.test(said) : cause === 'no-commands';
+export const isBareOnly = (sshOutput: string, cause: SshCause | null): boolean =>
+  cause === null ? sshOutput.trim() === '' || refusedSession.test(sshOutput) : cause === 'no-commands';
 
 /**
  * Starts a connection that only forwards other connections and runs no commands. ssh goes into the background after the
@@ -108,7 +108,7 @@ export function startBareMaster(wire: SshTarget, isAsking: boolean, events: Mast
     stdio: ['ignore', 'ignore', 'pipe'],
     detached: !isAsking,
   });
-  let said = '';
+  let sshOutput = '';
   let isOver = false;
   let watcher: FSWatcher | null = null;
   const finish = (): void => {
@@ -130,13 +130,13 @@ export function startBareMaster(wire: SshTarget, isAsking: boolean, events: Mast
       spawn('ssh', controlArguments(wire, order), { stdio: 'ignore' }).on('error', done).on('exit', done);
     });
   ssh.stderr.setEncoding('utf8').on('data', (piece: string) => {
-    said = (said + piece).slice(-kept);
+    sshOutput = (sshOutput + piece).slice(-kept);
     if (isAsking) process.stderr.write(piece);
   });
   ssh.on('error', () => end('', 'not-started'));
   ssh.on('close', (code) => {
     if (isOver) return;
-    if (code !== 0) return end(said);
+    if (code !== 0) return end(sshOutput);
     watcher = watch(path.dirname(wire.controlPath), checkSocket);
     events.onAnswer();
     checkSocket();

@@ -39,21 +39,21 @@ export const startThere = (wire: SshTarget, line: string): ChildProcessWithoutNu
 export function runThere(wire: SshTarget, line: string, { into, input }: SessionOptions = {}): Promise<SessionEnd> {
   return new Promise((resolve) => {
     const ssh = startThere(wire, line);
-    const told = { stdout: '', stderr: '' };
+    const captured = { stdout: '', stderr: '' };
     const written = into ? write(ssh.stdout, into) : null;
     if (!into) {
       ssh.stdout.setEncoding('utf8').on('data', (piece: string) => {
-        told.stdout += piece;
+        captured.stdout += piece;
       });
     }
     ssh.stderr.setEncoding('utf8').on('data', (piece: string) => {
-      told.stderr += piece;
+      captured.stderr += piece;
     });
     ssh.on('error', ({ message }) => resolve({ exitCode: 255, stdout: '', stderr: message }));
     ssh.on('close', async (exitCode) => {
       const failure = await written;
       if (failure) resolve({ exitCode: null, stdout: '', stderr: failure });
-      else resolve({ exitCode, stdout: behindMark(told.stdout), stderr: behindMark(told.stderr) });
+      else resolve({ exitCode, stdout: behindMark(captured.stdout), stderr: behindMark(captured.stderr) });
     });
     // If the command exits before reading all its input, its exit code shows that.
     ssh.stdin.on('error', () => {});

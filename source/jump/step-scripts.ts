@@ -119,15 +119,15 @@ export type StepReply =
   | { readonly kind: 'gone' };
 
 /** Parses frames from chunks of any length. Throws an Error for anything that is not a frame. */
-export function createFrameReader(tell: (told: StepReply) => void): (piece: Buffer) => void {
+export function createFrameReader(onFrame: (frame: StepReply) => void): (piece: Buffer) => void {
   let head = '';
   let open: { readonly kind: 'out' | 'err'; readonly left: number } | null = null;
 
   function begin(line: string): void {
     const [, kind, count] = /^(out|err|exit) (\d+)$/.exec(line) ?? [];
     if (kind === 'out' || kind === 'err') open = { kind, left: Number(count) };
-    else if (kind === 'exit') tell({ kind, code: Number(count) });
-    else if (line === 'gone') tell({ kind: 'gone' });
+    else if (kind === 'exit') onFrame({ kind, code: Number(count) });
+    else if (line === 'gone') onFrame({ kind: 'gone' });
     else if (line !== '.') throw new Error('unexpected response from the jump host');
   }
 
@@ -135,7 +135,7 @@ export function createFrameReader(tell: (told: StepReply) => void): (piece: Buff
   function takeBytes({ kind, left }: NonNullable<typeof open>, piece: Buffer): number {
     const bytes = piece.subarray(0, left);
     open = bytes.length === left ? null : { kind, left: left - bytes.length };
-    tell({ kind, bytes });
+    onFrame({ kind, bytes });
     return bytes.length;
   }
 

@@ -69,7 +69,7 @@ interface WorkerEvents {
   /** This is called when the worker can run programs. */
   readonly onReady: () => void;
   /** This is called once, with the part of standard error that did not come from a program. */
-  readonly onEnd: (said: string) => void;
+  readonly onEnd: (errorOutput: string) => void;
 }
 
 const kept = 8192;
@@ -78,7 +78,7 @@ const unheard: Hear = () => {};
 /** @param session - a shell that runs `workerLine` */
 function openWorker(session: ChildProcessWithoutNullStreams, { onReady, onEnd }: WorkerEvents): Worker {
   let isReady = false;
-  let said = '';
+  let errorOutput = '';
   let heard = '';
   let hearStdout: Hear = unheard;
   let hearStderr: Hear = unheard;
@@ -95,7 +95,7 @@ function openWorker(session: ChildProcessWithoutNullStreams, { onReady, onEnd }:
   });
   stderr.on('data', (piece: Buffer) => {
     if (finish) hearStderr(piece);
-    else said = (said + piece.toString()).slice(-kept);
+    else errorOutput = (errorOutput + piece.toString()).slice(-kept);
   });
   // stdin breaks when the connection is lost, which the `close` handler reports.
   stdin.on('error', () => {});
@@ -107,7 +107,7 @@ function openWorker(session: ChildProcessWithoutNullStreams, { onReady, onEnd }:
     finish?.(null);
   };
   session.on('error', ({ message }) => end(message));
-  session.on('close', () => end(behindMark(said)));
+  session.on('close', () => end(behindMark(errorOutput)));
 
   return {
     run(args, onStdout, onStderr) {
@@ -193,12 +193,12 @@ export function createWorkers(open: () => ChildProcessWithoutNullStreams, maxOpe
         started();
         offer(worker);
       },
-      onEnd(said) {
+      onEnd(errorOutput) {
         all.delete(worker);
         free.delete(worker);
         if (!isStarting) return;
         started();
-        next()?.({ said });
+        next()?.({ said: errorOutput });
       },
     });
     const limit = setTimeout(worker.kill, loginMs);

@@ -118,7 +118,7 @@ const broken = {
 } as const;
 
 /** Returns a colon followed by the server's message, or "" if there is no message. */
-function saidBy(connection: ApiConnection, serverMessage: string): string {
+function serverMessageSuffix(connection: ApiConnection, serverMessage: string): string {
   const theirs = [...clean(connection, serverMessage)].slice(0, maxServerMessageLength).join('');
   return theirs === '' ? '' : `: ${theirs}`;
 }
@@ -130,15 +130,15 @@ export function changeFailure(
   status: number,
   serverMessage: string,
 ): AppError {
-  const said = saidBy(connection, serverMessage);
+  const suffix = serverMessageSuffix(connection, serverMessage);
   if (status === 403) {
     const hint =
       'the kubeconfig needs a Kubernetes role that may change nodes; the one that Talos gives os:admin has it';
-    return apiFailure(connection, 'permission', `does not allow changes to ${resource}${said}`, hint);
+    return apiFailure(connection, 'permission', `does not allow changes to ${resource}${suffix}`, hint);
   }
   if (status === 404) {
     const hint = `check the name with \`${kubectlLine('get', 'nodes')}\``;
-    return apiFailure(connection, 'unimplemented', `does not know ${resource}${said}`, hint);
+    return apiFailure(connection, 'unimplemented', `does not know ${resource}${suffix}`, hint);
   }
   return answerFailure(connection, resource, status, serverMessage);
 }
@@ -150,26 +150,26 @@ export function answerFailure(
   status: number,
   serverMessage: string,
 ): AppError {
-  const said = saidBy(connection, serverMessage);
+  const suffix = serverMessageSuffix(connection, serverMessage);
   const failure = (kind: FailureKind, what: string, hint: string) => apiFailure(connection, kind, what, hint);
   if (status === 401) {
     if (hasExpired(connection)) return failure(expired.kind, expired.what, expired.hint);
     const hint = 'check that the talosconfig belongs to this cluster, and the clock of this machine';
-    return failure('permission', `rejects these credentials${said}`, hint);
+    return failure('permission', `rejects these credentials${suffix}`, hint);
   }
   if (status === 403) {
     const hint =
       'the kubeconfig needs a Kubernetes role that may list nodes, pods and poddisruptionbudgets; the one that Talos gives os:admin has it';
-    return failure('permission', `does not allow reading ${resource}${said}`, hint);
+    return failure('permission', `does not allow reading ${resource}${suffix}`, hint);
   }
   if (status === 404) return failure('unimplemented', `has no list of ${resource}`, wrongServer);
   if (status === 429 || status >= 500) {
-    return failure('unavailable', `returned ${status} for ${resource}${said}`, 'try again in a moment');
+    return failure('unavailable', `returned ${status} for ${resource}${suffix}`, 'try again in a moment');
   }
   if (status >= 300 && status < 400) {
     return failure('other', `returned a redirect (${status}), which is not followed`, wrongServer);
   }
-  return failure('other', `returned ${status} for ${resource}${said}`, wrongServer);
+  return failure('other', `returned ${status} for ${resource}${suffix}`, wrongServer);
 }
 
 export function unreadable(connection: ApiConnection, resource: string, isPage: boolean): AppError {

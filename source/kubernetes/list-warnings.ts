@@ -31,11 +31,11 @@ const eventSchema = z
     eventTime: moment,
     series: z.object({ lastObservedTime: moment }).nullish(),
   })
-  .transform(({ involvedObject, type, reason, message, ...told }): readonly PodWarning[] => {
+  .transform(({ involvedObject, type, reason, message, ...times }): readonly PodWarning[] => {
     if (type === 'Normal') return [];
     const { kind, namespace, name } = involvedObject;
-    const lastAt = told.series?.lastObservedTime ?? told.lastTimestamp ?? told.eventTime;
-    const at = told.firstTimestamp ?? told.eventTime ?? lastAt;
+    const lastAt = times.series?.lastObservedTime ?? times.lastTimestamp ?? times.eventTime;
+    const at = times.firstTimestamp ?? times.eventTime ?? lastAt;
     return [{ namespace, object: `${kind}/${name}`, reason, message, at, lastAt }];
   });
 

@@ -32,9 +32,9 @@ export function openClient(
       const its = way.open(path);
       others.add(its);
       try {
-        const told = await readProgramVersion(its, signal);
-        if (path === talosctlPath && 'version' in told) version = told.version;
-        return told;
+        const result = await readProgramVersion(its, signal);
+        if (path === talosctlPath && 'version' in result) version = result.version;
+        return result;
       } finally {
         others.delete(its);
         await its.stop();

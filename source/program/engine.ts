@@ -9,7 +9,7 @@ import { createFeed, type Feed } from '../state/feed.ts';
 import { type ApiServerWatch, watchApiServers } from '../state/health/api-servers.ts';
 import { createServerAsker } from '../state/health/ask-servers.ts';
 import { createLogStore, createLogTail, type LogStore, type LogTail } from '../state/logs/log-tail.ts';
-import { controlPlaneTellers } from '../state/preflight/cluster-sources.ts';
+import { selectControlPlanesToTry } from '../state/preflight/cluster-sources.ts';
 import { createKubernetesNodes, type KubernetesNodes } from '../state/preflight/kubernetes-nodes.ts';
 import { kubeconfigNow, type SurveyReader } from '../state/preflight/survey.ts';
 import type { Result, SurveyStore } from '../state/preflight/survey-store.ts';
@@ -309,7 +309,7 @@ export async function whenWhole(
   const mayAskKubernetes = whenSettled(
     store,
     deadlineMs,
-    (state) => isSettled(state) || (controlPlaneTellers(state) ?? []).length > 0,
+    (state) => isSettled(state) || (selectControlPlanesToTry(state) ?? []).length > 0,
   );
   const [wasSettled] = await Promise.all([settled, mayAskKubernetes.then(() => kubernetesNodes.read())]);
   return (await whenSettled(store, Math.max(0, until - performance.now()))) && wasSettled;

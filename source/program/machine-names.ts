@@ -31,7 +31,7 @@ export interface NameSources {
  * An endpoint may be a tunnel or load balancer, which cannot be addressed as a node. Known nodes are therefore queried
  * through it too.
  */
-function tellersOf({ settings, remembered }: NameSources): readonly (readonly [string, string])[] {
+function listEndpointNodePairs({ settings, remembered }: NameSources): readonly (readonly [string, string])[] {
   const { endpoints, nodes, talosconfig } = settings;
   const all = [...nodes, ...(talosconfig?.nodes ?? []), ...Object.keys(remembered)].map(hostOf);
   const known = [...new Set(all.filter(isAddress))].slice(0, maxNodesToQuery);
@@ -44,7 +44,7 @@ function tellersOf({ settings, remembered }: NameSources): readonly (readonly [s
 /** Returns the first response, because every control plane has the same lists. */
 async function ask<T>(sources: NameSources, read: (node: string, via: Via) => Promise<Reading<T>>): Promise<T | null> {
   const done = new AbortController();
-  const answers = tellersOf(sources).map(async ([endpoint, node], index) => {
+  const answers = listEndpointNodePairs(sources).map(async ([endpoint, node], index) => {
     await pause(index * nextMs, done.signal);
     const via = { endpoint, timeoutMs: requestTimeoutMs, signal: done.signal };
     const value = done.signal.aborted ? undefined : (await read(node, via)).values.get(node);

@@ -37,8 +37,8 @@ export function watchCordons(
     if (known.length === 0 || id === null || isAtWork()) return;
     const { byId } = store.getState().nodes;
     const lifted = known.filter((address) => {
-      const told = byId[address]?.facts.kubernetes;
-      return told?.status === 'ok' && told.value?.cordoned === false;
+      const fact = byId[address]?.facts.kubernetes;
+      return fact?.status === 'ok' && fact.value?.cordoned === false;
     });
     if (lifted.length === 0) return;
     try {

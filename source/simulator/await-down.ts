@@ -18,11 +18,11 @@ const limit = 1_800_000;
 
 /** Prints the first lines of a wait. @param since - when the request was sent, in ms since the epoch */
 export function tracker(call: Call, target: string, since: number): Tracker {
-  const say = (lines: readonly string[]) => call.stderr(lines.map((line) => `"${target}": ${line}\n`).join(''));
+  const print = (lines: readonly string[]) => call.stderr(lines.map((line) => `"${target}": ${line}\n`).join(''));
   const timeout = (call.line.timeout ?? limit) * call.world.scenario.pace;
-  say(['waiting for actor ID', `actor ID: ${crypto.randomUUID()}`]);
+  print(['waiting for actor ID', `actor ID: ${crypto.randomUUID()}`]);
   return {
-    say,
+    say: print,
     over: () => call.look().now - since >= timeout,
     ended: () => {
       call.stderr(signalNotice.repeat(2));
@@ -53,27 +53,27 @@ interface WayDown {
 /** Follows a shutdown or reset as talosctl does. Returns false on failure, timeout or a signal. */
 export async function awaitDown(call: Call, target: string, way: WayDown): Promise<boolean> {
   const track = tracker(call, target, way.at);
-  const { say, over, ended } = track;
+  const { say: print, over, ended } = track;
   const step = Math.ceil(way.takes / (way.lines.length + 1));
   const reached = way.ending === 'hangs' ? way.lines.slice(0, -1) : way.lines;
   for (const lines of reached) {
-    say(lines);
+    print(lines);
     if (!(await call.pause(step))) return ended() !== 'ended';
   }
   if (typeof way.ending !== 'string') {
-    say(way.ending);
+    print(way.ending);
     return false;
   }
   while (way.ending === 'hangs') {
     if (over()) return false;
     if (!(await passTime(call, 1000))) return ended() !== 'ended';
   }
-  say([lastPhase, 'events check condition met']);
+  print([lastPhase, 'events check condition met']);
   return way.backEvery === null || isBack(call, target, way.backEvery, track);
 }
 
 /** talosctl first probes for maintenance mode without a certificate, and otherwise checks for a new boot. */
-async function isBack(call: Call, target: string, every: number, { say, over }: Tracker): Promise<boolean> {
+async function isBack(call: Call, target: string, every: number, { say: print, over }: Tracker): Promise<boolean> {
   const before = call.world.byName.get(target)?.bootedAt;
   for (;;) {
     if (!(await call.pause(every))) {
@@ -85,11 +85,11 @@ async function isBack(call: Call, target: string, every: number, { say, over }: 
     const isWaiting = now.world.byName.get(target)?.reachability === 'maintenance';
     const hasBooted = !('error' in state) && state.bootedAt !== before && (await dialEndpoint(now)) === null;
     if (isWaiting || hasBooted) {
-      say(['post check passed']);
+      print(['post check passed']);
       return true;
     }
     if (over()) return false;
-    say(['unavailable, retrying...']);
+    print(['unavailable, retrying...']);
   }
 }
 

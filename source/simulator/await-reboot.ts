@@ -62,22 +62,22 @@ export async function awaitReboot(
   reboot: RebootAction,
   options: { readonly upgrades: boolean; readonly powerCycle?: boolean },
 ): Promise<'back' | 'not back' | 'ended'> {
-  const { say, over, ended } = tracker(call, target, reboot.at);
+  const { say: print, over, ended } = tracker(call, target, reboot.at);
   const down = downLines(call.world.scenario, options);
   for (const lines of down) {
-    say(lines);
+    print(lines);
     if (!(await call.pause(Math.ceil(reboot.away / down.length)))) return ended();
   }
   const isHung = holds(withCurrentWorld(call).world.faults, 'upgrade-hangs', reboot.node);
   const interval = Math.ceil((reboot.booting - reboot.away) / retries);
-  if (!isHung) say(['unavailable, retrying...']);
+  if (!isHung) print(['unavailable, retrying...']);
   for (;;) {
     if (!(await call.pause(interval))) return ended();
     if (!isHung && (await isThere(call, target))) break;
     if (over()) return 'not back';
-    if (!isHung) say(['unavailable, retrying...']);
+    if (!isHung) print(['unavailable, retrying...']);
   }
-  return awaitBoot(call, { target, reboot, say, over, ended });
+  return awaitBoot(call, { target, reboot, say: print, over, ended });
 }
 
 interface Waiting extends Tracker {
@@ -86,20 +86,20 @@ interface Waiting extends Tracker {
 }
 
 /** Prints the node's boot messages and waits for it to become ready. */
-async function awaitBoot(call: Call, { target, reboot, say, over, ended }: Waiting) {
+async function awaitBoot(call: Call, { target, reboot, say: print, over, ended }: Waiting) {
   const { world } = withCurrentWorld(call);
   const state = reach(world, target);
   const isWell = reboot.reboot !== 'not ready';
   const lines = 'error' in state ? [] : bootLines(world, state, isWell);
   for (const group of lines) {
-    say(group);
+    print(group);
     if (!(await call.pause(Math.round((reboot.running - reboot.booting) / lines.length)))) return ended();
   }
   while (!isReady(withCurrentWorld(call), target)) {
     if (over()) return 'not back' as const;
     if (!(await passTime(call, readyEvery))) return ended();
   }
-  say(['events check condition met', 'post check passed']);
+  print(['events check condition met', 'post check passed']);
   return 'back' as const;
 }
 

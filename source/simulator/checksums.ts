@@ -19,17 +19,17 @@ export interface ZippedFile {
 }
 
 /** The local and central headers share these fields, from "version needed" to "extra field length". */
-function tellsOf(name: Buffer, content: Buffer): Buffer {
-  const tells = Buffer.alloc(26);
-  tells.writeUInt16LE(20, 0);
+function buildZipHeaderFields(name: Buffer, content: Buffer): Buffer {
+  const fields = Buffer.alloc(26);
+  fields.writeUInt16LE(20, 0);
   // Names are UTF-8, nothing is compressed, and the date is the earliest that ZIP allows.
-  tells.writeUInt16LE(0x800, 2);
-  tells.writeUInt16LE(0x21, 8);
-  tells.writeUInt32LE(crc32(content), 10);
-  tells.writeUInt32LE(content.length, 14);
-  tells.writeUInt32LE(content.length, 18);
-  tells.writeUInt16LE(name.length, 22);
-  return tells;
+  fields.writeUInt16LE(0x800, 2);
+  fields.writeUInt16LE(0x21, 8);
+  fields.writeUInt32LE(crc32(content), 10);
+  fields.writeUInt32LE(content.length, 14);
+  fields.writeUInt32LE(content.length, 18);
+  fields.writeUInt16LE(name.length, 22);
+  return fields;
 }
 
 /** Stores small files uncompressed (PKWARE's APPNOTE.TXT, sections 4.3.7, 4.3.12 and 4.3.16). */
@@ -39,11 +39,11 @@ export function zipOf(files: readonly ZippedFile[]): Uint8Array {
   let at = 0;
   for (const { name, text } of files) {
     const [nameBytes, content] = [Buffer.from(name), Buffer.from(text)];
-    const tells = tellsOf(nameBytes, content);
-    const body = Buffer.concat([Buffer.from('PK\u0003\u0004'), tells, nameBytes, content]);
+    const fields = buildZipHeaderFields(nameBytes, content);
+    const body = Buffer.concat([Buffer.from('PK\u0003\u0004'), fields, nameBytes, content]);
     const place = Buffer.alloc(14);
     place.writeUInt32LE(at, 10);
-    directory.push(Buffer.from('PK\u0001\u0002\u0014\0'), tells, place, nameBytes);
+    directory.push(Buffer.from('PK\u0001\u0002\u0014\0'), fields, place, nameBytes);
     bodies.push(body);
     at += body.length;
   }

@@ -1,4 +1,4 @@
-import { klog, type LogVoice } from './log-texts.ts';
+import { klog, type LogGenerator } from './log-texts.ts';
 import { pick, seeded } from './seeded.ts';
 import { apiServerExits } from './static-pods.ts';
 import { second } from './units.ts';
@@ -14,7 +14,7 @@ export interface SimulatedContainer {
   /** This is the pod's PID. The container's PID is one higher. */
   readonly pid: number;
   readonly stream: 'stdout' | 'stderr';
-  readonly voice: LogVoice;
+  readonly prompter: LogGenerator;
   readonly hasExited?: boolean;
 }
 
@@ -25,10 +25,10 @@ interface Entry {
   /** A static pod is named after its machine. Other pods get a numeric suffix. */
   readonly isStatic: boolean;
   readonly stream: 'stdout' | 'stderr';
-  readonly voice: LogVoice;
+  readonly prompter: LogGenerator;
 }
 
-function speaks(file: string, ...texts: readonly string[]): LogVoice {
+function speaks(file: string, ...texts: readonly string[]): LogGenerator {
   return {
     every: 12 * second,
     spread: 9 * second,
@@ -36,7 +36,7 @@ function speaks(file: string, ...texts: readonly string[]): LogVoice {
   };
 }
 
-const access: LogVoice = {
+const access: LogGenerator = {
   every: 4 * second,
   spread: 3 * second,
   text: (_, _at, chance) =>
@@ -52,7 +52,7 @@ const entryOf = ([name, file, ...texts]: Part, isStatic: boolean): Entry => ({
   container: name === 'kube-flannel' ? 'flannel' : name,
   isStatic,
   stream: 'stderr',
-  voice: speaks(file, ...texts),
+  prompter: speaks(file, ...texts),
 });
 
 const daemons: readonly Part[] = [
@@ -77,11 +77,11 @@ const workload: Entry = {
   container: 'web',
   isStatic: false,
   stream: 'stdout',
-  voice: access,
+  prompter: access,
 };
 
 /** kube-apiserver 1.34.3 logs this last if it cannot reach etcd. */
-const apiServerCrashLog: LogVoice = {
+const apiServerCrashLog: LogGenerator = {
   ...speaks(''),
   text: (_, at) => klog('E', at, 1, 'run.go:72', '"command failed" err="context deadline exceeded"'),
 };
@@ -100,7 +100,7 @@ export function containersOf(world: World, state: NodeState): readonly Simulated
     ...(hasStaticPods ? staticPods.map((one) => entryOf(one, true)) : []),
     ...(drained ? [] : [workload]),
   ];
-  const all = entries.map(({ namespace, name, container, isStatic, stream, voice }, index) => {
+  const all = entries.map(({ namespace, name, container, isStatic, stream, prompter }, index) => {
     const pod = `${namespace}/${name}-${isStatic ? node.hostname : number}`;
     const hash = [1, 2].map((part) => seeded(node.nodeId, pod, part).toString(16).padStart(8, '0')).join('');
     return {
@@ -109,12 +109,12 @@ export function containersOf(world: World, state: NodeState): readonly Simulated
       image: `registry.k8s.io/${container}:v1`,
       pid: firstPid + index * pidsApart,
       stream,
-      voice,
+      prompter,
     };
   });
   const exits = apiServerExits(state, world);
   const server = all.find(({ pod }) => pod.startsWith('kube-system/kube-apiserver-'));
   const exited = exits && server && { ...server, id: `${server.id.slice(0, -12)}${String(exits).padStart(12, 'c')}` };
-  const dead = exited ? [{ ...exited, voice: apiServerCrashLog, hasExited: true }] : [];
+  const dead = exited ? [{ ...exited, prompter: apiServerCrashLog, hasExited: true }] : [];
   return [...all, ...dead].toSorted((a, b) => Number(a.pod > b.pod) - Number(a.pod < b.pod));
 }

@@ -23,7 +23,7 @@ function systemDiskName({ node, installed }: NodeState): string {
 
 function diskResource(state: NodeState, disk: Disk): Resource {
   const { id, bytes, isReadOnly, isRotational, busPath, model, serial, wwid, transport } = disk;
-  const told = Object.entries({ model, serial, transport, wwid }).filter(([, value]) => value !== '');
+  const knownFields = Object.entries({ model, serial, transport, wwid }).filter(([, value]) => value !== '');
   const spec = {
     bus_path: busPath,
     cdrom: false,
@@ -35,7 +35,7 @@ function diskResource(state: NodeState, disk: Disk): Resource {
     size: bytes,
     sub_system: '/sys/class/block',
     ...(isRotational ? { rotational: true } : {}),
-    ...Object.fromEntries(told),
+    ...Object.fromEntries(knownFields),
   };
   return sinceBoot(state, id, spec);
 }

@@ -35,7 +35,7 @@ export function klog(level: 'I' | 'W' | 'E', at: number, pid: number, source: st
 }
 
 /** Describes how one service writes its log when nothing is wrong. */
-export interface LogVoice {
+export interface LogGenerator {
   /** One line is written every `every` ms, at a random offset within the first `spread` ms. */
   readonly every: number;
   readonly spread: number;
@@ -183,7 +183,7 @@ function machined({ node }: NodeState, at: number, chance: number): string {
 }
 
 const plain =
-  (...texts: readonly string[]): LogVoice['text'] =>
+  (...texts: readonly string[]): LogGenerator['text'] =>
   (_, at, chance) =>
     `${goTime(at)} ${pick(texts, chance)}`;
 
@@ -201,7 +201,7 @@ const kernelMessages = [
 ] as const;
 
 /** The lines include the facility and priority, as `talosctl dmesg` prints them. */
-export const kernelVoice: LogVoice = {
+export const kernelLogGenerator: LogGenerator = {
   every: 80 * second,
   spread: 60 * second,
   text(_, at, chance) {
@@ -211,7 +211,7 @@ export const kernelVoice: LogVoice = {
 };
 
 /** The kubelet writes every 4 to 10 s, and most other services less often. */
-export const voices: Readonly<Record<string, LogVoice>> = {
+export const voices: Readonly<Record<string, LogGenerator>> = {
   apid: { every: 20 * second, spread: 12 * second, text: apid },
   auditd: {
     every: 10 * minute,
@@ -239,7 +239,7 @@ export const voices: Readonly<Record<string, LogVoice>> = {
 };
 
 /** This is used for every service that an extension provides. */
-export const extensionVoice: LogVoice = {
+export const extensionLogGenerator: LogGenerator = {
   every: 5 * minute,
   spread: 3 * minute,
   text: plain('listening for requests', 'request answered'),

@@ -6,13 +6,13 @@ import { type LogLine, memoryKillLines } from './kernel-lines.ts';
 import { restartCourse } from './life.ts';
 import {
   criLine,
-  extensionVoice,
+  extensionLogGenerator,
   goTime,
   hostileTexts,
-  kernelVoice,
+  kernelLogGenerator,
   klog,
   kubeletPid,
-  type LogVoice,
+  type LogGenerator,
   slowRequest,
   voices,
 } from './log-texts.ts';
@@ -22,7 +22,7 @@ import { hangsAfter, serviceIds } from './services.ts';
 import type { NodeState, World } from './world-state.ts';
 
 /** Returns the log lines that service events cause. machined logs the events of all services. */
-function toldLines(world: World, state: NodeState, service: string): readonly LogLine[] {
+function serviceEventLogLines(world: World, state: NodeState, service: string): readonly LogLine[] {
   const events = eventsOf(world, state).filter(
     ({ type, bootedAt }) => type === 'ServiceStateEvent' && bootedAt === state.bootedAt,
   );
@@ -81,11 +81,11 @@ const otherLogs: readonly string[] = ['controller-runtime'];
 
 /** Returns null if the machine has no such log. */
 export function logOf(world: World, state: NodeState, service: string): ServiceLog | null {
-  const voice = voices[service] ?? (service.startsWith('ext-') ? extensionVoice : undefined);
+  const generator = voices[service] ?? (service.startsWith('ext-') ? extensionLogGenerator : undefined);
   const isThere = serviceIds(state.node).includes(service) || otherLogs.includes(service);
-  if (!voice || !isThere) return null;
-  const told = toldLines(world, state, service);
-  return mergedLog(told, [calm(world, state, service, voice), ...fromFaults(world, state, service)]);
+  if (!generator || !isThere) return null;
+  const eventLines = serviceEventLogLines(world, state, service);
+  return mergedLog(eventLines, [calm(world, state, service, generator), ...fromFaults(world, state, service)]);
 }
 
 /** This is the log that `dmesg` prints. */
@@ -96,7 +96,7 @@ export function kernelLogOf(world: World, state: NodeState): ServiceLog {
   const kills = memoryKillLines(world, state).filter((line) => line.at > state.bootedAt);
   return mergedLog(
     [...kills, ...(state.has('reboot-hangs') ? [{ at, text }] : [])],
-    [calm(world, state, 'kernel', kernelVoice)],
+    [calm(world, state, 'kernel', kernelLogGenerator)],
   );
 }
 
@@ -104,7 +104,7 @@ export function kernelLogOf(world: World, state: NodeState): ServiceLog {
 export function containerLogOf(world: World, state: NodeState, id: string): ServiceLog | null {
   const container = containersOf(world, state).find((one) => one.id === id || one.id.startsWith(`${id}:`));
   if (!container) return null;
-  const rows = [calm(world, state, container.id, container.voice), ...fromFaults(world, state, container.id)];
+  const rows = [calm(world, state, container.id, container.prompter), ...fromFaults(world, state, container.id)];
   const { between, tail } = mergedLog([], rows);
   const written = ({ at, text }: LogLine) => ({ at, text: criLine(at, container.stream, text) });
   return {
@@ -113,17 +113,18 @@ export function containerLogOf(world: World, state: NodeState, id: string): Serv
   };
 }
 
-function mergedLog(told: readonly LogLine[], rows: readonly Row[]): ServiceLog {
+function mergedLog(eventLines: readonly LogLine[], rows: readonly Row[]): ServiceLog {
   const merged = (parts: readonly (readonly LogLine[])[]) => parts.flat().toSorted((a, b) => a.at - b.at);
   return {
     between: (from, to) =>
-      merged([told.filter(({ at }) => at > from && at <= to), ...rows.map((row) => rowBetween(row, from, to))]).slice(
-        -keptLines,
-      ),
+      merged([
+        eventLines.filter(({ at }) => at > from && at <= to),
+        ...rows.map((row) => rowBetween(row, from, to)),
+      ]).slice(-keptLines),
     tail: (count, to) => {
       const wanted = Math.min(count, keptLines);
       if (wanted === 0) return [];
-      const lines = [told.filter(({ at }) => at <= to), ...rows.map((row) => rowTail(row, wanted, to))];
+      const lines = [eventLines.filter(({ at }) => at <= to), ...rows.map((row) => rowTail(row, wanted, to))];
       return merged(lines).slice(-wanted);
     },
   };
@@ -160,8 +161,8 @@ function collect(row: Row, to: number, count: number, after: number): readonly L
 }
 
 /** Generates a healthy service's lines. Unless `life` is on, they all predate the scenario's start. */
-function calm(world: World, state: NodeState, service: string, voice: LogVoice): Row {
-  const { every, spread, text } = voice;
+function calm(world: World, state: NodeState, service: string, generator: LogGenerator): Row {
+  const { every, spread, text } = generator;
   const { scenario } = world;
   const { address } = state.node;
   const silences = silencesOf(world, state, service);
@@ -192,7 +193,7 @@ function silencesOf(world: World, { node }: NodeState, service: string): readonl
   return [...failed, ...booting, ...away, ...restarted];
 }
 
-interface FaultVoice {
+interface FaultLogGenerator {
   readonly fault: FaultName;
   /** Only this service writes these lines. If it is null, every service does. */
   readonly service: string | null;
@@ -206,7 +207,7 @@ interface FaultVoice {
 /** This is too long for bufio.Scanner. */
 const giantLine = 'x'.repeat(65_536);
 
-const faultVoices: readonly FaultVoice[] = [
+const faultVoices: readonly FaultLogGenerator[] = [
   {
     fault: 'cni-missing',
     service: 'kubelet',
@@ -272,7 +273,7 @@ const faultVoices: readonly FaultVoice[] = [
 
 function fromFaults(world: World, state: NodeState, service: string): readonly Row[] {
   return faultVoices
-    .filter((voice) => voice.service === null || voice.service === service)
+    .filter((generator) => generator.service === null || generator.service === service)
     .flatMap(({ fault, every, before = 0, text }) =>
       stretches(world.history, fault, state.node.address).map(({ from: noticed, to }): Row => {
         const from = noticed - before;

@@ -11,21 +11,21 @@ export function serve(directory: string, scenario: Scenario, explain: (error: un
   const isThere = (): boolean => existsSync(folderFiles(directory).scenario);
 
   async function answer(call: number, argv: readonly string[]): Promise<void> {
-    const tell = (what: string, value: Buffer | number): void => void process.send?.([call, what, value]);
+    const send = (what: string, value: Buffer | number): void => void process.send?.([call, what, value]);
     const ending = new AbortController();
     calls.set(call, ending);
     const exitCode = await execute(argv, {
       ...inFolder(directory, scenario, process.env.TALOSCONFIG),
-      stdout: (text) => tell('stdout', encoded(text)),
-      stderr: (text) => tell('stderr', Buffer.from(text)),
+      stdout: (text) => send('stdout', encoded(text)),
+      stderr: (text) => send('stderr', Buffer.from(text)),
       wait: (ms) => (ms === Number.POSITIVE_INFINITY ? new Promise(() => {}) : delay(ms)),
       pause: (ms) => delay(ms, null, { signal: ending.signal }).then(isThere, () => false),
     }).catch((error: unknown) => {
-      tell('stderr', Buffer.from(`${explain(error)}\n`));
+      send('stderr', Buffer.from(`${explain(error)}\n`));
       return 1;
     });
     calls.delete(call);
-    tell('exit', exitCode);
+    send('exit', exitCode);
   }
 
   process.on('message', ([call, argv]: [number, readonly string[] | undefined]) => {

@@ -132,9 +132,9 @@ export function staticPodStatus(state: NodeState, name: PodName, world: World): 
   const isOld = restart.isOwn && (now - restart.ownAt) / scenario.pace < restartTakes.told;
   const before = state.standings.findLast(({ at }) => at < restart.ownAt)?.active?.applied.components;
   const image = containerOf(state, name, isOld ? { ...state.declared, components: before ?? {} } : state.node).image;
-  const isTold =
+  const hasDetails =
     state.has('api-server-crashes') || state.life || restart.at > 0 || state.declared.components !== undefined;
-  const own = isTold
+  const own = hasDetails
     ? {
         containerStatuses: [
           {

@@ -67,12 +67,12 @@ function lose(call: Call, world: World, subscription: Subscription, error: strin
 /** Polls until a signal arrives or there is nothing left to follow. */
 export async function follow(call: Call, opened: readonly Subscription[], reader: StreamReader): Promise<StreamEnding> {
   const endpoint = endpointInUse(call);
-  const toldOf = new Set<string>();
+  const reported = new Set<string>();
   let subscriptions = opened;
   let view = firstView(call);
   for (;;) {
-    tellLosses(subscriptions, view.now, toldOf, reader);
-    if (toldOf.size === subscriptions.length) return 'last node';
+    reportLostNodes(subscriptions, view.now, reported, reader);
+    if (reported.size === subscriptions.length) return 'last node';
     if (!(await call.pause(streamPollIntervalMs))) return 'signal';
     const before = view;
     view = nextView(before, call.look());
@@ -131,15 +131,15 @@ function checked(call: Call, world: World, subscription: Subscription): Subscrip
   return hasRebooted ? lose(call, world, subscription, brokenStream) : subscription;
 }
 
-function tellLosses(
+function reportLostNodes(
   subscriptions: readonly Subscription[],
   now: number,
-  toldOf: Set<string>,
+  reported: Set<string>,
   reader: StreamReader,
 ): void {
   for (const { target, loss } of subscriptions) {
-    if (!loss || loss.at > now || toldOf.has(target)) continue;
-    toldOf.add(target);
+    if (!loss || loss.at > now || reported.has(target)) continue;
+    reported.add(target);
     reader.lost(loss.error, target);
   }
 }

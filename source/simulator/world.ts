@@ -170,10 +170,10 @@ const missedFor = 20_000;
 
 /** As recorded, packets to a powered-off machine are dropped at first, and later there is no route to it. */
 function reachabilityNow({ scenario, history, faults, now }: Past, address: string): Reachability {
-  const told = reachability(faults, address);
-  if (told !== 'no-route' || !scenario.life || !holds(faults, 'powered-off', address)) return told;
+  const fromFaults = reachability(faults, address);
+  if (fromFaults !== 'no-route' || !scenario.life || !holds(faults, 'powered-off', address)) return fromFaults;
   const since = stretches(history, 'powered-off', address).at(-1)?.from ?? now;
-  return now - since < missedFor * scenario.pace ? 'blackholed' : told;
+  return now - since < missedFor * scenario.pace ? 'blackholed' : fromFaults;
 }
 
 function unhealthySince(

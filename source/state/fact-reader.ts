@@ -77,16 +77,16 @@ export function createFactReader(options: FactReaderOptions): FactReader {
     { values, errors }: Pick<Reading<FactValues[K]>, 'values' | 'errors'>,
     hung: readonly string[],
   ): void {
-    const told = new Map(
+    const relevantErrors = new Map(
       [...errors].filter(([address, error]) => error.kind !== 'cancelled' && !hung.includes(address)),
     );
     const before = store.getState().nodes.byId;
     update(store, (state) => {
-      const next = applyReading(state, fact, values, told, Date.now());
+      const next = applyReading(state, fact, values, relevantErrors, Date.now());
       return fact === 'identity' ? applyInventory(next, fixedNodes) : next;
     });
     const isLost = fact === 'machineStatus' ? isSilence : losesContact;
-    for (const [address, error] of told) {
+    for (const [address, error] of relevantErrors) {
       // A node that hangs on one read may be fine otherwise.
       const isSuspect = fact !== 'machineStatus' && isTimeLimit(error);
       if (isLost(error) && !isSuspect) contacts.lost(address, error);

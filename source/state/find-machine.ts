@@ -91,8 +91,8 @@ async function readKept(
   const platform = (version && lastValue(version)?.platform) ?? null;
   const kept = keptAddresses(hostOf(node), listed, [], platform);
   if (kept.length > 0) return kept;
-  const told = (await read('derived', ['nodeips'])).values.get(node) as PartValue<'derived'> | null | undefined;
-  const ofKubelet = (told ?? []).flatMap(({ spec }) => kubeletAddresses.safeParse(spec).data?.addresses ?? []);
+  const nodeIps = (await read('derived', ['nodeips'])).values.get(node) as PartValue<'derived'> | null | undefined;
+  const ofKubelet = (nodeIps ?? []).flatMap(({ spec }) => kubeletAddresses.safeParse(spec).data?.addresses ?? []);
   return keptAddresses(hostOf(node), listed, ofKubelet, platform);
 }
 

@@ -38,10 +38,10 @@ const groupsOf = (order: readonly string[], name: ListName): readonly (readonly 
 
 export function createListReader({ store, channel, client, fixedNodes }: ListReaderOptions): ListReader {
   /** The node that last returned a list is tried first, which keeps the choice stable. */
-  const lastTeller = new Map<ListName, string>();
+  const lastSourceByList = new Map<ListName, string>();
 
   /** `isOver` is true if the endpoint failed, in which case no other node can be read either. */
-  async function tell<T>(node: string, read: (node: string, via: Via) => Promise<Reading<T>>) {
+  async function readFromNode<T>(node: string, read: (node: string, via: Via) => Promise<Reading<T>>) {
     const { values, errors, endpointFailure } = await channel.ask(node, read);
     return { value: values.get(node), error: errors.get(node), isOver: Boolean(endpointFailure) };
   }
@@ -52,22 +52,22 @@ export function createListReader({ store, channel, client, fixedNodes }: ListRea
   ): Promise<boolean> {
     const { nodes } = store.getState();
     const all = nodes.ids.flatMap((id) => nodes.byId[id] ?? []);
-    const tellers = candidates(all, name);
-    const last = lastTeller.get(name) ?? '';
-    const order = tellers.includes(last) ? [last, ...tellers.filter((node) => node !== last)] : tellers;
+    const sources = candidates(all, name);
+    const last = lastSourceByList.get(name) ?? '';
+    const order = sources.includes(last) ? [last, ...sources.filter((node) => node !== last)] : sources;
     let failure: NodeFailure | undefined;
     // If a node is broken, the next one is tried.
     for (const group of groupsOf(order, name)) {
-      const told = await Promise.all(group.map(async (node) => ({ node, ...(await tell(node, read)) })));
-      const good = told.find(({ value }) => value !== undefined);
+      const responses = await Promise.all(group.map(async (node) => ({ node, ...(await readFromNode(node, read)) })));
+      const good = responses.find(({ value }) => value !== undefined);
       if (good?.value !== undefined) {
         const { node, value } = good;
-        lastTeller.set(name, node);
+        lastSourceByList.set(name, node);
         update(store, (state) => applyList(state, name, { value }, Date.now(), fixedNodes));
         return true;
       }
-      failure ??= told.find(({ error }) => error)?.error;
-      if (told.some(({ isOver }) => isOver)) break;
+      failure ??= responses.find(({ error }) => error)?.error;
+      if (responses.some(({ isOver }) => isOver)) break;
     }
     const error = failure;
     if (!error) return order.length === 0;

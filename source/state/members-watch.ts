@@ -33,12 +33,12 @@ export function createMembersWatch({ store, channel, onChange }: MembersWatchOpt
   let isWatched = true;
 
   /** A control plane is used because it has the whole list. */
-  const teller = (): string | undefined =>
+  const findControlPlane = (): string | undefined =>
     selectNodes(store.getState().nodes).find(
       (node) => node.contact.state === 'answering' && roleOfNode(node) === 'controlplane',
     )?.address;
 
-  function tell(): void {
+  function reportChange(): void {
     telling = null;
     onChange();
   }
@@ -52,7 +52,7 @@ export function createMembersWatch({ store, channel, onChange }: MembersWatchOpt
       signal: abort.signal,
       onBytes() {
         hasSpoken = true;
-        if (!isStopped) telling ??= setTimeout(tell, settleMs);
+        if (!isStopped) telling ??= setTimeout(reportChange, settleMs);
       },
     });
     open = null;
@@ -62,7 +62,7 @@ export function createMembersWatch({ store, channel, onChange }: MembersWatchOpt
   function later(ms: number): void {
     clearTimeout(waiting);
     waiting = setTimeout(() => {
-      const node = teller();
+      const node = findControlPlane();
       if (node === undefined) later(pauseMs);
       else void follow(node);
     }, ms);

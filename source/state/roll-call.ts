@@ -39,7 +39,7 @@ export async function whoIsUp(
   let waiting = setTimeout(() => enough.abort(), 2 * patienceMs);
   let telling: NodeJS.Timeout | undefined;
 
-  function tell(): void {
+  function report(): void {
     clearTimeout(telling);
     const up = untold;
     untold = [];
@@ -51,7 +51,7 @@ export async function whoIsUp(
     if (silent.size === nodes.length - 1) onFirst(performance.now() - startedAt);
     untold.push(node);
     clearTimeout(telling);
-    telling = setTimeout(tell, heardTogetherMs);
+    telling = setTimeout(report, heardTogetherMs);
     clearTimeout(waiting);
     waiting = setTimeout(() => enough.abort(), patienceMs);
     if (silent.size === 0) enough.abort();
@@ -65,7 +65,7 @@ export async function whoIsUp(
     },
   });
   clearTimeout(waiting);
-  tell();
+  report();
 }
 
 /** Finds out which of many nodes respond, using few calls. */

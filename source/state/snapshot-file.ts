@@ -169,13 +169,13 @@ export async function checkRestorable(
 async function verified(
   { path: file, signal }: SnapshotJob,
   unverified: string,
-  { bytes: said, info }: SavedSnapshot,
+  { bytes: reportedBytes, info }: SavedSnapshot,
 ): Promise<VerifiedSnapshot | NotTaken> {
   const bytes = await secured(unverified);
   if (bytes === null) return { problem: `talosctl wrote no etcd snapshot to ${file}` };
   if (bytes === 0) return { problem: `the etcd snapshot ${file} is empty` };
-  if (said !== null && said !== bytes) {
-    return { problem: `the etcd snapshot ${file} has ${bytes} bytes, but talosctl reports ${said}` };
+  if (reportedBytes !== null && reportedBytes !== bytes) {
+    return { problem: `the etcd snapshot ${file} has ${bytes} bytes, but talosctl reports ${reportedBytes}` };
   }
   const found = await soundness(file, unverified, bytes, signal);
   if ('problem' in found) return found;

@@ -14,10 +14,10 @@ export interface ActionClient {
   /** Runs a command on one node and waits until it ends. The runner refuses unsafe commands. */
   act(node: string, command: readonly string[], via: Via): Promise<ActionEnd>;
   /** Works like `act`, for a command that prints what it changes. */
-  actTold(node: string, command: readonly string[], via: Via): Promise<ToldEnd>;
+  actWithOutput(node: string, command: readonly string[], via: Via): Promise<ActionOutcomeWithOutput>;
 }
 
-export interface ToldEnd {
+export interface ActionOutcomeWithOutput {
   readonly end: ActionEnd;
   /** This is the command's raw standard output. */
   readonly printed: string;
@@ -52,10 +52,10 @@ function failureOf({ exitCode, stderr, failure }: Answer): Failure | null {
   const { byNode, unnamed } = readErrors(stderr);
   const [named] = byNode.values();
   // Some commands exit 0 although their node has failed, and only print a warning.
-  const said = exitCode === 0 ? named : (named ?? unnamed[0] ?? wordless);
-  if (said === undefined) return null;
-  const { message, hint } = said;
-  const kind = ofBootstrap.find(([pattern]) => pattern.test(message))?.[1] ?? said.kind;
+  const reported = exitCode === 0 ? named : (named ?? unnamed[0] ?? wordless);
+  if (reported === undefined) return null;
+  const { message, hint } = reported;
+  const kind = ofBootstrap.find(([pattern]) => pattern.test(message))?.[1] ?? reported.kind;
   return { kind, message: message.replace(nodeBefore, ''), hint };
 }
 
@@ -68,9 +68,9 @@ export function actionEndOf(answer: Answer): ActionEnd {
 }
 
 export function createActionClient({ runner, refusal }: ActionClientOptions): ActionClient {
-  const actTold: ActionClient['actTold'] = async (node, command, via) => {
+  const actWithOutput: ActionClient['actWithOutput'] = async (node, command, via) => {
     const answer = await runner.run({ command, nodes: [node], ...via }).catch(refusal);
     return { end: actionEndOf(answer), printed: answer.stdout };
   };
-  return { actTold, act: async (...given) => (await actTold(...given)).end };
+  return { actWithOutput, act: async (...given) => (await actWithOutput(...given)).end };
 }

@@ -141,7 +141,7 @@ export function attribute<T>(
   const failedWhole = parsed.values.size === 0 && passedOn === 0 && isOfAll && answer.exitCode !== 0;
   const endpointFailure = failedWhole ? endpointFailureOf(report.ofEndpoint, endpoint, asked) : null;
   const errors = new Map(missing.map((node) => [node, endpointFailure ?? errorOfNode(node, report, answer, parsed)]));
-  const saidBeyond = passedOn > 0 || report.ofEndpoint.some(({ remote }) => remote);
+  const hasRemoteError = passedOn > 0 || report.ofEndpoint.some(({ remote }) => remote);
   const skipped =
     endpointFailure === null ? skippedBy(report, answer, asked, { values: parsed.values, errors }, reader.fan) : [];
   return {
@@ -149,7 +149,7 @@ export function attribute<T>(
       values: parsed.values,
       errors,
       endpointFailure,
-      endpointAnswered: parsed.values.size > 0 || (endpointFailure === null && saidBeyond),
+      endpointAnswered: parsed.values.size > 0 || (endpointFailure === null && hasRemoteError),
       durationMs: answer.durationMs,
     },
     unnamed: parsed.unnamed && missing.length > 0,

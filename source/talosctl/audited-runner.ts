@@ -36,9 +36,9 @@ export function auditedRunner(runner: Runner, note: (call: AuditedCall) => void)
     const node = call.nodes.length === 0 ? null : call.nodes.join(',');
     const endpoint = call.endpoint === null ? [] : ['-e', call.endpoint];
     const words = ['talosctl', ...endpoint, ...(node === null ? [] : ['-n', node]), ...call.command];
-    const tell = (outcome: string): void => note({ node, what: words, outcome });
+    const log = (outcome: string): void => note({ node, what: words, outcome });
     try {
-      tell(outcomes.begun);
+      log(outcomes.begun);
     } catch (error) {
       return refusal(error);
     }
@@ -49,7 +49,7 @@ export function auditedRunner(runner: Runner, note: (call: AuditedCall) => void)
       return answer;
     } finally {
       try {
-        tell(outcome);
+        log(outcome);
       } catch {
         // The command has already run, and its start is logged.
       }

@@ -148,10 +148,10 @@ export function createClient(given: Runner, programVersion?: () => string | unde
     const alone = (nodes: readonly string[]): Promise<Reading<T>> =>
       eachAlone(nodes, (node) => read(reader, [node], via));
     if (!reader.sameWhere) return alone(asked);
-    const { values, ...told } = await read(reader.sameWhere, asked, via);
+    const { values, ...common } = await read(reader.sameWhere, asked, via);
     const groups = [...Map.groupBy(values, ([, value]) => value).values()].map((group) => group.map(([node]) => node));
     const readings = groups.map((nodes) => (nodes.length === asked.length ? alone(nodes) : read(reader, nodes, via)));
-    return (await Promise.all(readings)).reduce<Reading<T>>(merge, { ...told, values: new Map() });
+    return (await Promise.all(readings)).reduce<Reading<T>>(merge, { ...common, values: new Map() });
   }
 
   return {

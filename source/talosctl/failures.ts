@@ -245,8 +245,8 @@ function shortened(text: string): string {
 }
 
 /** Classifies one talosctl error, which may span a few lines. */
-export function classify(said: string): ClassifiedFailure {
-  const text = shortened(said);
+export function classify(errorText: string): ClassifiedFailure {
+  const text = shortened(errorText);
   const rule = rules.find(({ pattern }) => pattern.test(text));
   const dial =
     ofOwnService.test(text) || ofRegistry.test(text)

@@ -24,7 +24,7 @@ for p in $g; do kill -KILL "-$p"; done
 
 let input: Socket | null = null;
 
-function tell(line: string): void {
+function sendToGuard(line: string): void {
   if (input === null) {
     // The shell runs in its own session, so that neither Ctrl+C nor a closed terminal ends it early.
     const guard = spawn('/bin/sh', ['-c', script, 'sh'], {
@@ -45,12 +45,12 @@ function tell(line: string): void {
  */
 export function guardGroup(pid: number | undefined): () => void {
   if (pid === undefined) return () => {};
-  tell(`+${pid}`);
-  return () => tell(`-${pid}`);
+  sendToGuard(`+${pid}`);
+  return () => sendToGuard(`-${pid}`);
 }
 
 /**
  * Makes sure that a private directory is deleted when we exit, even if we are killed. `folder` must be an absolute
  * path.
  */
-export const guardFolder = (folder: string): void => tell(folder);
+export const guardFolder = (folder: string): void => sendToGuard(folder);

@@ -53,10 +53,10 @@ export function omniRunner(runner: Runner, settleMs = 2000): Runner {
     const abort = new AbortController();
     // The timeout is cancelled once the link appears, because the user may take long to sign in.
     const timer = setTimeout(() => abort.abort(), patienceMs).unref();
-    let said = '';
+    let stderr = '';
     const onErrors = (text: string): void => {
-      said += text;
-      const url = link.exec(said)?.[1];
+      stderr += text;
+      const url = link.exec(stderr)?.[1];
       if (url === undefined) return;
       clearTimeout(timer);
       resolve(signInFailure(url));
@@ -64,7 +64,7 @@ export function omniRunner(runner: Runner, settleMs = 2000): Runner {
     const call = { command: ['version'], endpoint, nodes: nodes.slice(0, 1), signal: abort.signal };
     const ended = (end: StreamEnd): void => {
       clearTimeout(timer);
-      const isSignedIn = end.failure === null && (!signedOut.test(said) || confirmed.test(said));
+      const isSignedIn = end.failure === null && (!signedOut.test(stderr) || confirmed.test(stderr));
       access = isSignedIn ? Promise.resolve(null) : undefined;
       // Other failures, such as an unreachable Omni, are left for each call to report itself.
       resolve(abort.signal.aborted ? failureOfEnding('timeout', patienceMs) : null);
@@ -103,10 +103,10 @@ export function omniRunner(runner: Runner, settleMs = 2000): Runner {
     async follow(call) {
       // A stream has no timeout, so it must be aborted or it would wait on a link that nobody sees.
       const expired = new AbortController();
-      let said = '';
+      let stderr = '';
       const onErrors = (text: string): void => {
-        said = (said + text).slice(-4096);
-        if (link.test(said)) expired.abort();
+        stderr = (stderr + text).slice(-4096);
+        if (link.test(stderr)) expired.abort();
         else call.onErrors?.(text);
       };
       const signal = AbortSignal.any([call.signal, expired.signal]);

@@ -46,10 +46,10 @@ export function namingKubernetes(runner: Runner, known?: () => string | undefine
 
   async function checkVersion(): Promise<boolean> {
     const version = known?.();
-    const told = version
+    const result = version
       ? { version }
       : await readProgramVersion(runner, new AbortController().signal).catch(() => null);
-    if (told !== null && 'version' in told) return compareVersions(told.version, firstWithNamespace) >= 0;
+    if (result !== null && 'version' in result) return compareVersions(result.version, firstWithNamespace) >= 0;
     // The next call tries again, though a custom build never reports a version. Both flags work in 1.15.
     isNew = null;
     return false;

@@ -49,7 +49,7 @@ const goErrorRewrites: readonly (readonly [RegExp, string])[] = [
 ];
 
 const simplifyGoError = (words: string): string =>
-  goErrorRewrites.reduce((said, [pattern, plain]) => said.replace(pattern, plain), words);
+  goErrorRewrites.reduce((output, [pattern, plain]) => output.replace(pattern, plain), words);
 
 /** Some messages refer to a field without giving its path. */
 const meant: readonly (readonly [RegExp, readonly string[]])[] = [
@@ -83,12 +83,12 @@ export function readValidation(stderr: string, text: string, secrets: readonly s
     return clip(sanitizeLine(masked), maxReasonLength);
   };
   // Warnings are printed before the errors, so they are stripped.
-  const said = sanitizeText(stderr)
+  const output = sanitizeText(stderr)
     .replace(/^WARNING: .*$/gm, '')
     .trim();
   // Before 1.12.3, talosctl does not say which document it means.
-  const [, kindAndName = '', at, problem = said] =
-    /^error decoding document \w*\/(.*?) \(line (\d+)\): ([\s\S]*)/.exec(said) ?? [];
+  const [, kindAndName = '', at, problem = output] =
+    /^error decoding document \w*\/(.*?) \(line (\d+)\): ([\s\S]*)/.exec(output) ?? [];
   const [kind = '', name = ''] = kindAndName.split('/');
   const subject = kind === '' ? main : { kind, name: name || null };
   const [, listed] = /^unknown keys? found during decoding:\n([\s\S]*)/.exec(problem) ?? [];
@@ -105,14 +105,14 @@ export function readValidation(stderr: string, text: string, secrets: readonly s
     const line = at === undefined ? find({ kind: unknownKind, name: null }, []) : Number(at);
     return [{ reason, line, isUnknown: true }];
   }
-  const errors = [...said.matchAll(/\bline (\d+): (.+)/g)];
+  const errors = [...output.matchAll(/\bline (\d+): (.+)/g)];
   if (errors.length > 0) {
     return errors.map(([, line, words = '']) => ({
       reason: simplifyGoError(hidden(words)),
       line: Number(line),
     }));
   }
-  const sentences = said
+  const sentences = output
     .split('\n')
     .map((line) => line.replace(/^\s*\* /, ''))
     .filter((line) => line.trim() !== '' && !/errors? occurred:$/.test(line));

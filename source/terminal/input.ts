@@ -46,7 +46,7 @@ export function createReportReader(reports: Reports): (piece: string) => string 
   let isPasting = false;
   let endedInEscape = false;
 
-  const tell = (groups: Readonly<Record<string, string | undefined>>): void => {
+  const dispatch = (groups: Readonly<Record<string, string | undefined>>): void => {
     const { colour, mouse, mode, status, focus } = groups;
     const event = mouse === undefined ? null : mouseEventOf(mouse);
     if (colour !== undefined) reports.background(colour);
@@ -60,7 +60,7 @@ export function createReportReader(reports: Reports): (piece: string) => string 
     if (isPasting) return text;
     if (isLast) held = begun.exec(text)?.[0] ?? '';
     return text.slice(0, text.length - held.length).replace(report, (...match) => {
-      tell(match.at(-1));
+      dispatch(match.at(-1));
       return '';
     });
   };

@@ -56,15 +56,15 @@ export function printMessage(message: string, screenIsBack: boolean): void {
  * stop those errors, including the ones from later writes, from becoming uncaught.
  */
 export function onceHungUp(onHangup: () => void): void {
-  let told = false;
-  const tell = () => {
-    if (told) return;
-    told = true;
+  let isReported = false;
+  const report = () => {
+    if (isReported) return;
+    isReported = true;
     onHangup();
   };
-  process.stdout.on('error', tell);
-  process.stdin.on('error', tell);
-  process.stdin.on('end', tell);
+  process.stdout.on('error', report);
+  process.stdin.on('error', report);
+  process.stdin.on('end', report);
   // Stderr may be a file rather than the terminal, so its errors are ignored.
   process.stderr.on('error', () => {});
 }

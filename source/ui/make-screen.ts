@@ -322,7 +322,7 @@ export function makeScreen(options: ScreenOptions): Screen {
     later,
     dropsKey: () => guard.drops() || questions.drops(),
     pageClosed: (page) => pages[page].onClose?.(screen),
-    tell: (note) => view.setState({ note }),
+    showNote: (note) => view.setState({ note }),
     layout,
     dialogOverflow: () => Math.max(0, contentHeight(screen, size().columns) - dialogRoom(layout().page)),
     retarget,

@@ -31,8 +31,8 @@ export function viewToRemember({ sort, filter, tableShare, pages, node }: ViewSt
 }
 
 /** Returns the valid fields of the saved view and ignores the rest. */
-export function readRememberedView(said: Readonly<Record<string, unknown>>): Partial<RememberedView> {
-  const { sort, filter, tableShare, page, node } = said;
+export function readRememberedView(saved: Readonly<Record<string, unknown>>): Partial<RememberedView> {
+  const { sort, filter, tableShare, page, node } = saved;
   // Older files call the doctor's page "health".
   const open = reopened.find((name) => name === (page === 'health' ? 'doctor' : page));
   return {

@@ -177,7 +177,7 @@ function followMouse(screen: Screen, terminal: InkTerminal, isOn: boolean): () =
   return stop;
 }
 
-export interface StartedScreen extends Pick<Screen, 'tell'> {
+export interface StartedScreen extends Pick<Screen, 'showNote'> {
   /** Closes the screen. The engine keeps running. */
   readonly close: () => Promise<void>;
   /** Returns the part of the view to restore at the next start. */
@@ -262,7 +262,7 @@ export function startScreen(options: StartOptions): StartedScreen {
   setTimeout(() => isOpen && reopenPage(screen, { page, node }, cluster.subscribe), firstFrameMs);
 
   return {
-    tell: screen.tell,
+    showNote: screen.showNote,
     view: () => viewToRemember(screen.view.getState()),
     async close() {
       isOpen = false;

@@ -70,12 +70,12 @@ function certificateDetail({ certificateNotAfter: notAfter }: ContextEntry, now:
 
 function detailsOf(entry: ContextEntry, check: ContextCheck, now: number): readonly Detail[] {
   const { problem, endpoints, nodes } = entry;
-  const told =
+  const healthText =
     check.kind === 'checked' ? check.summary : check.kind === 'unknown' ? `unknown: ${check.why}` : 'checking';
   const versions = check.kind === 'checked' ? check.versions.join(', ') : '';
   return [
     ...(problem === null ? [] : [{ label: null, text: sanitizeLine(problem), tone: 'bad' } as const]),
-    { label: 'health', text: sanitizeLine(told), tone: toneOf(check) },
+    { label: 'health', text: sanitizeLine(healthText), tone: toneOf(check) },
     { label: 'Talos', text: versions || 'unknown' },
     certificateDetail(entry, now),
     { label: 'endpoints', text: sanitizeLine(endpoints.join(', ')) || 'none' },

@@ -307,7 +307,7 @@ export const doctorView: View<DoctorRow, DoctorState> = {
   actions: [],
 };
 
-const told = ({ since, ...finding }: DoctorFinding) => ({
+const findingToJson = ({ since, ...finding }: DoctorFinding) => ({
   name: finding.name,
   gravity: finding.gravity,
   text: finding.text,
@@ -377,14 +377,14 @@ export const doctorReport: Report<DoctorState> = {
   },
   json: (input) => ({
     troubles: groupsOf(input).map(({ cause, nodes, addresses, follows, before }) => ({
-      ...told(cause),
+      ...findingToJson(cause),
       nodes: addresses,
       names: nodes,
-      follows: follows.map((one) => ({ ...told(one.finding), names: one.nodes })),
+      follows: follows.map((one) => ({ ...findingToJson(one.finding), names: one.nodes })),
       before: before.map(changeJson),
     })),
     notices: rowsOf(input, 'notices').map(({ finding, nodes, addresses }) => ({
-      ...told(finding),
+      ...findingToJson(finding),
       nodes: addresses,
       names: nodes,
     })),

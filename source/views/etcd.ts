@@ -106,12 +106,14 @@ function troubles(view: MemberView, clock: number, all: readonly MemberView[]): 
     alarm === 'CORRUPT' && all.every((one) => one.alarms.includes(alarm)) ? corruptEverywhere : alarmAdvice(alarm);
   const others = status?.errors.filter((error) => error !== reason) ?? [];
   const [glyph, tone] = standings[standing];
-  const said = (text: string, of: SheetTone = 'plain'): Detail => ({ label: null, text, tone: of });
+  const textDetail = (text: string, of: SheetTone = 'plain'): Detail => ({ label: null, text, tone: of });
   return [
-    ...(standing === 'not allowed' ? [said(`– ${statusNotAllowed}`)] : []),
-    ...(standing === 'healthy' || standing === 'not allowed' ? [] : [said(`${glyph} ${label ?? ''}${since}`, tone)]),
-    ...others.map((error) => said(`✖ ${error}`, 'bad')),
-    ...alarms.flatMap((alarm) => [said(`▲ alarm ${alarm}`, 'warning'), said(`  → ${adviceOn(alarm)}`)]),
+    ...(standing === 'not allowed' ? [textDetail(`– ${statusNotAllowed}`)] : []),
+    ...(standing === 'healthy' || standing === 'not allowed'
+      ? []
+      : [textDetail(`${glyph} ${label ?? ''}${since}`, tone)]),
+    ...others.map((error) => textDetail(`✖ ${error}`, 'bad')),
+    ...alarms.flatMap((alarm) => [textDetail(`▲ alarm ${alarm}`, 'warning'), textDetail(`  → ${adviceOn(alarm)}`)]),
   ];
 }
 
@@ -311,8 +313,8 @@ export const etcdView: View<MemberView> & Report = {
   },
   json: ({ cluster, now }) => etcdJson(cluster, now),
   exitCode({ cluster }) {
-    const isTold = selectMembers(cluster).some(({ status }) => status !== null);
-    if (lastValue(cluster.etcdMembers) === null && !isTold) return exitCodes.nothingRead;
+    const hasStatus = selectMembers(cluster).some(({ status }) => status !== null);
+    if (lastValue(cluster.etcdMembers) === null && !hasStatus) return exitCodes.nothingRead;
     return describeEtcd(selectEtcd(cluster)).gravity === 'fine' ? exitCodes.healthy : exitCodes.notHealthy;
   },
   actions: [

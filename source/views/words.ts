@@ -141,13 +141,13 @@ export function factRow(
   key: string = label,
   more: () => readonly Detail[] = () => [],
 ): SheetRow {
-  const told = text === '' ? unknown : text;
+  const displayText = text === '' ? unknown : text;
   const own = tone === undefined ? {} : { tone };
   return {
     key: `fact:${key}`,
-    cells: [label, told],
+    cells: [label, displayText],
     ...own,
-    details: () => [{ label: label === '' ? null : label, text: told, ...own }, ...more()],
+    details: () => [{ label: label === '' ? null : label, text: displayText, ...own }, ...more()],
   };
 }
 
@@ -163,7 +163,7 @@ export function explainMissingValue(loaded: Loaded<unknown>, { contact }: NodeRe
 }
 
 /** Describes the last value that was read, or explains why there is none. */
-export function toldOf<T>(
+export function describeLoadedValue<T>(
   loaded: Loaded<T>,
   node: NodeRecord,
   describe: (value: NonNullable<T>) => TonedText,

@@ -28,8 +28,8 @@ const certificateIn = (text: string, name: string) => readCertificate(parse(text
 
 describe('a talosconfig that has expired', () => {
   it('gets new credentials in the context of the same cluster, and keeps the rest', () => {
-    const { text, ...told } = run(file, home);
-    expect(told).toEqual({ context: 'home', isNew: false, roles: ['os:admin'], currentContext: 'work' });
+    const { text, ...reported } = run(file, home);
+    expect(reported).toEqual({ context: 'home', isNew: false, roles: ['os:admin'], currentContext: 'work' });
     const { crt, key } = parse(text).contexts.home;
     expect(text).toBe(file.replace(contexts.home.crt, crt).replace(contexts.home.key, key));
     expect(certificateIn(text, 'home').notAfter).toBeGreaterThan(now);

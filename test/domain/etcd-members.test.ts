@@ -218,8 +218,8 @@ describe('how etcd stands, in words', () => {
     ],
     ['some nodes only', words(homelabNodes.slice(0, 2)), 'the status of some members is unknown', 'not known'],
     ['nobody', words([], loading), 'unknown', 'not known'],
-  ] as const)('%s', (_, told, text, gravity) => {
-    expect(told).toEqual({ text, gravity });
+  ] as const)('%s', (_, reported, text, gravity) => {
+    expect(reported).toEqual({ text, gravity });
   });
 
   it.each(['NOSPACE', 'CORRUPT', 'OTHER'])('what to do about %s', (alarm) => {

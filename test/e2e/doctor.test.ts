@@ -98,12 +98,12 @@ describe.concurrent('talos-tui doctor', { timeout: 300_000 }, () => {
       readonly troubles: readonly Told[];
       readonly checks: readonly { readonly name: string; readonly notRead: number }[];
     };
-    const told = troubles.map((one) => `${one.names.join()}: ${one.name}`).toSorted();
+    const reported = troubles.map((one) => `${one.names.join()}: ${one.name}`).toSorted();
     const wanted = [
       ...Object.entries(ofMachines).map(([node, [, name]]) => `${node}: ${name}`),
       ...Object.values(ofCluster).map((name) => `: ${name}`),
     ];
-    expect(told).toEqual(wanted.toSorted());
+    expect(reported).toEqual(wanted.toSorted());
     expect(checks.filter(({ name, notRead }) => name === 'Node objects' && notRead > 0)).toEqual([]);
   });
 

@@ -37,9 +37,9 @@ describe.concurrent('the node screen', () => {
     const terminal = lab.view({ columns: 200, rows: 50 });
     await whenHealthy(terminal);
     terminal.write('\r');
-    for (const [name, told] of tabs) {
+    for (const [name, reported] of tabs) {
       await terminal.waitFor(new RegExp(`▸(\\d )?${name}`));
-      await terminal.waitFor(told);
+      await terminal.waitFor(reported);
       terminal.write('\t');
     }
     // Round again.

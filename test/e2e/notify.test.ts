@@ -41,13 +41,14 @@ it.concurrent('a node that goes down is told once, by the terminal and by the co
   const file = join(lab.sandbox.temporary, 'told');
   const terminal = await loseNode(lab, { bell: true, desktop: 'osc9', command: appendTo(file) });
   // In one line, unless etcd is read much later than the node.
-  const told = (): readonly string[] => (existsSync(file) ? readFileSync(file, 'utf8').split('\n').slice(0, -1) : []);
+  const reported = (): readonly string[] =>
+    existsSync(file) ? readFileSync(file, 'utf8').split('\n').slice(0, -1) : [];
   const news = ['unhealthy: m1mac (not responding)', 'degraded: etcd ('];
-  const isTold = () => expect(news.every((one) => told().join('\n').includes(one))).toBe(true);
+  const isTold = () => expect(news.every((one) => reported().join('\n').includes(one))).toBe(true);
   await vi.waitFor(isTold, { timeout: 120_000, interval: 200 });
   const count = (text: string, part: string): number => text.split(part).length - 1;
-  for (const one of news) expect(count(told().join('\n'), one)).toBe(1);
-  for (const line of told()) {
+  for (const one of news) expect(count(reported().join('\n'), one)).toBe(1);
+  for (const line of reported()) {
     expect(line).toMatch(/^Talos homelab: /);
     await terminal.waitFor((one) => count(one.raw(), `\x1b]9;${line}\x07\x07`) === 1);
   }
@@ -68,6 +69,6 @@ it.concurrent('a question of apply that nobody answers is told', async () => {
   cpSync(join(lab.practice.directory, 'configuration'), folder, { recursive: true });
   const terminal = lab.open(['apply', 'm1mac']);
   await answerPlainly(terminal, /Type "start"/, 'start', /Type m1mac to apply its new configuration/);
-  const told = 'Talos homelab: configuration change of m1mac waits for your confirmation';
-  await terminal.waitFor((one) => one.raw().includes(`\x1b]9;${told}\x07`), patience);
+  const reported = 'Talos homelab: configuration change of m1mac waits for your confirmation';
+  await terminal.waitFor((one) => one.raw().includes(`\x1b]9;${reported}\x07`), patience);
 });

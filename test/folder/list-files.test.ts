@@ -18,23 +18,23 @@ afterEach(() => {
 it('tells once of many changes, also when the folder is replaced', async () => {
   const folder = join(top, 'infrastructure/talos');
   /** Whether the folder was there, at each call. */
-  const told: boolean[] = [];
-  end = watchFolder(folder, () => void told.push(existsSync(folder)));
+  const reported: boolean[] = [];
+  end = watchFolder(folder, () => void reported.push(existsSync(folder)));
   // It begins a moment after it was asked for.
   const first = (): boolean => {
-    if (told.length === 0) writeFileSync(join(folder, 'nodes/ryzen.yaml'), 'a');
-    return told.length > 0;
+    if (reported.length === 0) writeFileSync(join(folder, 'nodes/ryzen.yaml'), 'a');
+    return reported.length > 0;
   };
   await vi.waitUntil(first, { interval: 700, timeout: 60_000 });
 
   renameSync(join(top, 'infrastructure'), join(top, 'gone'));
-  await vi.waitUntil(() => told.at(-1) === false, 10_000);
-  told.length = 0;
+  await vi.waitUntil(() => reported.at(-1) === false, 10_000);
+  reported.length = 0;
   mkdirSync(join(folder, 'nodes'), { recursive: true });
   for (const name of ['ryzen', 'intel', 'm1mac']) writeFileSync(join(folder, `nodes/${name}.yaml`), 'b');
-  await vi.waitUntil(() => told.length > 0, 10_000);
-  expect(told).toEqual([true]);
+  await vi.waitUntil(() => reported.length > 0, 10_000);
+  expect(reported).toEqual([true]);
 
   writeFileSync(join(folder, 'nodes/ryzen.yaml'), 'c');
-  await vi.waitUntil(() => told.length > 1, 10_000);
+  await vi.waitUntil(() => reported.length > 1, 10_000);
 });

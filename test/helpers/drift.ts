@@ -82,5 +82,5 @@ export function fakeDrift(state: Partial<DriftState> = {}) {
       return 'allowed';
     },
   };
-  return { source, asked, tell: store.setState };
+  return { source, asked, notify: store.setState };
 }

@@ -2,7 +2,7 @@ import { commandOf, type WantedPart } from '../../source/talosctl/tabs/parts.ts'
 import { initialChoices, type TabChoices } from '../../source/views/tabs/tab.ts';
 import { wantedKey } from '../../source/views/tabs/wanted.ts';
 import { simulate, start } from './simulate.ts';
-import { partValue, type Readings, ryzen, told } from './tabs.tsx';
+import { partValue, type Readings, reported, ryzen } from './tabs.tsx';
 
 export const fileChoices = (files: Partial<TabChoices['files']>): Pick<TabChoices, 'files'> => ({
   files: { ...initialChoices.files, ...files },
@@ -25,7 +25,7 @@ export async function fileReadings(
       const wanted: WantedPart = { part, words: part === 'mounts' ? [] : [path] };
       const { stdout, exitCode } = await simulate(`${commandOf(wanted).join(' ')} -n ${ryzen}`);
       const isFile = part === 'usage' && exitCode === 0 && stdout.split('\n').length < 3;
-      return isFile ? [] : [[wantedKey(part, ...wanted.words), told(partValue(wanted, stdout, start))] as const];
+      return isFile ? [] : [[wantedKey(part, ...wanted.words), reported(partValue(wanted, stdout, start))] as const];
     }),
   );
   return Object.fromEntries(readings.flat());

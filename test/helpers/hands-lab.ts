@@ -52,7 +52,7 @@ export interface HandsLab extends FeedLab {
   readonly folder: string;
   /** What was told while something was done. */
   readonly told: string[];
-  readonly tell: (words: string, until?: number) => void;
+  readonly notify: (words: string, until?: number) => void;
   readonly notes: Parameters<HandsOptions['note']>[0][];
   readonly setCordon: ReturnType<typeof vi.fn<HandsOptions['setCordon']>>;
   readonly gateCalls: {
@@ -187,7 +187,7 @@ export async function startHandsLab(options: Partial<HandsOptions> = {}, odd = c
     surveyStore,
     folder,
     told: [],
-    tell: (words) => void lab.told.push(words),
+    notify: (words) => void lab.told.push(words),
     notes: [],
     setCordon,
     gateCalls: [],

@@ -62,11 +62,11 @@ const answers = (port: number): Promise<boolean> =>
     const socket = spawn('/usr/bin/ssh-keyscan', ['-T', '2', '-p', String(port), '127.0.0.1'], {
       stdio: ['ignore', 'pipe', 'ignore'],
     });
-    let told = '';
+    let reported = '';
     socket.stdout.setEncoding('utf8').on('data', (piece: string) => {
-      told += piece;
+      reported += piece;
     });
-    socket.on('close', () => resolve(told !== ''));
+    socket.on('close', () => resolve(reported !== ''));
   });
 
 const open: JumpServer[] = [];

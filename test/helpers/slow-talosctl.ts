@@ -7,8 +7,8 @@ import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 const [folder = '', ...given] = process.argv.slice(2);
 if (process.env.STUBBORN) process.on('SIGTERM', () => {});
 appendFileSync(`${folder}/starts`, `${process.pid}\n`);
-const told = { given, stdin: readFileSync(0, 'utf8'), extra: process.env.EXTRA ?? null };
-process.stdout.write(`${JSON.stringify(told)}\n`);
+const reported = { given, stdin: readFileSync(0, 'utf8'), extra: process.env.EXTRA ?? null };
+process.stdout.write(`${JSON.stringify(reported)}\n`);
 process.stderr.write('waiting\n');
 setInterval(() => {
   if (!existsSync(`${folder}/go`)) return;

@@ -34,7 +34,7 @@ export function partValue(
   return value;
 }
 
-export const told = (value: unknown, at: number = readAt): PartReading<unknown> => ({
+export const reported = (value: unknown, at: number = readAt): PartReading<unknown> => ({
   loaded: { status: 'ok', value, at },
   at,
   previous: null,
@@ -73,7 +73,7 @@ export function recordedReadings(
       const found = recordings.find(({ argv }) => withoutNodes(argv) === words);
       if (!found) return [];
       const value = partValue(one, found.stdout, readAt, nodesOf(found.argv));
-      return [[wantedKey(one.part, ...one.words), told(value)]];
+      return [[wantedKey(one.part, ...one.words), reported(value)]];
     }),
   );
 }
@@ -143,7 +143,7 @@ export function fakeTabs(readings: Readings) {
   return {
     source,
     asked,
-    tell: (more: Readings) => store.setState((state) => ({ readings: { ...state.readings, ...more } })),
+    notify: (more: Readings) => store.setState((state) => ({ readings: { ...state.readings, ...more } })),
   };
 }
 

@@ -6,9 +6,9 @@ import { createFrameReader, type StepReply } from '../../source/jump/step-script
 function read(pieces: readonly Buffer[]) {
   const text = { out: '', err: '' };
   const ends: StepReply[] = [];
-  const take = createFrameReader((told) => {
-    if (told.kind === 'out' || told.kind === 'err') text[told.kind] += told.bytes.toString('latin1');
-    else ends.push(told);
+  const take = createFrameReader((reported) => {
+    if (reported.kind === 'out' || reported.kind === 'err') text[reported.kind] += reported.bytes.toString('latin1');
+    else ends.push(reported);
   });
   for (const piece of pieces) take(piece);
   return { ...text, ends };

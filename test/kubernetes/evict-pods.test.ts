@@ -8,20 +8,24 @@ const path = (name: string) => `/api/v1/namespaces/default/pods/${name}/eviction
 
 /** One round on a node with these pods, on a server that answers each eviction with this code. */
 async function evict(pods: readonly object[], code: number, words = 'its\u001b[31m words') {
-  const told: string[] = [];
+  const reported: string[] = [];
   const server = await openApiServer((request, response) => {
     if (request.method === 'GET') json(response, { metadata: {}, items: pods });
     else status(response, code, words);
   });
   const kubeconfig = kubeconfigOf({ server: `https://127.0.0.1:${server.port}` });
   const limits = { signal: new AbortController().signal, timeoutMs: 15_000 };
-  const done = evictPods(kubeconfig, 'ryzen', limits, (one) => told.push(one));
-  return { ...server, told, done };
+  const done = evictPods(kubeconfig, 'ryzen', limits, (one) => reported.push(one));
+  return { ...server, told: reported, done };
 }
 
 it('evicts what a drain evicts, of this node only, and nothing that is being stopped', async () => {
   const leaving = podObject({ name: 'leaving' }) as { readonly metadata: object };
-  const { requests, told, done } = await evict(
+  const {
+    requests,
+    told: reported,
+    done,
+  } = await evict(
     [
       podObject({ name: 'web' }),
       podObject({ name: 'proxy', kind: 'DaemonSet' }),
@@ -34,7 +38,7 @@ it('evicts what a drain evicts, of this node only, and nothing that is being sto
     { pod: 'default/web', refusal: null },
     { pod: 'default/leaving', refusal: null },
   ]);
-  expect(told).toEqual([path('web')]);
+  expect(reported).toEqual([path('web')]);
   const [list = '', ...evictions] = requests;
   expect(new URLSearchParams(list.split('?')[1]).get('fieldSelector')).toMatch(/^spec\.nodeName=ryzen,/);
   expect(evictions).toEqual([path('web')]);

@@ -6,7 +6,7 @@ import { type Answer, kubeconfigOf, listen, openApiServer } from '../helpers/api
 import { failureOf, json, nodesAre, read, status } from './lab.ts';
 
 /** Kind and message, without the port. */
-async function told(reading: Promise<unknown>): Promise<string> {
+async function reported(reading: Promise<unknown>): Promise<string> {
   const { kind, message, hint } = await failureOf(reading);
   if (kind !== 'cancelled') expect(hint).toMatch(/^\S.{10,}[^.]$/);
   for (const text of [message, hint ?? '']) expect(text).not.toMatch(/[\p{Cc}\p{Cf}]|BEGIN|PRIVATE/u);
@@ -15,7 +15,7 @@ async function told(reading: Promise<unknown>): Promise<string> {
 
 async function toldOf(answer: Answer): Promise<string> {
   const { port } = await openApiServer(answer);
-  return told(read(kubeconfigOf({ server: `https://127.0.0.1:${port}` })));
+  return reported(read(kubeconfigOf({ server: `https://127.0.0.1:${port}` })));
 }
 
 describe('an answer that is no list', () => {
@@ -83,7 +83,7 @@ describe('an answer that is no list', () => {
       { certificate: null },
     );
     const reading = read(kubeconfigOf({ server: `http://127.0.0.1:${port}` }));
-    expect(await told(reading)).toMatch(/^output-limit: /);
+    expect(await reported(reading)).toMatch(/^output-limit: /);
   });
 
   it('never repeats the token, also where the server hides it in what it says', async () => {
@@ -93,7 +93,7 @@ describe('an answer that is no list', () => {
       { certificate: null },
     );
     const server = `http://127.0.0.1:${port}`;
-    expect(await told(read(kubeconfigOf({ server, client: null, token })))).toBe(
+    expect(await reported(read(kubeconfigOf({ server, client: null, token })))).toBe(
       'permission: the Kubernetes API at API does not allow reading nodes: User … or … may not',
     );
   });
@@ -103,7 +103,7 @@ describe('a certificate', () => {
   async function readWith(parts: { authority?: string; client?: string; certificate?: string }): Promise<string> {
     const { certificate = 'server', ...others } = parts;
     const { port } = await openApiServer((_, response) => json(response, { items: [] }), { certificate });
-    return told(read(kubeconfigOf({ server: `https://127.0.0.1:${port}`, ...others })));
+    return reported(read(kubeconfigOf({ server: `https://127.0.0.1:${port}`, ...others })));
   }
 
   it.each([
@@ -147,8 +147,8 @@ describe('a certificate', () => {
     const unauthorized: Answer = (_, response) => status(response, 401, 'Unauthorized');
     const { port } = await openApiServer(unauthorized, { isStrict: false });
     const server = `https://127.0.0.1:${port}`;
-    expect(await told(read(kubeconfigOf({ server, client: 'expired-client' })))).toMatch(/^certificate-expired: /);
-    expect(await told(read(kubeconfigOf({ server })))).toMatch(/^permission: .* these credentials/);
+    expect(await reported(read(kubeconfigOf({ server, client: 'expired-client' })))).toMatch(/^certificate-expired: /);
+    expect(await reported(read(kubeconfigOf({ server })))).toMatch(/^permission: .* these credentials/);
   });
 });
 
@@ -184,7 +184,7 @@ describe('a server that does not answer', () => {
     const closed = createServer();
     const port = await listen(closed);
     await new Promise((resolve) => closed.close(resolve));
-    expect(await told(read(kubeconfigOf({ server: `https://127.0.0.1:${port}` })))).toBe(
+    expect(await reported(read(kubeconfigOf({ server: `https://127.0.0.1:${port}` })))).toBe(
       'refused: the Kubernetes API at API refused the connection',
     );
   });
@@ -192,22 +192,22 @@ describe('a server that does not answer', () => {
   it('is given up after the time limit', async () => {
     const { port } = await openApiServer(() => {});
     const reading = read(kubeconfigOf({ server: `https://127.0.0.1:${port}` }), undefined, 50);
-    expect(await told(reading)).toBe('timeout: the Kubernetes API at API did not respond within 0.05 s');
+    expect(await reported(reading)).toBe('timeout: the Kubernetes API at API did not respond within 0.05 s');
   });
 
   it('is given up in the middle of an answer as well', async () => {
     const { port } = await openApiServer((_, response) => void response.write('{"items":['));
     const reading = read(kubeconfigOf({ server: `https://127.0.0.1:${port}` }), undefined, 200);
-    expect(await told(reading)).toMatch(/^timeout: /);
+    expect(await reported(reading)).toMatch(/^timeout: /);
   });
 
   it('is no longer waited for when the caller ends it', async () => {
     const controller = new AbortController();
     const { port } = await openApiServer(() => controller.abort());
     const reading = read(kubeconfigOf({ server: `https://127.0.0.1:${port}` }), controller.signal);
-    expect(await told(reading)).toBe('cancelled: canceled before it finished');
+    expect(await reported(reading)).toBe('cancelled: canceled before it finished');
     const early = read(kubeconfigOf({ server: `https://127.0.0.1:${port}` }), AbortSignal.abort());
-    expect(await told(early)).toBe('cancelled: canceled before it finished');
+    expect(await reported(early)).toBe('cancelled: canceled before it finished');
   });
 
   it.each([
@@ -215,6 +215,6 @@ describe('a server that does not answer', () => {
     ['speaks no HTTP', 'SSH-2.0-OpenSSH_9.6\r\n', 'http', /^parse: .* sent a response that is not HTTP$/],
   ])('%s', async (_, words, scheme, expected) => {
     const port = await listen(createServer((socket) => void socket.once('data', () => socket.end(words))));
-    expect(await told(read(kubeconfigOf({ server: `${scheme}://127.0.0.1:${port}` })))).toMatch(expected);
+    expect(await reported(read(kubeconfigOf({ server: `${scheme}://127.0.0.1:${port}` })))).toMatch(expected);
   });
 });

@@ -70,7 +70,7 @@ async function startDrain(command = byTalosctl) {
     clearInterval(kubelet);
   });
   const progress = {
-    tell: (words: string) => said.push(words),
+    notify: (words: string) => said.push(words),
     warn: (words: string) => warnings.push(words),
     blocker: async () => null,
   };

@@ -29,8 +29,8 @@ describe('the practice cluster without quorum is like real machines', () => {
     node,
   }));
   const ask = async (command: string, now = start + minute) => {
-    const told = await simulate(`${command} -n ${ryzen}`, { scenario: practice, actions, now });
-    return { ...told, stdout: alike(told.stdout) };
+    const reported = await simulate(`${command} -n ${ryzen}`, { scenario: practice, actions, now });
+    return { ...reported, stdout: alike(reported.stdout) };
   };
 
   it('its etcd runs, and fails its health check', async () => {

@@ -63,8 +63,8 @@ describe('a service that is restarted', () => {
       const world = worldAt(homelab(start), actions, at);
       const state = world.byName.get(ryzen);
       if (!state) throw new Error('there is no ryzen');
-      const told = eventsOf(world, state).filter((event) => event.at > start);
-      expect(told.map(({ message }) => message.replace(/PID \d+/, 'PID N'))).toEqual([
+      const reported = eventsOf(world, state).filter((event) => event.at > start);
+      expect(reported.map(({ message }) => message.replace(/PID \d+/, 'PID N'))).toEqual([
         'STOPPING: Sending SIGTERM to task kubelet (container kubelet)',
         'ready: false, unmet conditions: [services]',
         'FINISHED: Service finished successfully',

@@ -17,7 +17,7 @@ const looks = (actions: readonly Action[], seconds = 90) => {
 const stream = (command: string, ...actions: Action[]) => simulate(command, { later: looks(actions) });
 
 /** `intel kubelet: RUNNING …` in their order. */
-function told(stdout: string): readonly string[] {
+function reported(stdout: string): readonly string[] {
   const names: Record<string, string> = { 101: 'ryzen', 102: 'intel', 103: 'm1mac' };
   const events = stdout.matchAll(/^192\.168\.1\.(\d+) .*\n +(\S+) +(.*)$/gm);
   return [...events].map(([, node = '', subject, message]) => `${names[node]} ${subject}: ${message}`);
@@ -43,7 +43,7 @@ describe('talosctl events', () => {
       on('service-failed', 'intel', start + 1000),
       off('service-failed', start + 4000, 'intel'),
     );
-    expect(told(stdout)).toEqual([
+    expect(reported(stdout)).toEqual([
       'intel kubelet: WAITING: Error running Containerd(kubelet), going to restart forever: task "kubelet" failed: exit code 1',
       'intel RUNNING: ready: false, unmet conditions: [services staticPods]',
       'intel kubelet: PREPARING: Running pre state',
@@ -61,12 +61,12 @@ describe('talosctl events', () => {
       { actions: late, now: start + 400 },
     ];
     const { stdout } = await simulate(`events -n ${all}`, { later });
-    expect(told(stdout)).toHaveLength(2);
+    expect(reported(stdout)).toHaveLength(2);
   });
 
   it('tells of a reboot until the machine goes, and is not subscribed again', async () => {
     const { stdout, stderr, exitCode } = await stream(`events -n ${all}`, on('rebooting', 'm1mac', start + 1000));
-    expect(told(stdout).slice(0, 2)).toEqual([
+    expect(reported(stdout).slice(0, 2)).toEqual([
       'm1mac reboot: START',
       'm1mac REBOOTING: ready: false, unmet conditions: []',
     ]);
@@ -81,7 +81,7 @@ describe('talosctl events', () => {
     const actions = [on('rebooting', 'm1mac')];
     const later = looks(actions).filter(({ now }) => now > start + 25_000);
     const { stdout } = await simulate('events -n 192.168.1.103', { actions, now: start + 25_000, later });
-    const subjects = told(stdout).map((line) => line.replace(/^m1mac /, ''));
+    const subjects = reported(stdout).map((line) => line.replace(/^m1mac /, ''));
     expect(subjects).toContain('cri: RUNNING: Health check successful');
     expect(subjects.slice(-2)).toEqual([
       'kubelet: RUNNING: Health check successful',
@@ -93,13 +93,13 @@ describe('talosctl events', () => {
   it('keeps the events of one boot only', async () => {
     const lab = { actions: [on('booting', 'intel', start)], now: start + minute };
     const { stdout } = await simulate('events --tail -1 -n 192.168.1.102', lab);
-    expect(told(stdout).slice(0, 3)).toEqual([
+    expect(reported(stdout).slice(0, 3)).toEqual([
       'intel initialize: START',
       'intel initialize: STOP',
       'intel boot: START',
     ]);
-    expect(told(stdout)).not.toContain('intel boot: STOP');
-    expect(told(stdout).filter((line) => line.startsWith('intel kubelet: '))).toHaveLength(2);
+    expect(reported(stdout)).not.toContain('intel boot: STOP');
+    expect(reported(stdout).filter((line) => line.startsWith('intel kubelet: '))).toHaveLength(2);
     expect(stdout).not.toContain('REBOOTING');
   });
 
@@ -107,9 +107,9 @@ describe('talosctl events', () => {
     const actions = [on('service-failed', 'intel', start), off('service-failed', start + 50_000)];
     const lab = { actions, now: start + minute };
     const recent = await simulate(`events --duration 30s -n ${all}`, lab);
-    expect(told(recent.stdout)).toHaveLength(5);
+    expect(reported(recent.stdout)).toHaveLength(5);
     expect((await simulate(`events --duration 5s -n ${all}`, lab)).stdout).toBe('');
-    expect(told((await simulate(`events --duration 1m10s -n ${all}`, lab)).stdout)).toHaveLength(7);
+    expect(reported((await simulate(`events --duration 1m10s -n ${all}`, lab)).stdout)).toHaveLength(7);
   });
 
   it('gives an event the same id whenever it is told', async () => {
@@ -126,10 +126,10 @@ describe('talosctl events', () => {
       on('garbage', null, start),
       on('service-failed', 'intel', start + 1000),
     );
-    expect(told(stdout)).toHaveLength(2);
+    expect(reported(stdout)).toHaveLength(2);
     const spoilt = await simulate('events --tail 1 -n 192.168.1.101', { actions: [on('garbage', 'ryzen')] });
     expect(spoilt.stdout).toMatch(/^\u001b\[2J/);
-    expect(told(spoilt.stdout)).toHaveLength(1);
+    expect(reported(spoilt.stdout)).toHaveLength(1);
   });
 
   it('ends for all when the endpoint goes', async () => {

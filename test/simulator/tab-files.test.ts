@@ -35,11 +35,11 @@ describe.each(Object.entries(scenarios))('in the practice %s', (_, scenario) => 
   });
 
   it('/var is as full as its disk', async () => {
-    const told = await usage('/var', scenario);
+    const reported = await usage('/var', scenario);
     const { totalBytes = 0, availableBytes = 0 } = scenario.nodes[0]?.installation.ephemeral ?? {};
-    const all = told?.folders.find(({ name }) => name === '.')?.bytes ?? 0;
+    const all = reported?.folders.find(({ name }) => name === '.')?.bytes ?? 0;
     expect(all / (totalBytes - availableBytes)).toBeCloseTo(1, 3);
-    const largest = told?.folders
+    const largest = reported?.folders
       .filter(({ name }) => !name.includes('/') && name !== '.')
       .toSorted((a, b) => b.bytes - a.bytes);
     expect(largest?.map(({ name }) => name)).toEqual(['lib', 'log', 'mnt']);

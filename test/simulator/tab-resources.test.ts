@@ -38,9 +38,9 @@ describe('a watch', () => {
     const fault = [{ at: start + 1000, fault: 'service-failed', node: '192.168.1.101' }] as const;
     const later = [1, 2, 3].map((seconds) => ({ actions: fault, now: start + seconds * 1000 }));
     const { stdout, exitCode } = await simulate(command, { later });
-    const told = documents<Watched>(stdout);
-    expect(told.map(({ event, metadata }) => `${event} ${metadata.version}`)).toEqual(['created 1', 'updated 2']);
-    expect(told[1]?.spec).toMatchObject({ stage: 'running', status: { ready: false } });
+    const reported = documents<Watched>(stdout);
+    expect(reported.map(({ event, metadata }) => `${event} ${metadata.version}`)).toEqual(['created 1', 'updated 2']);
+    expect(reported[1]?.spec).toMatchObject({ stage: 'running', status: { ready: false } });
     expect(exitCode).toBe(0);
   });
 

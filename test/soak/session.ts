@@ -42,8 +42,8 @@ async function act(terminal: Terminal, action: Exclude<Action, { look: string }>
 }
 
 function errorOn(terminal: Terminal): readonly string[] {
-  const told = ownError.exec(terminal.text());
-  return told === null ? [] : [`an internal error: ${told[0]}`];
+  const reported = ownError.exec(terminal.text());
+  return reported === null ? [] : [`an internal error: ${reported[0]}`];
 }
 
 /** Ctrl+C quits from everywhere; where something is in progress, the second one confirms. */

@@ -157,12 +157,12 @@ function verdictOn({ cluster, own }: Examined, name: Name): readonly string[] {
   const [record, index] = [recordOf(cluster, name), names.indexOf(name)];
   const { machineStatus, services, kubernetes } = record.facts;
   const member = selectEtcd(cluster).members?.find(({ address }) => address === record.address);
-  const told = {
+  const reported = {
     machineStatus: lastValue(machineStatus) ?? undefined,
     services: lastValue(services) ?? undefined,
     kubernetes: lastValue(kubernetes),
   };
-  const seen = observationOf({ ...told, member: member?.healthy && !member.learner ? 'healthy' : 'behind' });
+  const seen = observationOf({ ...reported, member: member?.healthy && !member.learner ? 'healthy' : 'behind' });
   const readingOf = (one: NodeRecord) =>
     workloadReadingOf({
       record: one,

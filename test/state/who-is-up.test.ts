@@ -10,7 +10,7 @@ const eventOf = (node: string) =>
   `${node}   dc0epd1ksduesmerp3sg   talos/runtime/machine.MachineStatusEvent\n          RUNNING   ready: true\n`;
 
 function listen(nodes: readonly string[]) {
-  const told: unknown[] = [];
+  const reported: unknown[] = [];
   let stream: Stream | undefined;
   let end = () => {};
   const ended = whoIsUp(
@@ -23,48 +23,48 @@ function listen(nodes: readonly string[]) {
         }),
     },
     nodes,
-    { onFirst: (ms) => told.push(ms), onUp: (up) => told.push([...up]), patienceMs: 1500 },
-  ).then(() => told.push('end'));
+    { onFirst: (ms) => reported.push(ms), onUp: (up) => reported.push([...up]), patienceMs: 1500 },
+  ).then(() => reported.push('end'));
   const speak = (text: string) => stream?.onBytes(Buffer.from(text));
-  return { told, ended, speak, end: () => end() };
+  return { told: reported, ended, speak, end: () => end() };
 }
 
 describe('who is up', () => {
   it('is known when each has told its last event; those who speak together are told together', async () => {
-    const { told, speak } = listen(['a', 'b', 'c']);
+    const { told: reported, speak } = listen(['a', 'b', 'c']);
     await pass(300);
     speak(eventOf('b') + eventOf('a').slice(0, 20));
     speak(eventOf('a').slice(20));
-    expect(told).toEqual([300]);
+    expect(reported).toEqual([300]);
     await pass(100);
-    expect(told).toEqual([300, ['b', 'a']]);
+    expect(reported).toEqual([300, ['b', 'a']]);
     // A second event of one, and one of nobody who was asked.
     speak(eventOf('a') + eventOf('x') + eventOf('c'));
     await pass(0);
-    expect(told).toEqual([300, ['b', 'a'], ['c'], 'end']);
+    expect(reported).toEqual([300, ['b', 'a'], ['c'], 'end']);
   });
 
   it('waits for those who are silent as long as for the last one, and longer for the first', async () => {
-    const { told, speak } = listen(['a', 'b']);
+    const { told: reported, speak } = listen(['a', 'b']);
     await pass(2900);
     speak(eventOf('a'));
     await pass(1499);
-    expect(told).toEqual([2900, ['a']]);
+    expect(reported).toEqual([2900, ['a']]);
     await pass(1);
-    expect(told).toEqual([2900, ['a'], 'end']);
+    expect(reported).toEqual([2900, ['a'], 'end']);
   });
 
   it('is the only one that was asked, though talosctl does not name it', async () => {
-    const { told, speak } = listen(['a']);
+    const { told: reported, speak } = listen(['a']);
     speak(eventOf('').trimStart());
     await pass(0);
-    expect(told).toEqual([0, ['a'], 'end']);
+    expect(reported).toEqual([0, ['a'], 'end']);
   });
 
   it('is nobody if the stream fails', async () => {
-    const { told, end } = listen(['a', 'b']);
+    const { told: reported, end } = listen(['a', 'b']);
     end();
     await pass(0);
-    expect(told).toEqual(['end']);
+    expect(reported).toEqual(['end']);
   });
 });

@@ -89,8 +89,8 @@ it('a machine that awaits its configuration has a certificate of its own: that i
 });
 
 it('a talosctl that has no `disks` any more leads an old Talos nowhere: another one is named', () => {
-  const told = readRecordings('v1.9.5', 'healthy').find(({ argv }) => argv[0] === 'disks');
-  const { unnamed } = readErrors(told?.stderr ?? '');
+  const reported = readRecordings('v1.9.5', 'healthy').find(({ argv }) => argv[0] === 'disks');
+  const { unnamed } = readErrors(reported?.stderr ?? '');
   expect(unnamed).toMatchObject([{ kind: 'configuration', message: expect.stringMatching(/--talosctl PATH$/) }]);
 });
 

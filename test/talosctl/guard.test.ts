@@ -38,8 +38,8 @@ it.runIf(process.platform === 'linux')(
       // Whoever has little in his PATH is no exception.
       env: { PATH: '/nowhere' },
     });
-    const [told] = await once(killed.stdout, 'data');
-    const [left, deaf, released] = JSON.parse(String(told));
+    const [reported] = await once(killed.stdout, 'data');
+    const [left, deaf, released] = JSON.parse(String(reported));
     expect([left, deaf, released].map(isAlive)).toEqual([true, true, true]);
     killed.kill('SIGKILL');
     await expect.poll(() => [left, deaf].some(isAlive), { timeout: 60_000 }).toBe(false);

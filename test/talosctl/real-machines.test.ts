@@ -126,8 +126,8 @@ describe('real machines', () => {
 
   it.each(['real-healthy', 'real-no-quorum'])('go through the checks of `talosctl health`: %s', (scenario) => {
     const progress = createHealthProgress();
-    const told = readRecordings('v1.13.3', scenario).find(({ argv }) => argv[0] === 'health');
-    progress.push(told?.stderr ?? '');
+    const reported = readRecordings('v1.13.3', scenario).find(({ argv }) => argv[0] === 'health');
+    progress.push(reported?.stderr ?? '');
     const steps = progress.steps();
     expect(steps.map(({ name, state, message }) => [name, state, message])).toMatchSnapshot();
   });

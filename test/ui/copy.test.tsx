@@ -5,7 +5,7 @@ import { clusterOf, homelabNodes } from '../helpers/cluster.ts';
 import { fileReadings } from '../helpers/files.ts';
 import { readAt } from '../helpers/nodes.ts';
 import { unmountAllFrames } from '../helpers/render.tsx';
-import { recordedReadings, renderTab, told } from '../helpers/tabs.tsx';
+import { recordedReadings, renderTab, reported } from '../helpers/tabs.tsx';
 
 afterEach(unmountAllFrames);
 
@@ -54,7 +54,7 @@ it('copies the whole path of a file, and the name of an image', async () => {
     createdAt: readAt,
     labels: null,
   };
-  const images = await renderTab('images', { [wantedKey('images', 'cri')]: told([nginx]) });
+  const images = await renderTab('images', { [wantedKey('images', 'cri')]: reported([nginx]) });
   await images.press('y');
   expect(images.asked.at(-1)).toBe('copy docker.io/library/nginx:1.29');
 });

@@ -74,23 +74,23 @@ function unfinishedRunWarnings({ engine, found }: ActionJob, clusterId: string |
 const silenceMs = 60_000;
 
 /** Prints the step's progress and its result. Returns a function that stops the reporting. */
-function tellProgress(actions: ActionsSource, { target: { name }, voice }: ActionJob): () => void {
+function reportProgress(actions: ActionsSource, { target: { name }, prompter }: ActionJob): () => void {
   const linesNow = (): readonly string[] => {
     const text = actions.getState()?.progress[0]?.words ?? null;
     return text === null ? [] : [`${name}: ${text}`];
   };
-  let said = '';
-  const tell = (): void => {
+  let lastPrinted = '';
+  const printIfChanged = (): void => {
     const lines = linesNow();
-    if (lines.join() === said) return;
-    said = lines.join();
-    void voice.say(lines);
+    if (lines.join() === lastPrinted) return;
+    lastPrinted = lines.join();
+    void prompter.say(lines);
   };
-  voice.setStanding(linesNow);
+  prompter.setStanding(linesNow);
   const timer = setInterval(() => {
-    if (Date.now() - voice.saidAt() >= silenceMs) void voice.say(linesNow());
+    if (Date.now() - prompter.printedAt() >= silenceMs) void prompter.say(linesNow());
   }, silenceMs / 10);
-  const unsubscribe = actions.subscribe(tell);
+  const unsubscribe = actions.subscribe(printIfChanged);
   return () => {
     clearInterval(timer);
     unsubscribe();
@@ -134,7 +134,7 @@ export async function changeByAction(job: ActionJob, change: ShortChange): Promi
   const clusterId = await findClusterId(engine);
   const exitCode = await whenConfirmed(job, actions, unfinishedRunWarnings(job, clusterId));
   if (exitCode !== null) return exitCode;
-  const stopTelling = tellProgress(actions, job);
+  const stopTelling = reportProgress(actions, job);
   const ended = await whenIn(actions, 'done', 'failed');
   stopTelling();
   if (phaseOf(ended) !== 'done') return exitCodes.notHealthy;

@@ -126,7 +126,7 @@ export function previewJson({ kind }: RequestedChange, { name, address }: Action
 }
 
 /** Prints lines and asks the user for confirmation. */
-export interface Prompter extends Pick<Dialogue, 'say' | 'saidAt' | 'setStanding'> {
+export interface Prompter extends Pick<Dialogue, 'say' | 'printedAt' | 'setStanding'> {
   /**
    * Resolves when the user has typed the name, or immediately if it was given with `--yes`.
    * @param purpose - e.g. "reboot it"
@@ -144,7 +144,7 @@ export interface ActionJob {
   readonly target: ActionTarget;
   readonly engine: Engine;
   readonly found: ClusterSetup;
-  readonly voice: Prompter;
+  readonly prompter: Prompter;
   /** Sets the lines to print if the program is interrupted. They say what continues and how to check on it. */
   readonly onLeave: (words: () => readonly string[]) => void;
   /** Shows the preview. Resolves with null if the change is confirmed, and otherwise with the exit code. */

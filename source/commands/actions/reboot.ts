@@ -58,7 +58,11 @@ async function earlierRun({ engine, found, target }: ActionJob, run: RunSource):
  * Answers a run's questions automatically. The node is already confirmed, so the user is asked again only if
  * `listChanges` returns something. A failure ends the run, because nobody is asked how to handle it.
  */
-function answersOf({ voice, target: { name } }: ActionJob, run: RunSource, news: () => readonly string[]): RunDialogue {
+function answersOf(
+  { prompter, target: { name } }: ActionJob,
+  run: RunSource,
+  news: () => readonly string[],
+): RunDialogue {
   let key: string | null = null;
 
   /** Returns true for the answer that ends a run which cannot continue without the user. */
@@ -73,8 +77,8 @@ function answersOf({ voice, target: { name } }: ActionJob, run: RunSource, news:
   async function answerTo({ typed, options }: RunQuestion): Promise<TypedAnswer | null> {
     if (typed?.kind === 'confirm') {
       const lines = news();
-      await voice.say(lines);
-      if (lines.length > 0) await voice.confirm(name, purposes.reboot);
+      await prompter.say(lines);
+      if (lines.length > 0) await prompter.confirm(name, purposes.reboot);
     }
     if (typed !== null) return { kind: 'typed' };
     const index = options.findIndex(isEnding);
@@ -83,9 +87,9 @@ function answersOf({ voice, target: { name } }: ActionJob, run: RunSource, news:
 
   return {
     isUnattended: true,
-    say: voice.say,
-    saidAt: voice.saidAt,
-    setStanding: voice.setStanding,
+    say: prompter.say,
+    printedAt: prompter.printedAt,
+    setStanding: prompter.setStanding,
     openKey: () => key,
     close() {
       key = null;
@@ -132,7 +136,7 @@ function leave(run: RunSource, name: string): readonly string[] {
 
 /** Reboots a node as the live view does, with a run's journal and supervisor. Returns the exit code. */
 export async function changeByRun(job: ActionJob, { mode, drain, overrides = [] }: Reboot): Promise<number> {
-  const { engine, found, target, voice, onLeave, agree } = job;
+  const { engine, found, target, prompter, onLeave, agree } = job;
   const { upgrade, power } = openUpgrade(engine, found, null);
   const { run, shown, start } = upgrade;
   onLeave(() => leave(run, target.name));
@@ -142,7 +146,7 @@ export async function changeByRun(job: ActionJob, { mode, drain, overrides = [] 
   let request: PowerRequest = { task, addresses: [target.address], overrides: [] };
   let preview: Preview | null = null;
   if (earlier === 'same') {
-    await voice.say([`the reboot of ${target.name} is already in progress`]);
+    await prompter.say([`the reboot of ${target.name} is already in progress`]);
     run.open();
   } else {
     if (earlier === null) {
@@ -154,7 +158,7 @@ export async function changeByRun(job: ActionJob, { mode, drain, overrides = [] 
     if (exitCode !== null) return exitCode;
     const refusal = power.begin(request);
     if (refusal !== null) {
-      await voice.say([`nothing was changed: ${refusal}`]);
+      await prompter.say([`nothing was changed: ${refusal}`]);
       return exitCodes.notHealthy;
     }
   }

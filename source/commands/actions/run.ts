@@ -27,30 +27,30 @@ import {
 import { changeByRun } from './reboot.ts';
 
 /** Creates a prompter for scripts, which prints lines and never asks anything. */
-export function openQuietVoice(shutdown: Shutdown): Prompter {
+export function openScriptPrompter(shutdown: Shutdown): Prompter {
   const print = openPrint(shutdown);
-  let saidAt = Date.now();
+  let printedAt = Date.now();
   return {
     async say(lines) {
       if (lines.length === 0) return;
-      saidAt = Date.now();
+      printedAt = Date.now();
       await print(plainText(lines));
     },
-    saidAt: () => saidAt,
+    printedAt: () => printedAt,
     setStanding: () => {},
     confirm: async () => {},
     request: async () => null,
   };
 }
 
-export function openVoice(shutdown: Shutdown): Prompter {
+export function openTerminalPrompter(shutdown: Shutdown): Prompter {
   const dialogue = openDialogue(shutdown);
   // The dialogue must stop after the exit notice is printed, whose clean-up is registered later.
   shutdown.onCleanUp('processes', dialogue.stop);
   let questions = 0;
   return {
     say: dialogue.say,
-    saidAt: dialogue.saidAt,
+    printedAt: dialogue.printedAt,
     setStanding: dialogue.setStanding,
     async confirm(name, purpose) {
       questions += 1;
@@ -127,13 +127,13 @@ async function changeFound(
   if (process.stderr.isTTY) warn('reading the cluster');
   await whenWhole(engine, readDeadlineMs);
   const target = targetOf(request, engine.store.getState());
-  const voice = yes === null && !dryRun ? openVoice(shutdown) : openQuietVoice(shutdown);
+  const prompter = yes === null && !dryRun ? openTerminalPrompter(shutdown) : openScriptPrompter(shutdown);
 
   async function agree(preview: Preview): Promise<number | null> {
     if (program.json) await openPrint(shutdown)(previewJson(change, target, preview));
-    else await voice.say(previewLines(change, target, preview));
+    else await prompter.say(previewLines(change, target, preview));
     if (dryRun || preview.verdict !== 'ready') return exitCodeOf(preview);
-    await voice.confirm(target.name, purposes[change.kind]);
+    await prompter.confirm(target.name, purposes[change.kind]);
     return null;
   }
 
@@ -143,12 +143,12 @@ async function changeFound(
     if (isOver) return;
     const words = exitNoticeLines();
     // The empty line is needed because Ctrl+C leaves "^C" on the current line.
-    await voice.say(['', ...(found.faults === null ? words : ['the practice cluster is discarded on exit'])]);
+    await prompter.say(['', ...(found.faults === null ? words : ['the practice cluster is discarded on exit'])]);
   });
   const onLeave = (words: () => readonly string[]): void => {
     exitNoticeLines = words;
   };
-  const job: ActionJob = { target, engine, found, voice, onLeave, agree };
+  const job: ActionJob = { target, engine, found, prompter, onLeave, agree };
   const exitCode = await (change.kind === 'reboot' ? changeByRun(job, change) : changeByAction(job, change));
   isOver = true;
   return exitCode;

@@ -28,12 +28,12 @@ export function checkLines(check: HealthCheck, nodeName: (address: string) => st
   const before = `${glyphs[state]} ${state.padEnd(stateWidth)}  `;
   const indent = ' '.repeat(before.length);
   const own = findings.length > 0 || summary === '' ? title : `${title}: ${summary}`;
-  const told = findings.flatMap(({ reason, remedy, lookAt }) => [
+  const findingLines = findings.flatMap(({ reason, remedy, lookAt }) => [
     `${indent}${reason}`,
     ...(remedy === null ? [] : [`${indent}→ ${remedy}`]),
     ...(lookAt === null ? [] : [`${indent}→ ${commandFor(lookAt, nodeName)}`]),
   ]);
-  return [`${before}${own}`, ...told];
+  return [`${before}${own}`, ...findingLines];
 }
 
 export interface HealthOutcome {

@@ -19,7 +19,7 @@ type Talosctl = NonNullable<HealthOutcome['talosctl']>;
 /** Runs `talosctl health` to its end, and calls `onPassed` as soon as each step passes. */
 async function runTalosctl(engine: Engine, onPassed: (check: HealthCheck) => void): Promise<Talosctl> {
   const health = openHealth(engine);
-  const told = new Set<string>();
+  const reportedIds = new Set<string>();
   const ended = Promise.withResolvers<void>();
   const stepsNow = (): readonly HealthCheck[] => {
     const { report } = health.getState();
@@ -27,8 +27,8 @@ async function runTalosctl(engine: Engine, onPassed: (check: HealthCheck) => voi
   };
   health.subscribe(() => {
     for (const check of stepsNow()) {
-      if (check.state !== 'passed' || told.has(check.id)) continue;
-      told.add(check.id);
+      if (check.state !== 'passed' || reportedIds.has(check.id)) continue;
+      reportedIds.add(check.id);
       onPassed(check);
     }
     if (!health.getState().isRunning) ended.resolve();
@@ -47,7 +47,7 @@ interface Job {
 }
 
 /** Runs the Talos checks, then `talosctl health`. Each check is printed as soon as its result is known. */
-async function check({ engine, talosOnly, say }: Job): Promise<HealthOutcome> {
+async function check({ engine, talosOnly, say: printLines }: Job): Promise<HealthOutcome> {
   const state = engine.store.getState();
   const nameOf = selectNodeNames(state);
   const isMuted = selectUnavailable(state).length === 0;
@@ -57,14 +57,14 @@ async function check({ engine, talosOnly, say }: Job): Promise<HealthOutcome> {
     ...otherProblemChecks(state),
   ];
   const cluster = lastValue(state.clusterName) ?? state.context;
-  say?.([`Talos checks of ${cluster}`, ...talos.flatMap((one) => checkLines(one, nameOf))]);
+  printLines?.([`Talos checks of ${cluster}`, ...talos.flatMap((one) => checkLines(one, nameOf))]);
   const outcome = { cluster, context: state.context, isAnswered: isAnswered(state), talos, talosctl: null };
   if (talosOnly) return outcome;
-  say?.(['', 'talosctl health']);
-  const talosctl = await runTalosctl(engine, (one) => say?.(checkLines(one, nameOf)));
+  printLines?.(['', 'talosctl health']);
+  const talosctl = await runTalosctl(engine, (one) => printLines?.(checkLines(one, nameOf)));
   const { steps, error } = talosctl;
-  say?.(steps.filter((one) => one.state !== 'passed').flatMap((one) => checkLines(one, nameOf)));
-  if (error) say?.([`✖ did not run: ${error.message}`, ...(error.hint === null ? [] : [`  → ${error.hint}`])]);
+  printLines?.(steps.filter((one) => one.state !== 'passed').flatMap((one) => checkLines(one, nameOf)));
+  if (error) printLines?.([`✖ did not run: ${error.message}`, ...(error.hint === null ? [] : [`  → ${error.hint}`])]);
   return { ...outcome, talosctl };
 }
 

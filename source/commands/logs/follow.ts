@@ -69,7 +69,7 @@ interface Trouble {
 
 /** Reports why logs cannot be followed at the moment. Each reason is printed once, with all affected nodes. */
 function createTroubles(nodeNames: (address: string) => string, note: (text: string) => void) {
-  const told = new Map<string, string>();
+  const reported = new Map<string, string>();
   let untold = new Map<string, Trouble>();
 
   function add(source: LogSource, error: string): void {
@@ -83,13 +83,13 @@ function createTroubles(nodeNames: (address: string) => string, note: (text: str
     look({ sources }: LogState): void {
       for (const { source, status, error } of sources) {
         const key = sourceKey(source);
-        if (status === 'following') told.delete(key);
-        if (error === null || told.get(key) === error) continue;
-        told.set(key, error);
+        if (status === 'following') reported.delete(key);
+        if (error === null || reported.get(key) === error) continue;
+        reported.set(key, error);
         add(source, error);
       }
     },
-    tell(): void {
+    notify(): void {
       for (const { name, error, nodes } of untold.values()) note(`${nodesText(nodes)} ${name}: ${error}`);
       untold = new Map();
     },
@@ -115,14 +115,14 @@ export async function followAll(options: FollowOptions): Promise<void> {
   const { archive, log, logTail } = engine;
   const readyRings = createReadiness();
   const troubles = createTroubles(nodeNames, note);
-  const tellStartTrouble = createStartTrouble(engine.store, note);
+  const reportStartupError = createStartTrouble(engine.store, note);
   log.subscribe(troubles.look);
   logTail.show(sources);
   for (;;) {
     await pause(collectMs, signal);
     if (signal.aborted) return;
-    troubles.tell();
-    tellStartTrouble();
+    troubles.notify();
+    reportStartupError();
     const followed = log.getState().sources.flatMap(({ source, status }) => {
       const ring = archive.ring(source);
       return ring ? [{ ring, status }] : [];

@@ -14,18 +14,18 @@ import { sanitizeLine } from '../../text/sanitize.ts';
 import type { LoggedCluster } from './cluster.ts';
 
 /** Control planes are listed first and workers last, so this many nodes from each end cover all services. */
-const tellersOfEach = 4;
+const sampledNodesPerRole = 4;
 
 /** Reads the available service logs from a sample of the nodes. The list is empty if none responds. */
 export async function serviceNames(
   { channel }: LoggedCluster,
   nodes: readonly { readonly address: string }[],
 ): Promise<readonly string[]> {
-  const tellers = new Set([...nodes.slice(0, tellersOfEach), ...nodes.slice(-tellersOfEach)]);
-  if (tellers.size === 0) return [];
+  const nodesToQuery = new Set([...nodes.slice(0, sampledNodesPerRole), ...nodes.slice(-sampledNodesPerRole)]);
+  if (nodesToQuery.size === 0) return [];
   const { values } = await channel.readFact(
     'services',
-    [...tellers].map(({ address }) => address),
+    [...nodesToQuery].map(({ address }) => address),
   );
   const names = new Set([...values.values()].flat().map(({ id }) => id));
   return names.size === 0 ? [] : [...new Set([...names, ...logsWithoutService])].toSorted();
@@ -52,10 +52,10 @@ interface Known {
 /** Returns the members that the first responding node reports, or the failure if none responds. */
 async function readMembers(
   { channel, client }: LoggedCluster,
-  tellers: readonly string[],
+  nodesToQuery: readonly string[],
 ): Promise<readonly Member[] | NodeFailure> {
   const readings: Reading<readonly Member[]>[] = [];
-  const answers = tellers.slice(0, maxMemberListRequests).map(async (node) => {
+  const answers = nodesToQuery.slice(0, maxMemberListRequests).map(async (node) => {
     const reading = await channel.ask(node, client.readMembers);
     readings.push(reading);
     const members = reading.values.get(node);
@@ -102,8 +102,8 @@ async function withNames({ channel }: LoggedCluster, nodes: readonly NodeRecord[
 }
 
 function whatThereIs(name: string, nodes: readonly NodeRecord[], services: readonly string[]): string {
-  const said = sanitizeLine(name);
-  if (services.includes(name)) return `; ${said} is a service: -s ${said}`;
+  const safeName = sanitizeLine(name);
+  if (services.includes(name)) return `; ${safeName} is a service: -s ${safeName}`;
   const meant = nearestName(name, nodes.map(nodeName));
   if (meant !== null) return `: did you mean ${meant}?`;
   return `; nodes: ${nodeNamesText(nodes)}`;

@@ -60,21 +60,21 @@ export function createPrinter(options: PrinterOptions): Printer {
   const { merger, format, output, nodeNames, note, dropReason } = options;
   let notes = 0;
 
-  function tell(source: LogSource, text: string): void {
+  function report(source: LogSource, text: string): void {
     notes++;
     note(`${sourceLabel(source, nodeNames)}: ${text}`);
   }
 
-  function tellDropped(source: LogSource, count: number): void {
-    tell(source, `${count} ${count === 1 ? 'line was' : 'lines were'} dropped, because ${dropReason}`);
+  function reportDropped(source: LogSource, count: number): void {
+    report(source, `${count} ${count === 1 ? 'line was' : 'lines were'} dropped, because ${dropReason}`);
   }
 
   /** Returns the output line for an entry. Marks and dropped lines are reported as messages instead. */
   function printed(entry: Entry): readonly string[] {
     if (entry.kind === 'line') return [`${format(entry.place)}\n`];
     const { source } = entry.ring;
-    if (entry.kind === 'mark') tell(source, markText(entry.mark, nodeNames(source.address)));
-    else tellDropped(source, entry.count);
+    if (entry.kind === 'mark') report(source, markText(entry.mark, nodeNames(source.address)));
+    else reportDropped(source, entry.count);
     return [];
   }
 

@@ -24,7 +24,7 @@ interface GroupReading {
 }
 
 /** Sorts the logs that one process read by outcome. A log that appears in no field is still undecided. */
-interface Told {
+interface GroupOutcome {
   readonly whole: readonly Taking[];
   /** The process reported an error for these logs, naming either the node or the dialled address. */
   readonly failed: readonly Taking[];
@@ -48,9 +48,9 @@ function absentOf(
   return new Map(silent.map((taking) => [taking, { kind, message, hint, connection: false, answered: true }]));
 }
 
-function toldOf(takings: readonly Taking[], endpoint: string, { end }: Run): Told {
+function classifyGroupOutcome(takings: readonly Taking[], endpoint: string, { end }: Run): GroupOutcome {
   const { byNode, unnamed, ofEndpoint } = readErrors(end.stderr);
-  const none: Told = { whole: [], failed: [], absent: new Map() };
+  const none: GroupOutcome = { whole: [], failed: [], absent: new Map() };
   // An unreachable endpoint may itself be one of the nodes. In that case nothing is known about the others.
   if (ofEndpoint.some(({ dialled }) => dialled === hostOf(endpoint))) return none;
   const hosts = new Set(takings.map(({ source }) => hostOf(source.address)));
@@ -58,8 +58,8 @@ function toldOf(takings: readonly Taking[], endpoint: string, { end }: Run): Tol
   const isFailed = ({ source: { address } }: Taking): boolean => byNode.has(address) || dialled.has(hostOf(address));
   const failed = takings.filter(isFailed);
   const others = takings.filter((taking) => !isFailed(taking));
-  const isSaid = end.exitCode === 0 || byNode.size + unnamed.length > 0;
-  if (end.failure || end.exitCode === null || !isSaid) return { ...none, failed };
+  const isExitExplained = end.exitCode === 0 || byNode.size + unnamed.length > 0;
+  if (end.failure || end.exitCode === null || !isExitExplained) return { ...none, failed };
   const anonymous = unnamed.filter((failure) => !hosts.has(failure.dialled ?? ''));
   if (end.exitCode === 0 || anonymous.length === 0) return { whole: others, failed, absent: new Map() };
   const absent = absentOf(others, anonymous);
@@ -70,12 +70,12 @@ function toldOf(takings: readonly Taking[], endpoint: string, { end }: Run): Tol
 /** Reads the same log from several nodes with one process, and tries the next endpoint if one fails. */
 async function readGroup(takings: readonly Taking[], options: ReadLogOptions): Promise<GroupReading> {
   const nodes = takings.map(({ source }) => source.address);
-  let told: Told = { whole: [], failed: [], absent: new Map() };
+  let outcome: GroupOutcome = { whole: [], failed: [], absent: new Map() };
 
   async function read(_: string, { endpoint }: Via): Promise<Reading<true>> {
     const run = await readLogOnce(takings, endpoint, groupSilence, options);
-    told = toldOf(takings, endpoint, run);
-    const values = new Map<string, true>(told.whole.map(({ source }) => [source.address, true]));
+    outcome = classifyGroupOutcome(takings, endpoint, run);
+    const values = new Map<string, true>(outcome.whole.map(({ source }) => [source.address, true]));
     const parse = () => ({ values, unreadable: new Map(), unnamed: false, garbage: false });
     const answer = { ...run.end, stdout: '' };
     const { reading } = attribute(answer, nodes, endpoint, { fan: 'proxied', parse }, Date.now());
@@ -88,9 +88,9 @@ async function readGroup(takings: readonly Taking[], options: ReadLogOptions): P
   const isOver = endpointFailure?.certain === true;
   const readingOf = (taking: Taking): LogReading | null => {
     const { source } = taking;
-    if (!isOver && told.whole.includes(taking)) return { source, failure: null };
-    const isKnown = isOver || told.failed.includes(taking);
-    const failure = isKnown ? errors.get(source.address) : told.absent.get(taking);
+    if (!isOver && outcome.whole.includes(taking)) return { source, failure: null };
+    const isKnown = isOver || outcome.failed.includes(taking);
+    const failure = isKnown ? errors.get(source.address) : outcome.absent.get(taking);
     return failure ? { source, failure } : null;
   };
   const readings = takings.map((taking) => ({ taking, reading: readingOf(taking) }));

@@ -5,15 +5,15 @@ import type { Shutdown } from '../../terminal/shutdown.ts';
 import { exitCodes } from '../../text/errors.ts';
 import { type RecoveryJob, withJob } from './job.ts';
 import { keepTalking } from './keep-talking.ts';
-import { plainGuide, sayResult } from './plain-guide.ts';
+import { plainGuide, printRecoveryResult } from './plain-guide.ts';
 
 /** Returns the exit code. */
 export async function restoreEtcd(job: RecoveryJob, snapshot: OpenedSnapshot, signal: AbortSignal): Promise<number> {
-  const voice = keepTalking(job.voice);
-  signal.addEventListener('abort', voice.stop);
-  const result = await restoreFrom({ ...job, guide: plainGuide(voice, voice.doing) }, snapshot, signal);
-  voice.stop();
-  return sayResult(voice, result);
+  const prompter = keepTalking(job.prompter);
+  signal.addEventListener('abort', prompter.stop);
+  const result = await restoreFrom({ ...job, guide: plainGuide(prompter, prompter.doing) }, snapshot, signal);
+  prompter.stop();
+  return printRecoveryResult(prompter, result);
 }
 
 /**
@@ -29,7 +29,7 @@ export async function runRestore(
   await withJob(program, 'restore', shutdown, async (job) => {
     const ending = new AbortController();
     job.engine.beforeStop(async () => ending.abort());
-    const work = { ...job, guide: plainGuide(job.voice) };
+    const work = { ...job, guide: plainGuide(job.prompter) };
     const opened = await checkSnapshot(work, { typed, ageIdentity }, ending.signal);
     return opened === null ? exitCodes.notHealthy : restoreEtcd(job, opened, ending.signal);
   });

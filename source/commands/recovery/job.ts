@@ -1,4 +1,4 @@
-import type { SaidLine } from '../../domain/lines.ts';
+import type { MessageLine } from '../../domain/lines.ts';
 import { guardOfTask } from '../../domain/recovery/guide.ts';
 import { findPermissionBlocker } from '../../domain/roles.ts';
 import { openActions } from '../../program/actions/actions.ts';
@@ -10,28 +10,28 @@ import { exitCodes } from '../../text/errors.ts';
 import { wrapWords } from '../../text/width.ts';
 import { logCommandHint } from '../actions/action.ts';
 import type { Prompter } from '../actions/preview.ts';
-import { openVoice } from '../actions/run.ts';
+import { openTerminalPrompter } from '../actions/run.ts';
 import { warn, withCluster } from '../shared/print.ts';
 import { withAllNodes } from '../shared/read-cluster.ts';
 
 /** A prompter that prints both sentences and commands for the user to copy. */
-export interface RecoveryVoice extends Omit<Prompter, 'say'> {
-  say(lines: readonly SaidLine[]): Promise<void>;
+export interface RecoveryPrompter extends Omit<Prompter, 'say'> {
+  say(lines: readonly MessageLine[]): Promise<void>;
 }
 
 /** The context of a dialogue that changes a cluster, one confirmed step at a time. */
 export interface RecoveryJob extends Omit<RecoveryWork, 'guide'> {
-  readonly voice: RecoveryVoice;
+  readonly prompter: RecoveryPrompter;
   /** Marks the outcome as reported, so that no further message is printed on exit. */
   readonly conclude: () => void;
 }
 
-function wrapping(voice: Prompter): RecoveryVoice {
-  const wrapped = (line: SaidLine): readonly string[] => {
+function wrapping(prompter: Prompter): RecoveryPrompter {
+  const wrapped = (line: MessageLine): readonly string[] => {
     if (typeof line !== 'string') return [`command: ${line.command}`];
     return line === '' ? [line] : wrapWords(line, process.stdout.columns || 80);
   };
-  return { ...voice, say: (lines) => voice.say(lines.flatMap(wrapped)) };
+  return { ...prompter, say: (lines) => prompter.say(lines.flatMap(wrapped)) };
 }
 
 const interruptedMessage = 'Completed steps are not undone. To continue, run the same command again.';
@@ -59,7 +59,7 @@ export async function withJob(
     warn('reading the cluster');
     const warnings = await readForRecovery(engine, found, task);
     const actions = openActions(engine, found, () => null, logCommandHint);
-    const voice = wrapping(openVoice(shutdown));
+    const prompter = wrapping(openTerminalPrompter(shutdown));
     let isOver = false;
     const conclude = (): void => {
       isOver = true;
@@ -67,9 +67,9 @@ export async function withJob(
     const left = found.faults === null ? interruptedMessage : practiceExitMessage;
     shutdown.onCleanUp('screen', async () => {
       // The empty line is needed because Ctrl+C leaves "^C" on the current line.
-      if (!isOver) await voice.say(['', left]);
+      if (!isOver) await prompter.say(['', left]);
     });
-    const exitCode = await work({ engine, found, voice, actions, warnings, left, conclude });
+    const exitCode = await work({ engine, found, prompter, actions, warnings, left, conclude });
     conclude();
     return exitCode;
   });

@@ -1,26 +1,26 @@
 import { durationText } from '../../domain/duration.ts';
-import type { RecoveryVoice } from './job.ts';
+import type { RecoveryPrompter } from './job.ts';
 
 /** A progress line is printed after this much silence. */
 const silenceMs = 15_000;
 
-interface TalkingVoice extends RecoveryVoice {
+interface HeartbeatPrompter extends RecoveryPrompter {
   /** Sets the current activity, e.g. "waiting for intel to restart". */
   doing(words: string): void;
   stop(): void;
 }
 
 /** Wraps a prompter to print the current activity on Enter and after a silence, except during a prompt. */
-export function keepTalking(voice: RecoveryVoice): TalkingVoice {
+export function keepTalking(prompter: RecoveryPrompter): HeartbeatPrompter {
   let current = { words: 'reading the cluster', since: Date.now() };
   let isAsking = false;
   let activeAt = Date.now();
   const lines = (): readonly string[] =>
     isAsking ? [] : [`still ${current.words} (${durationText(Date.now() - current.since)})`];
   const timer = setInterval(() => {
-    if (!isAsking && Date.now() - Math.max(activeAt, voice.saidAt()) >= silenceMs) void voice.say(lines());
+    if (!isAsking && Date.now() - Math.max(activeAt, prompter.printedAt()) >= silenceMs) void prompter.say(lines());
   }, 1000);
-  voice.setStanding(lines);
+  prompter.setStanding(lines);
 
   async function asking<T>(answer: () => Promise<T>): Promise<T> {
     isAsking = true;
@@ -32,9 +32,9 @@ export function keepTalking(voice: RecoveryVoice): TalkingVoice {
   }
 
   return {
-    ...voice,
-    confirm: (name, purpose) => asking(() => voice.confirm(name, purpose)),
-    request: (wanted, without) => asking(() => voice.request(wanted, without)),
+    ...prompter,
+    confirm: (name, purpose) => asking(() => prompter.confirm(name, purpose)),
+    request: (wanted, without) => asking(() => prompter.request(wanted, without)),
     doing(words) {
       if (words !== current.words) current = { words, since: Date.now() };
     },

@@ -11,7 +11,7 @@ import { namedNodes, readDeadlineMs, whileAnswered, withAllNodes } from '../shar
 import { usage } from '../usage.ts';
 import { openLiveView } from '../view/open.ts';
 import { type RecoveryJob, withJob } from './job.ts';
-import { plainGuide, sayResult } from './plain-guide.ts';
+import { plainGuide, printRecoveryResult } from './plain-guide.ts';
 import { previewReplacement } from './replace-preview.ts';
 
 /** @throws AppError `configuration` if there is no such node */
@@ -35,13 +35,13 @@ export async function runReplaceDry(program: ProgramOptions, typed: string, shut
 }
 
 /** Returns the new machine's addresses, or an empty list to add it later. A practice cluster never asks. */
-async function askForSuccessor({ voice, found }: RecoveryJob): Promise<readonly string[]> {
+async function askForSuccessor({ prompter, found }: RecoveryJob): Promise<readonly string[]> {
   while (found.faults === null) {
-    const typed = await voice.request('the address of the new machine to add it now', 'add it later');
+    const typed = await prompter.request('the address of the new machine to add it now', 'add it later');
     if (typed === null) break;
     const read = readTypedAddresses(typed);
     if (!('problem' in read)) return read.addresses;
-    await voice.say([read.problem]);
+    await prompter.say([read.problem]);
   }
   return [];
 }
@@ -54,8 +54,8 @@ export async function runReplace(program: ProgramOptions, typed: string, shutdow
   const endDialogue = shutdown.beginPart();
   await withJob(program, 'replace', shutdown, async (job) => {
     const node = nodeNamed(typed, job.engine);
-    const result = await replaceMachine({ ...job, guide: plainGuide(job.voice) }, node);
-    const exitCode = await sayResult(job.voice, result);
+    const result = await replaceMachine({ ...job, guide: plainGuide(job.prompter) }, node);
+    const exitCode = await printRecoveryResult(job.prompter, result);
     job.conclude();
     const addresses = exitCode === exitCodes.healthy ? await askForSuccessor(job) : [];
     if (addresses.length === 0) return exitCode;

@@ -129,8 +129,8 @@ function verdictLines(run: RunProgress, index: number, node: RunNode, own: NodeS
   if (own.state === 'done') return doneLines(run, index, node, own);
   if (own.state === 'skipped') return [`${node.name}: ${describeRunNode(run.state, index)}`];
   if (own.state !== 'failed') return [];
-  const isToldDone = run.step?.ticket === run.state.step?.ticket && run.step?.told.isPostCheckPassed === true;
-  const { heading, explanation } = conditionOf(run.state, index, isToldDone);
+  const isReportedDone = run.step?.ticket === run.state.step?.ticket && run.step?.told.isPostCheckPassed === true;
+  const { heading, explanation } = conditionOf(run.state, index, isReportedDone);
   return [
     `${node.name}: ${heading}`,
     ...(explanation === '' ? [] : [explanation]),
@@ -143,8 +143,11 @@ function nodeLines(before: RunState | null, run: RunProgress): readonly string[]
   return plan.nodes.flatMap((node, index) => {
     const [old, own] = [before?.nodes[index], nodes[index]];
     if (!own) return [];
-    const told = (one: NodeState | undefined) => [one?.state, one?.state === 'failed' && [one.condition, one.reasons]];
-    if (isChanged(told(old), told(own))) return verdictLines(run, index, node, own);
+    const reportedFields = (one: NodeState | undefined) => [
+      one?.state,
+      one?.state === 'failed' && [one.condition, one.reasons],
+    ];
+    if (isChanged(reportedFields(old), reportedFields(own))) return verdictLines(run, index, node, own);
     const isWaiting = own.state === 'working' && own.reasons.length > 0 && isChanged(old?.reasons, own.reasons);
     return isWaiting ? [`${node.name}: waiting: ${someOf(own.reasons, maxReasonsPerLine)}`] : [];
   });

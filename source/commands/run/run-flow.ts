@@ -9,10 +9,10 @@ import type { Dialogue } from '../shared/dialogue.ts';
 import type { Question, TypedAnswer } from '../shared/question.ts';
 import { nextLines } from './next-lines.ts';
 import { type Intent, type RunChoiceWanted, type RunQuestion, runQuestion, standOf } from './run-question.ts';
-import { createTrialTeller, signOfLife, standingLines } from './standing-lines.ts';
+import { createTrialReminder, signOfLife, standingLines } from './standing-lines.ts';
 
 /** Prints a run's progress and provides the answers to its questions. */
-export interface RunDialogue extends Pick<Dialogue, 'say' | 'saidAt' | 'setStanding' | 'openKey' | 'close'> {
+export interface RunDialogue extends Pick<Dialogue, 'say' | 'printedAt' | 'setStanding' | 'openKey' | 'close'> {
   /** `meaning` says what each answer does, so that a dialogue can answer without the user. */
   open(question: Question, onAnswer: (answer: TypedAnswer) => void, meaning: RunQuestion): void;
   /** If true, questions are answered immediately, so no line says that the run is waiting for an answer. */
@@ -58,7 +58,7 @@ function endOf(view: RunView, isReportAwaited: boolean): RunEnd | null {
 /** Shows a run and asks its questions, until it ends or the user leaves. */
 export function followRun({ dialogue, run, shown, blockedEvictions, now }: RunFlowOptions): Promise<RunEnd> {
   return new Promise((resolve) => {
-    let said: RunView = { kind: 'none' };
+    let printedView: RunView = { kind: 'none' };
     let wanted: RunChoiceWanted | null = null;
     let isReportAwaited = true;
     let reportTimer: NodeJS.Timeout | null = null;
@@ -122,8 +122,8 @@ export function followRun({ dialogue, run, shown, blockedEvictions, now }: RunFl
 
     const show = (): void => {
       const view = run.getState();
-      const lines = nextLines(said, view, now(), dialogue.isUnattended);
-      said = view;
+      const lines = nextLines(printedView, view, now(), dialogue.isUnattended);
+      printedView = view;
       void dialogue.say(lines);
       const end = endOf(view, isReportAwaited);
       if (end !== null) {
@@ -143,10 +143,10 @@ export function followRun({ dialogue, run, shown, blockedEvictions, now }: RunFl
     };
 
     const unsubscribe = run.subscribe(show);
-    const tellTrial = createTrialTeller((line) => void dialogue.say([line]));
+    const reportTrial = createTrialReminder((line) => void dialogue.say([line]));
     const lifeTimer = setInterval(() => {
-      tellTrial(run.getState(), now());
-      if (now() - dialogue.saidAt() >= silenceMs) void dialogue.say(signOfLife(run.getState(), moment()));
+      reportTrial(run.getState(), now());
+      if (now() - dialogue.printedAt() >= silenceMs) void dialogue.say(signOfLife(run.getState(), moment()));
     }, statusCheckIntervalMs);
     dialogue.setStanding(() => standingLines(run.getState(), moment()));
     show();

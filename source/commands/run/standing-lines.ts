@@ -20,14 +20,14 @@ function trialLine(view: RunView, now: number): string | null {
 }
 
 /** Prints the remaining trial time periodically, because a trial reverts by itself. Call the result often. */
-export function createTrialTeller(say: (line: string) => void): (view: RunView, now: number) => void {
+export function createTrialReminder(print: (line: string) => void): (view: RunView, now: number) => void {
   let said = '';
   return (view, now) => {
     const run = runOf(view);
     const ends = run?.trialEndsAt ?? now;
     const step = `${Math.ceil((ends - now) / stepMs)} ${run?.state.step?.isRevertChosen}`;
     const line = trialLine(view, now);
-    if (step !== said && line !== null) say(line);
+    if (step !== said && line !== null) print(line);
     said = step;
   };
 }

@@ -116,7 +116,7 @@ export interface Dialogue {
   /** Sets the lines to print when the user presses Enter on an empty line. */
   setStanding(standing: () => readonly string[]): void;
   /** Returns the time at which a line was last printed, in ms. */
-  saidAt(): number;
+  printedAt(): number;
   /** Ignores all further input. */
   stop(): void;
 }
@@ -151,12 +151,12 @@ export function createDialogue({ source, write, onEnd, now }: DialogueOptions): 
   /** This is the question that was printed last, or null once it has been answered. */
   let shown: Question | null = null;
   let hasShownMenu = false;
-  let saidAt = now();
+  let printedAt = now();
   let printing: Promise<unknown> = Promise.resolve();
 
-  const say = async (lines: readonly string[]): Promise<void> => {
+  const print = async (lines: readonly string[]): Promise<void> => {
     if (lines.length === 0) return;
-    saidAt = now();
+    printedAt = now();
     const written = printing.then(() => write(plainText(lines)));
     printing = written;
     await written;
@@ -170,9 +170,9 @@ export function createDialogue({ source, write, onEnd, now }: DialogueOptions): 
 
   const answer = (open: Open, line: string): void => {
     const meant = answerTo(open.question, line);
-    if (!meant) void say([`${quoted(line)} does not match. Nothing was done.`, ...promptAgain()]);
+    if (!meant) void print([`${quoted(line)} does not match. Nothing was done.`, ...promptAgain()]);
     else if (open.question.isMenu && /^\d+$/.test(line.trim()) && !isAsShown(open.question, shown, meant)) {
-      void say(['The choices have changed. Nothing was done.', ...promptAgain()]);
+      void print(['The choices have changed. Nothing was done.', ...promptAgain()]);
     } else {
       shown = null;
       open.onAnswer(meant);
@@ -183,12 +183,12 @@ export function createDialogue({ source, write, onEnd, now }: DialogueOptions): 
     const [line = '', ...others] = lines;
     if (others.length > 0) {
       const dropped = `${lines.length} lines came at once and were dropped, because pasting does not work.`;
-      void say([dropped, ...promptAgain()]);
+      void print([dropped, ...promptAgain()]);
     } else if (line.trim() === '') {
-      void say([...standing(), ...promptAgain()]);
+      void print([...standing(), ...promptAgain()]);
     } else if (tag === null || tag !== current) {
       const reason = current === null ? 'there was no question' : 'it came before the question';
-      void say([`Dropped ${quoted(line)}: ${reason}.`, ...promptAgain()]);
+      void print([`Dropped ${quoted(line)}: ${reason}.`, ...promptAgain()]);
     } else {
       answer(tag, line);
     }
@@ -202,7 +202,7 @@ export function createDialogue({ source, write, onEnd, now }: DialogueOptions): 
     setTimeout(() => {
       if (open !== current) return;
       open.isLive = true;
-      if (reader.forget()) void say(['Dropped what you typed before the question. Type it again.', ...promptAgain()]);
+      if (reader.forget()) void print(['Dropped what you typed before the question. Type it again.', ...promptAgain()]);
     }, flushMs);
   };
 
@@ -212,11 +212,11 @@ export function createDialogue({ source, write, onEnd, now }: DialogueOptions): 
     const isQuiet = question.isMenu === true && hasShownMenu;
     hasShownMenu ||= question.isMenu === true;
     if (!isQuiet) shown = question;
-    void say(isQuiet ? [] : questionLines(question)).then(() => goLive(mine));
+    void print(isQuiet ? [] : questionLines(question)).then(() => goLive(mine));
   };
 
   return {
-    say,
+    say: print,
     open,
     openKey: () => current?.question.key ?? null,
     close() {
@@ -232,7 +232,7 @@ export function createDialogue({ source, write, onEnd, now }: DialogueOptions): 
     setStanding(next) {
       standing = next;
     },
-    saidAt: () => saidAt,
+    printedAt: () => printedAt,
     stop() {
       current = null;
       reader.stop();

@@ -2,8 +2,8 @@ import type { NotifySettings } from '../../config/settings.ts';
 import { describeHealthChanges, isOfHealth } from '../../domain/changes/looks.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import { followOwnWork, type OwnWorkOptions } from '../../state/changes/own-work.ts';
-import { tellChanges } from '../../state/changes/tell-changes.ts';
-import { tellQuestions } from '../../state/changes/tell-questions.ts';
+import { reportHealthChanges } from '../../state/changes/tell-changes.ts';
+import { reportUnansweredQuestions } from '../../state/changes/tell-questions.ts';
 import type { ClusterStore } from '../../state/store.ts';
 import { type RunProgram, runProgram } from '../../talosctl/child.ts';
 import { notificationSequence } from '../../terminal/notification.ts';
@@ -83,28 +83,29 @@ export function startNotifying(options: NotifyOptions, shutdown: Shutdown): void
     signal: ending.signal,
     onFailure,
   });
-  const tell = (words: string): void => {
+  const notifyAboutCluster = (words: string): void => {
     const { clusterName, context } = cluster.getState();
     notify(`Talos ${lastValue(clusterName) ?? context}: ${words}`);
   };
   const startedAt = Date.now();
   const awayMs = (): number => Date.now() - Math.max(startedAt, typedAt());
   const stops: (() => void)[] = [() => ending.abort()];
-  if (settings.questions && run) stops.push(tellQuestions({ run, awayMs, patienceMs: presentMs, tell }));
+  if (settings.questions && run)
+    stops.push(reportUnansweredQuestions({ run, awayMs, patienceMs: presentMs, notify: notifyAboutCluster }));
   if (settings.health) {
     const own = followOwnWork({ run, actions, now: Date.now });
-    const stopChanges = tellChanges({
+    const stopChanges = reportHealthChanges({
       cluster,
       steadyMs,
       gatherMs,
       pauseMs: settings.pause,
-      tellsNew: false,
+      shouldReportNew: false,
       whatToDo: (key, change) => {
         if (!isOfHealth(change)) return 'drop';
         // A user who is typing already sees the change on the screen.
         return own.whatToDo(key) ?? (awayMs() < presentMs ? 'drop' : 'tell');
       },
-      tell: (changes) => tell(describeHealthChanges(changes)),
+      notify: (changes) => notifyAboutCluster(describeHealthChanges(changes)),
     });
     stops.push(own.stop, stopChanges);
   }

@@ -48,12 +48,12 @@ function targetsOf(nodes: readonly NamedNode[], typed: string | null, isEncrypte
   });
 }
 
-function tell(files: SupportFiles): () => void {
-  const told = new Set<string>();
+function reportProgress(files: SupportFiles): () => void {
+  const reported = new Set<string>();
   return files.subscribe(() => {
     const part = files.getState().parts.find(({ state }) => state === 'collecting');
-    if (!part || told.has(part.address)) return;
-    told.add(part.address);
+    if (!part || reported.has(part.address)) return;
+    reported.add(part.address);
     warn(`${part.name}: collecting; this may take a few minutes`);
   });
 }
@@ -124,7 +124,7 @@ async function run(
   const { version } = files.getState();
   const isEncrypted = wanted.encrypts && encryptsBundles(version);
   const targets = targetsOf(nodes, wanted.file, isEncrypted);
-  const stopTelling = process.stderr.isTTY ? tell(files) : () => {};
+  const stopTelling = process.stderr.isTTY ? reportProgress(files) : () => {};
   await files.start({ targets, encrypts: wanted.encrypts });
   stopTelling();
   const { parts } = files.getState();

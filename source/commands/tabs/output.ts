@@ -14,12 +14,12 @@ import { jsonText, type Output, readExitCode } from '../shared/print.ts';
 import type { TabCommand } from './command.ts';
 
 /** A node with the tab data that was read from it for a command. */
-export interface ToldNode {
+export interface NodeTabReadings {
   readonly node: NodeRecord;
   readonly state: TabsState;
 }
 
-function inputOf({ node, state }: ToldNode, cluster: ClusterState, choices: TabChoices, now: number): TabInput {
+function inputOf({ node, state }: NodeTabReadings, cluster: ClusterState, choices: TabChoices, now: number): TabInput {
   return {
     node,
     cluster,
@@ -42,7 +42,7 @@ export function partsOfSection(
   cluster: ClusterState,
 ): ReadonlySet<string> | null {
   if (command.section === null) return null;
-  const unread: ToldNode = { node, state: { address: node.address, readings: {} } };
+  const unread: NodeTabReadings = { node, state: { address: node.address, readings: {} } };
   const sheet = tab.sheet(inputOf(unread, cluster, command.choices, cluster.clock));
   return new Set(sectionsOf(sheet, command).flatMap(({ from = [] }) => from));
 }
@@ -54,7 +54,7 @@ interface PartFailure extends Failure {
   readonly part: string;
 }
 
-const isRead = ({ state }: ToldNode): boolean => {
+const isRead = ({ state }: NodeTabReadings): boolean => {
   const readings = Object.values(state.readings);
   return readings.length === 0 || readings.some(({ loaded }) => lastValue(loaded) !== null);
 };
@@ -63,7 +63,7 @@ const isRead = ({ state }: ToldNode): boolean => {
 const isOfTalosctl = /unknown (command|flag|shorthand)/;
 
 /** Parts that the node's Talos version does not support count as failures only if there is no other result. */
-function failuresOf(node: ToldNode): readonly PartFailure[] {
+function failuresOf(node: NodeTabReadings): readonly PartFailure[] {
   const all = Object.entries(node.state.readings).flatMap(([key, { loaded }]): readonly PartFailure[] => {
     const error = errorOf(loaded);
     const words: readonly string[] = JSON.parse(key);
@@ -75,7 +75,7 @@ function failuresOf(node: ToldNode): readonly PartFailure[] {
   return known.length > 0 || isRead(node) ? known : all;
 }
 
-function exitCodeOf(nodes: readonly ToldNode[]): number {
+function exitCodeOf(nodes: readonly NodeTabReadings[]): number {
   const code = readExitCode(nodes.map((node) => ({ isRead: isRead(node) })));
   return code === 0 && nodes.some((node) => failuresOf(node).length > 0) ? 1 : code;
 }
@@ -121,7 +121,7 @@ function nothingOf(sections: readonly OfNode[]): readonly string[] {
 const isTree = ({ rows }: Section): boolean => rows.some(({ depth = 0 }) => depth > 0);
 
 /** Each failure reason is listed once, because a node that is down fails for every part. */
-function notesOf(node: ToldNode): readonly string[] {
+function notesOf(node: NodeTabReadings): readonly string[] {
   const same = Map.groupBy(failuresOf(node), ({ message }) => message);
   return [...same].map(([message, failures]) => {
     const parts = listed(failures.map(({ asked }) => asked));
@@ -135,7 +135,7 @@ function notesOf(node: ToldNode): readonly string[] {
 const maxListedNodeNames = 10;
 
 /** Nodes are grouped by failure reason, because a role without permission affects all of them. */
-function allNotes(nodes: readonly ToldNode[]): readonly string[] {
+function allNotes(nodes: readonly NodeTabReadings[]): readonly string[] {
   const notes = nodes.flatMap((node) => notesOf(node).map((note) => ({ name: nodeName(node.node), note })));
   return [...Map.groupBy(notes, ({ note }) => note)].map(([note, same]) => {
     const areMost = same.length > maxListedNodeNames && same.length > nodes.length / 2;
@@ -148,23 +148,28 @@ function allNotes(nodes: readonly ToldNode[]): readonly string[] {
 const isOfLiveView = ({ from = [], isOfAll }: Section): boolean => from.length === 0 && !isOfAll;
 
 /** "No disks" would be wrong if the disks could not be read. The reason is printed below the tables. */
-function withReason(section: Section, { state }: ToldNode): Section {
+function withReason(section: Section, { state }: NodeTabReadings): Section {
   const errors = (section.from ?? []).map((key) => errorOf(state.readings[key]?.loaded ?? loading));
   const [main] = errors;
   if (main?.kind === 'unimplemented') return { ...section, none: `– ${main.message}` };
-  const isTold = !errors.some((error) => error !== null && error.kind !== 'unimplemented');
-  return isTold ? section : { ...section, none: '– could not be read' };
+  const isReadable = !errors.some((error) => error !== null && error.kind !== 'unimplemented');
+  return isReadable ? section : { ...section, none: '– could not be read' };
 }
 
 /** Prints one table per section, with a node column, followed by what could not be read. */
-export function tabText(nodes: readonly ToldNode[], command: TabCommand, cluster: ClusterState, now: number): Output {
-  const told = nodes.flatMap((node): readonly OfNode[] => {
+export function tabText(
+  nodes: readonly NodeTabReadings[],
+  command: TabCommand,
+  cluster: ClusterState,
+  now: number,
+): Output {
+  const nodeSections = nodes.flatMap((node): readonly OfNode[] => {
     const sheet = tabs[command.tab].sheet(inputOf(node, cluster, command.choices, now));
     return sectionsOf(sheet, command)
       .filter((section) => isRead(node) || isOfLiveView(section))
       .map((section) => ({ name: nodeName(node.node), section: withReason(section, node) }));
   });
-  const sections = [...Map.groupBy(told, ({ section }) => section.key).values()];
+  const sections = [...Map.groupBy(nodeSections, ({ section }) => section.key).values()];
   const tables = sections.flatMap((same, at) => {
     const title = sections.length === 1 ? null : (same[0]?.section.title ?? null);
     return [...(at === 0 ? [] : ['']), ...(title === null ? [] : [title]), ...linesOf(same)];
@@ -178,7 +183,7 @@ export function tabText(nodes: readonly ToldNode[], command: TabCommand, cluster
  * A part may be read at several levels of detail, e.g. connections with and without programs. The known value whose key
  * has the most words wins, regardless of the order of the responses.
  */
-function valuesOf({ state }: ToldNode): Readonly<Record<string, unknown>> {
+function valuesOf({ state }: NodeTabReadings): Readonly<Record<string, unknown>> {
   const values = Object.entries(state.readings).map(([key, { loaded }]) => {
     const [part = '', ...words]: readonly string[] = JSON.parse(key);
     const value = lastValue(loaded);
@@ -189,7 +194,12 @@ function valuesOf({ state }: ToldNode): Readonly<Record<string, unknown>> {
 }
 
 /** The fields are listed in docs/dev/json.md. */
-export function tabJson(nodes: readonly ToldNode[], command: TabCommand, cluster: ClusterState, now: number): Output {
+export function tabJson(
+  nodes: readonly NodeTabReadings[],
+  command: TabCommand,
+  cluster: ClusterState,
+  now: number,
+): Output {
   const { json } = tabs[command.tab];
   const all = nodes.map((node) => ({
     address: node.node.address,

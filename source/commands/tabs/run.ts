@@ -12,7 +12,7 @@ import type { WantedPart } from '../../views/tabs/wanted.ts';
 import { withCluster } from '../shared/print.ts';
 import { readNodes } from '../shared/read-cluster.ts';
 import type { TabCommand } from './command.ts';
-import { partsOfSection, type ToldNode, tabJson, tabText } from './output.ts';
+import { type NodeTabReadings, partsOfSection, tabJson, tabText } from './output.ts';
 
 function wantedParts(nodes: readonly NodeRecord[], command: TabCommand, engine: Engine): readonly WantedPart[] {
   const tab = tabs[command.tab];
@@ -24,22 +24,22 @@ function wantedParts(nodes: readonly NodeRecord[], command: TabCommand, engine: 
   return keys === null ? parts : parts.filter((part) => keys.has(partKey(part)));
 }
 
-async function toldBy(
+async function readTabOnNodes(
   nodes: readonly NodeRecord[],
   command: TabCommand,
   engine: Engine,
   signal: AbortSignal,
-): Promise<readonly ToldNode[]> {
+): Promise<readonly NodeTabReadings[]> {
   const options = { client: engine.client, askAll: engine.feed.askAll, signal, now: () => Date.now() };
   const parts = wantedParts(nodes, command, engine);
-  let told: ReadonlyMap<string, TabsState> = await readTabs(nodes, parts, options);
+  let readings: ReadonlyMap<string, TabsState> = await readTabs(nodes, parts, options);
   if (tabs[command.tab].hasRates) {
     await pause(apartMs, signal);
-    told = await readTabs(nodes, parts, options, told);
+    readings = await readTabs(nodes, parts, options, readings);
   }
   return nodes.map((node) => ({
     node,
-    state: told.get(node.address) ?? { address: node.address, readings: {} },
+    state: readings.get(node.address) ?? { address: node.address, readings: {} },
   }));
 }
 
@@ -56,14 +56,14 @@ export async function runTab(program: ProgramOptions, command: TabCommand, shutd
     shutdown.onCleanUp('screen', () => ending.abort());
     const only = nodes.length === 1 ? (nodes[0]?.address ?? null) : null;
     const hasPods = command.tab === 'containers' && !program.json;
-    const [told] = await Promise.all([
-      toldBy(nodes, command, engine, ending.signal),
+    const [readings] = await Promise.all([
+      readTabOnNodes(nodes, command, engine, ending.signal),
       hasPods && openPodReports(engine, found).read(only, ending.signal),
       isWhole && engine.apiServers.read(),
     ]);
     const cluster = engine.store.getState();
-    const current = told.map((one) => ({ ...one, node: cluster.nodes.byId[one.node.address] ?? one.node }));
+    const current = readings.map((one) => ({ ...one, node: cluster.nodes.byId[one.node.address] ?? one.node }));
     const output = program.json ? tabJson : tabText;
-    return output(isWhole ? current : told, command, cluster, Date.now());
+    return output(isWhole ? current : readings, command, cluster, Date.now());
   });
 }

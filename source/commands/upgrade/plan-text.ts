@@ -94,9 +94,9 @@ function checkLines({ status, title, summary, findings }: Check, plan: Plan): re
     const name = plan.nodes.find((node) => node.address === address)?.name ?? address;
     return name === null || reason.includes(name) ? null : name;
   };
-  const isTold = findings.some(({ reason }) => reason === summary);
+  const isSummaryRepeated = findings.some(({ reason }) => reason === summary);
   return [
-    `  ${statusGlyphs[status]} ${title}${isTold ? '' : `: ${summary}`}`,
+    `  ${statusGlyphs[status]} ${title}${isSummaryRepeated ? '' : `: ${summary}`}`,
     ...findings.flatMap((one) => findingLines(one, nameOf(one), columns).map((line) => `   ${textOf(line)}`)),
   ];
 }

@@ -37,17 +37,17 @@ function waitingFor({ cluster }: Survey): string | null {
 }
 
 /** Prints what a slow survey is waiting for, so that it does not seem to hang. Returns a stop function. */
-export function tellWaiting(survey: SurveySource, say: (text: string) => void): () => void {
+export function reportSlowSurvey(survey: SurveySource, print: (text: string) => void): () => void {
   let step = waitingFor(survey.getState());
-  const tell = (): void =>
-    say(step === null ? 'reading the cluster' : `talosctl health is waiting for ${step}, up to a minute`);
-  let timer = setTimeout(tell, longMs);
+  const printNotice = (): void =>
+    print(step === null ? 'reading the cluster' : `talosctl health is waiting for ${step}, up to a minute`);
+  let timer = setTimeout(printNotice, longMs);
   const unsubscribe = survey.subscribe(() => {
     const now = waitingFor(survey.getState());
     if (now === step) return;
     step = now;
     clearTimeout(timer);
-    timer = setTimeout(tell, longMs);
+    timer = setTimeout(printNotice, longMs);
   });
   return () => {
     clearTimeout(timer);
@@ -103,7 +103,7 @@ async function readPlan(asked: Job, engine: Engine): Promise<PlanOutcome & Parti
   const typed = choose(asked, store.getState());
   const adjusted = await asked.adjust?.(asked.found, engine, typed);
   survey.start();
-  const stopTelling = process.stderr.isTTY ? tellWaiting(surveyStore, warn) : () => {};
+  const stopTelling = process.stderr.isTTY ? reportSlowSurvey(surveyStore, warn) : () => {};
   const isSurveyed = await whenSurveyed(survey, surveyDeadlineMs);
   stopTelling();
   if (!isSettled || !isSurveyed) warn('some requests timed out');

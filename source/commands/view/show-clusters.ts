@@ -28,7 +28,7 @@ interface Notified extends Pick<NotifyOptions, 'run' | 'actions'> {
 /** Notifies the user while they are away, if notifications are configured. */
 async function notifyUser(
   { keyPressedAt, onceKeyPressed }: InkTerminal,
-  { tell }: StartedScreen,
+  { showNote }: StartedScreen,
   { found, engine, shutdown, run, actions }: Notified,
 ): Promise<void> {
   const { notify: settings } = found.settings;
@@ -43,8 +43,8 @@ async function notifyUser(
     write: (sequence) => process.stdout.write(sequence),
     onFailure(words) {
       // A user who is away would miss the message, so it waits for the next key press.
-      if (Date.now() - keyPressedAt() < presentMs) tell(words);
-      else onceKeyPressed(() => tell(words));
+      if (Date.now() - keyPressedAt() < presentMs) showNote(words);
+      else onceKeyPressed(() => showNote(words));
     },
   };
   startNotifying(options, shutdown);

@@ -9,7 +9,8 @@ import type { ActionRequest, ActionStep, ServiceTarget } from './types.ts';
 
 const again = 'the response was lost; checked again: ';
 
-const told = (words: string, { isLost }: StepEvaluationContext): string => (isLost ? `${again}${words}` : words);
+const withLostResponsePrefix = (words: string, { isLost }: StepEvaluationContext): string =>
+  isLost ? `${again}${words}` : words;
 
 /**
  * Passes once the member is healthy. If the response was lost, only a smaller database proves that the defragmentation
@@ -25,7 +26,9 @@ function judgeDefragmented(observation: StepEvaluationContext): Judgement {
   const [then, size] = [before?.status?.dbBytes ?? null, status.dbBytes];
   const isSmaller = then !== null && size !== null && size < then;
   if (isSmaller) {
-    return so(told(`from ${bytesText(then)} to ${bytesText(size)}; the member is healthy`, observation));
+    return so(
+      withLostResponsePrefix(`from ${bytesText(then)} to ${bytesText(size)}; the member is healthy`, observation),
+    );
   }
   if (isLost) return notYet('the response was lost, and its database is not smaller than before');
   if (then !== null && size !== null && size > then) {
@@ -44,7 +47,7 @@ function judgeLeadership(observation: StepEvaluationContext): Judgement {
   const name = members?.find(({ id }) => id === leaderId)?.name ?? leaderId;
   return leaderId === old
     ? notYet(`${name} is still the leader`)
-    : so(told(`${name} is the etcd leader now`, observation));
+    : so(withLostResponsePrefix(`${name} is the etcd leader now`, observation));
 }
 
 function judgeDisarmed(observation: StepEvaluationContext): Judgement {
@@ -53,7 +56,7 @@ function judgeDisarmed(observation: StepEvaluationContext): Judgement {
   const names = [...new Set(alarms.map(({ alarm }) => alarm))];
   return names.length > 0
     ? notYet(`still active: ${names.join(', ')}`)
-    : so(told('etcd has no more alarms', observation));
+    : so(withLostResponsePrefix('etcd has no more alarms', observation));
 }
 
 function judgeRemoved(memberId: string, observation: StepEvaluationContext): Judgement {
@@ -61,7 +64,7 @@ function judgeRemoved(memberId: string, observation: StepEvaluationContext): Jud
   if (listed === null) return notYet('the etcd member list cannot be read');
   return listed.includes(memberId)
     ? notYet('etcd still lists it')
-    : so(told(`etcd has ${listed.length} member${listed.length === 1 ? '' : 's'} now`, observation));
+    : so(withLostResponsePrefix(`etcd has ${listed.length} member${listed.length === 1 ? '' : 's'} now`, observation));
 }
 
 /** Tells the user how to open the log of a failed service in the live view. */

@@ -68,7 +68,7 @@ export function advanceAction(state: ActionState, event: ActionEvent, now: numbe
     case 'watched':
       return watched(state, event, now);
     case 'told':
-      return told(state, event.words);
+      return handleProgressText(state, event.words);
     case 'outdated':
     case 'retried':
       return toCheck(state);
@@ -143,7 +143,7 @@ function watched(state: ActionState, { isSo, words }: Of<'watched'>, now: number
   return toNext(withOwn(state, { state: 'done', words, endedAt: now }));
 }
 
-function told(state: ActionState, words: string): ActionAdvance {
+function handleProgressText(state: ActionState, words: string): ActionAdvance {
   return stay(ownOf(state).words === words ? state : withOwn(state, { words }));
 }
 

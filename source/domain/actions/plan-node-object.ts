@@ -27,7 +27,7 @@ export function findCordonBlockers(name: string, nodes: KubernetesReport['nodes'
 function isLastOpen({ nodes }: PlanInput, address: string): boolean {
   const others = nodes.filter((node) => node.address !== address).map(({ facts }) => facts.kubernetes);
   const isRead = others.every(({ status }) => status !== 'loading' && status !== 'failed');
-  return isRead && !others.some((told) => lastValue(told)?.ready && !lastValue(told)?.cordoned);
+  return isRead && !others.some((fact) => lastValue(fact)?.ready && !lastValue(fact)?.cordoned);
 }
 
 /** Plans the equivalent of `kubectl cordon`. */

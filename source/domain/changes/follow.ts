@@ -20,8 +20,8 @@ export interface Followed<T extends KeyedObservation> {
 
 const isSame = (a: KeyedObservation | null, b: KeyedObservation | null): boolean => a?.key === b?.key;
 
-const isWorse = (observation: KeyedObservation | null, told: KeyedObservation | null): boolean =>
-  (observation?.gravity ?? -1) > (told?.gravity ?? -1);
+const isWorse = (observation: KeyedObservation | null, reported: KeyedObservation | null): boolean =>
+  (observation?.gravity ?? -1) > (reported?.gravity ?? -1);
 
 /** Records a new observation. A state must last for `steadyMs` to count. */
 export function follow<T extends KeyedObservation>(
@@ -44,8 +44,8 @@ export function follow<T extends KeyedObservation>(
 }
 
 /** Returns when the current state started or, for an intermittent problem, when it first appeared. */
-export function beganAt({ told, now, since, worseSince }: Followed<KeyedObservation>): number {
-  return isWorse(now, told) ? (worseSince ?? since) : since;
+export function beganAt({ told: reported, now, since, worseSince }: Followed<KeyedObservation>): number {
+  return isWorse(now, reported) ? (worseSince ?? since) : since;
 }
 
 /**
@@ -56,7 +56,7 @@ export function tellableAt(followed: Followed<KeyedObservation>, steadyMs: numbe
   return isSame(followed.now, followed.told) ? null : beganAt(followed) + steadyMs;
 }
 
-export const asTold = <T extends KeyedObservation>(followed: Followed<T>): Followed<T> => ({
+export const markReported = <T extends KeyedObservation>(followed: Followed<T>): Followed<T> => ({
   ...followed,
   told: followed.now,
   worseSince: null,

@@ -177,16 +177,16 @@ function aboutEtcd(
   const ready = planes.filter(({ etcd }) => etcd === 'waiting' || etcd === 'timed out');
   // A machine that got a bootstrap request may have started a cluster, so bootstrapping another is unsafe.
   const ordered = bootstrap ? [bootstrap.address, ...(bootstrap.earlier ?? [])] : [];
-  const told = all.filter(({ address }) => ordered.includes(address));
-  const open = told.filter((one) => !one.isLeftOut && !ready.includes(one));
-  const first = told.find((one) => ready.includes(one)) ?? ready[0];
+  const requested = all.filter(({ address }) => ordered.includes(address));
+  const open = requested.filter((one) => !one.isLeftOut && !ready.includes(one));
+  const first = requested.find((one) => ready.includes(one)) ?? ready[0];
   if (!first || open.length > 0) {
     return { kind: 'wait', words: `Waiting until ${names(open.length > 0 ? open : planes)} can start etcd` };
   }
   // A machine that is still installing cannot be running a cluster yet.
   const silent = planes.filter((one) => !ready.includes(one) && one.situation !== 'installing');
   const unknown = hasNewSecrets ? [] : [...silent.map(({ hostname }) => hostname), ...others];
-  const before = told.filter(({ isLeftOut }) => isLeftOut).map(({ hostname }) => hostname);
+  const before = requested.filter(({ isLeftOut }) => isLeftOut).map(({ hostname }) => hostname);
   return { kind: 'bootstrap', address: first.address, silent: unknown, told: before };
 }
 

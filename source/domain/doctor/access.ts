@@ -88,7 +88,7 @@ export function examineAccess(
 ): DoctorCheck {
   const trouble = access.trouble ?? explainTotalOutage(patients);
   // The certificate check already reports an expired certificate.
-  const isTold = trouble?.kind === 'certificate-expired' && (certificateNotAfter ?? now + 1) <= now;
+  const isAlreadyReported = trouble?.kind === 'certificate-expired' && (certificateNotAfter ?? now + 1) <= now;
   const finding = (failure: Failure): DoctorFinding => ({
     ...common,
     name: failure.kind === 'certificate-expired' ? 'talosconfig' : 'access',
@@ -105,6 +105,6 @@ export function examineAccess(
     state: 'read',
     fine: 'open',
     error: null,
-    findings: trouble === null || isTold || isExplained(trouble, patients) ? [] : [finding(trouble)],
+    findings: trouble === null || isAlreadyReported || isExplained(trouble, patients) ? [] : [finding(trouble)],
   };
 }

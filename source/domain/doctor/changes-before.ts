@@ -145,10 +145,10 @@ export function changesBefore(
     addresses.length === 0 || node === null || addresses.includes(node);
   // Filter first, because going through every machine takes seconds with many nodes and problems.
   const theirs = changes.filter(({ node }) => isTheirs(node));
-  const told = patients
+  const reported = patients
     .filter(({ node }) => isTheirs(node.address))
     .flatMap((patient) => [...startOf(patient, theirs), ...changedElsewhere(patient, theirs)]);
-  const recent = [...ownChanges(theirs), ...told]
+  const recent = [...ownChanges(theirs), ...reported]
     .filter(({ at }) => at <= until + minute && until - at < hour)
     .toSorted((a, b) => b.at - a.at);
   // A restart may be what brings an older change into effect.

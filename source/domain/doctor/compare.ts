@@ -20,14 +20,14 @@ const mainLink = ({ node, exam }: Patient): string | undefined =>
 
 /** The machines whose cluster endpoint differs from the majority. Of two machines, each differs from the other. */
 function otherEndpoints(patients: readonly Patient[]) {
-  const told = patients.flatMap((patient) => {
+  const entries = patients.flatMap((patient) => {
     const own = isSilent(patient.node) ? null : lastValue(patient.exam('clusterEndpoint'));
     return own ? [{ patient, own }] : [];
   });
-  const groups = [...Map.groupBy(told, ({ own }) => own)].sort((a, b) => b[1].length - a[1].length);
-  return told.flatMap(({ patient, own }) => {
+  const groups = [...Map.groupBy(entries, ({ own }) => own)].sort((a, b) => b[1].length - a[1].length);
+  return entries.flatMap(({ patient, own }) => {
     const [usual, same = []] = groups.find(([other]) => other !== own) ?? [];
-    const isOdd = usual !== undefined && (same.length > told.length / 2 || told.length === 2);
+    const isOdd = usual !== undefined && (same.length > entries.length / 2 || entries.length === 2);
     return isOdd ? [{ patient, own, usual }] : [];
   });
 }

@@ -100,7 +100,7 @@ export const checksOfPatient = (
 ];
 
 /** Returns what Kubernetes and etcd know about an unresponsive machine. A Ready status may be stale. */
-function toldByOthers({ object, member, etcd }: Patient): NonNullable<DoctorFinding['evidence']> {
+function getIndirectEvidence({ object, member, etcd }: Patient): NonNullable<DoctorFinding['evidence']> {
   const isMember = etcd.list === 'read' && member !== undefined && member.id !== null;
   return [
     ...(object?.ready === false ? [{ label: 'Kubernetes', text: `${object.name} is not Ready` }] : []),
@@ -157,7 +157,7 @@ export function checksOfCluster(cluster: ExaminedCluster): readonly DoctorCheck[
       isSilent(patient.node)
         ? [
             removedCheck(patient, changes) ??
-              contactCheck(patient, { ...shutDown(patient, changes), evidence: toldByOthers(patient) }),
+              contactCheck(patient, { ...shutDown(patient, changes), evidence: getIndirectEvidence(patient) }),
           ]
         : checksOfPatient(patient, nodes, changesOf.get(patient.node.address) ?? []).map((check) =>
             withWayBack(withComplaints(check, patient), patient.node, wayBack),

@@ -103,8 +103,8 @@ function twoClusters(planes: readonly Patient[], members: readonly EtcdMember[])
 
 /** Finds members that no machine runs any more, but that still count towards the quorum. */
 function leftovers(planes: readonly Patient[], members: readonly EtcdMember[]): readonly DoctorFinding[] {
-  const teller = planes.find(({ node }) => (freshStatus(node)?.leaderId ?? null) !== null);
-  if (teller === undefined) return [];
+  const healthyNode = planes.find(({ node }) => (freshStatus(node)?.leaderId ?? null) !== null);
+  if (healthyNode === undefined) return [];
   const knowsKubernetes = planes.some(({ object }) => object !== undefined);
   return members.flatMap(({ id, hostname: name, hosts: peerHosts }): readonly DoctorFinding[] => {
     const own = planes.find(({ member }) => member?.id === id);
@@ -129,7 +129,7 @@ function leftovers(planes: readonly Patient[], members: readonly EtcdMember[]): 
         gravity: 'bad',
         text: `etcd member ${id} has no machine, but still counts for the quorum`,
         next: 'If its machine is permanently gone, remove the member. Otherwise, switch the machine on.',
-        run: talosctlLine('-n', teller.node.address, 'etcd', 'remove-member', id),
+        run: talosctlLine('-n', healthyNode.node.address, 'etcd', 'remove-member', id),
         opens,
         evidence: [{ label: `${name} (${peerHosts.join(', ')})`, text: reason }],
       },

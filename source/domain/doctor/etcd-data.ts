@@ -89,13 +89,13 @@ const damage =
 
 function damageAdvice(patient: Patient, isMajorityLeft: boolean): Pick<DoctorFinding, 'next' | 'run'> {
   const { etcd, member } = patient;
-  const teller = etcd.members?.find(({ healthy, learner }) => healthy && !learner)?.address;
-  if (isSpared(patient) && teller) {
+  const healthyAddress = etcd.members?.find(({ healthy, learner }) => healthy && !learner)?.address;
+  if (isSpared(patient) && healthyAddress) {
     const { what, run } = wipeOf(patient);
     const id = etcd.members?.find((one) => one.id === member?.id)?.id;
     return {
       next: `The other members have the data. Check its disk, remove its member, and wipe ${what}; it then joins as a new member.`,
-      run: [...(id ? [talosctlLine('-n', teller, 'etcd', 'remove-member', id)] : []), run].join('\n'),
+      run: [...(id ? [talosctlLine('-n', healthyAddress, 'etcd', 'remove-member', id)] : []), run].join('\n'),
     };
   }
   if (isMajorityLeft) return { next: 'Wipe nothing yet. Bring the other members back first: they have the data.' };

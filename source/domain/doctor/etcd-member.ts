@@ -73,12 +73,12 @@ function joinAdvice(patient: Patient): Pick<DoctorFinding, 'next'> & Partial<Doc
   }
   const all = etcd.list === 'read' ? (etcd.members ?? []) : [];
   const old = all.find(({ id, learner, problem }) => id === member?.id && (learner || problem === 'silent'));
-  const teller = all.find(({ healthy }) => healthy)?.address;
-  if (old && teller && etcd.quorum?.held) {
+  const healthyAddress = all.find(({ healthy }) => healthy)?.address;
+  if (old && healthyAddress && etcd.quorum?.held) {
     return {
       text: `its etcd has not started, and the others still list it as member ${old.id}`,
       next: 'If this machine was reset or reinstalled, remove its old member; it then joins automatically. Otherwise keep the member, and check what the etcd service is waiting for.',
-      run: talosctlLine('-n', teller, 'etcd', 'remove-member', old.id),
+      run: talosctlLine('-n', healthyAddress, 'etcd', 'remove-member', old.id),
     };
   }
   const blockers = all.filter(({ id, healthy, learner }) => id !== member?.id && (learner || !healthy));

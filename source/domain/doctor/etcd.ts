@@ -100,8 +100,9 @@ export function etcdTroubles(etcd: EtcdSummary): readonly TroubleOfMember[] {
   const { members, alarms } = etcd;
   const all = members ?? [];
   const nameless = (id: string) => ({ id, name: id, address: null });
-  const teller = all.find(({ healthy, address }) => healthy && address !== null)?.address;
-  const removal = (id: string) => talosctlLine(...(teller ? ['-n', teller] : []), 'etcd', 'remove-member', id);
+  const healthyAddress = all.find(({ healthy, address }) => healthy && address !== null)?.address;
+  const removal = (id: string) =>
+    talosctlLine(...(healthyAddress ? ['-n', healthyAddress] : []), 'etcd', 'remove-member', id);
   return [
     ...(alarms ?? []).map((raised) => {
       const { alarm, memberId } = raised;

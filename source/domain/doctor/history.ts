@@ -28,7 +28,7 @@ export function isAwayToRestart(patient: Patient, changes: readonly PastChange[]
   if (!isSilent(node) || since === null || now - since > awayMs) return false;
   const isOver = ({ at, end, waits }: PastChange): boolean =>
     end === 'failed' || (waits && end === 'succeeded') || (bootedAt(node) ?? 0) > at;
-  const isTold = changes.some(
+  const wasRequested = changes.some(
     (change) =>
       change.node === node.address &&
       change.restarts &&
@@ -36,7 +36,7 @@ export function isAwayToRestart(patient: Patient, changes: readonly PastChange[]
       change.at <= since + minute &&
       since - change.at < maxChangeDurationMs,
   );
-  return isTold || isEnding(node);
+  return wasRequested || isEnding(node);
 }
 
 /** Describes an unresponsive machine that was shut down with talos-tui and has not been switched on since. */

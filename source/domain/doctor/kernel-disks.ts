@@ -169,8 +169,8 @@ function diskFinding(disk: NamedDisk, all: readonly DiskMessage[], patient: Pati
   if (verdict === null) return null;
   const { proof, isOver, ...words } = verdict;
   const from = (proof[0]?.at ?? 0) - sameFaultMs;
-  const told = only(all, ...complaints).filter(({ at }) => at >= from);
-  const quoted = quoteKernel(told, patient, proof);
+  const diskMessages = only(all, ...complaints).filter(({ at }) => at >= from);
+  const quoted = quoteKernel(diskMessages, patient, proof);
   return {
     ...words,
     key: `disk:${disk.id}`,
@@ -183,11 +183,11 @@ function diskFinding(disk: NamedDisk, all: readonly DiskMessage[], patient: Pati
 
 /** Returns one finding for each disk with kernel errors, with the system disk first. */
 export function kernelDiskFindings(messages: readonly KernelMessage[], patient: Patient): readonly NodeFinding[] {
-  const told = diskMessagesOf(messages);
-  if (told.length === 0) return [];
+  const diskMessages = diskMessagesOf(messages);
+  if (diskMessages.length === 0) return [];
   const diskOf = diskFinder(patient, messages);
-  const disks = new Map([...new Set(told.map(({ device }) => device))].map((one) => [one, diskOf(one)]));
-  return [...Map.groupBy(told, ({ device }) => disks.get(device)?.id).values()]
+  const disks = new Map([...new Set(diskMessages.map(({ device }) => device))].map((one) => [one, diskOf(one)]));
+  return [...Map.groupBy(diskMessages, ({ device }) => disks.get(device)?.id).values()]
     .flatMap((all) => {
       const disk = disks.get(all[0]?.device ?? '');
       if (!disk || disk.use === 'media') return [];

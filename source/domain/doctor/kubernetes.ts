@@ -72,18 +72,18 @@ function readyFinding(patient: Asked): NodeFinding {
   };
 }
 
-function nodeFindings(patient: Asked, told: KubernetesNode | null): readonly NodeFinding[] {
-  if (told === null) return [];
+function nodeFindings(patient: Asked, status: KubernetesNode | null): readonly NodeFinding[] {
+  if (status === null) return [];
   const cordoned: NodeFinding = {
     name: 'cordon',
     key: 'cordon',
     gravity: 'notice',
     text: 'cordoned; no new pods are scheduled here',
     next: 'When the work on it is done, uncordon it.',
-    run: kubectlLine('uncordon', told.name),
+    run: kubectlLine('uncordon', status.name),
     opens: { tab: 'overview' },
   };
-  return [...(told.ready ? [] : [readyFinding(patient)]), ...(told.cordoned ? [cordoned] : [])];
+  return [...(status.ready ? [] : [readyFinding(patient)]), ...(status.cordoned ? [cordoned] : [])];
 }
 
 export const examineKubernetes = (patient: Asked): DoctorCheck =>
@@ -91,8 +91,8 @@ export const examineKubernetes = (patient: Asked): DoctorCheck =>
     name: 'Kubernetes',
     command: 'get nodestatus',
     loaded: patient.node.facts.kubernetes,
-    findings: (told) => nodeFindings(patient, told),
-    fine: (told) => (told === null ? 'not registered' : 'Ready'),
+    findings: (status) => nodeFindings(patient, status),
+    fine: (status) => (status === null ? 'not registered' : 'Ready'),
   });
 
 /** A Kubernetes upgrade made with talos-tui that can be undone by returning to the older patch release. */

@@ -90,11 +90,11 @@ export function logsOfRunning(patients: readonly Patient[], found: readonly Doct
 const ofApiServer = /:(?:6443|7445|443)\b/;
 
 /** Only the end of a log is read, and a fast storm fills it within seconds. */
-function isStorm(said: readonly string[], { times, lastsMs }: Recurrence, read: number, isPod: boolean): boolean {
-  if (said.length >= 0.8 * Math.max(read, 200) || (times.length >= 10 && lastsMs >= 3 * minute)) return true;
-  if (!isPod || ofApiServer.test(said.at(-1) ?? '')) return false;
+function isStorm(errorLines: readonly string[], { times, lastsMs }: Recurrence, read: number, isPod: boolean): boolean {
+  if (errorLines.length >= 0.8 * Math.max(read, 200) || (times.length >= 10 && lastsMs >= 3 * minute)) return true;
+  if (!isPod || ofApiServer.test(errorLines.at(-1) ?? '')) return false;
   if (times.length >= 5 && lastsMs >= 2 * minute) return true;
-  return said.length >= 100 || (said.length >= 25 && times.length >= 10 && lastsMs >= 30_000);
+  return errorLines.length >= 100 || (errorLines.length >= 25 && times.length >= 10 && lastsMs >= 30_000);
 }
 
 /** @param from - a time by our clock; errors only count if they have continued after it */
@@ -114,9 +114,9 @@ function stormIn(
     const pods = new Set(errors.flatMap(({ pod }) => pod ?? []));
     if (!series || pods.size === 1 || pods.size === 2) return [];
     if (series.times.filter((at) => at - node.clockDifferenceMs > from).length < 3) return [];
-    const said = errors.map(({ line }) => line);
-    if (!isStorm(said, series, lines.length, part === 'containerLog')) return [];
-    return findKeyErrorLines(said, { now: itsNow })
+    const errorLines = errors.map(({ line }) => line);
+    if (!isStorm(errorLines, series, lines.length, part === 'containerLog')) return [];
+    return findKeyErrorLines(errorLines, { now: itsNow })
       .slice(0, 1)
       .map((quote) => ({
         // Other pods fail when the network pods do, so their findings are listed under this one.

@@ -48,7 +48,7 @@ const stillReady =
 /** A single failure is ignored because it may be a lost packet. `overrides` holds what other sources know. */
 export function contactCheck(
   patient: Pick<Patient, 'node' | 'object' | 'withoutCredentials'>,
-  told: Partial<Pick<DoctorFinding, 'text' | 'next' | 'gravity' | 'since' | 'evidence'>> = {},
+  overrides: Partial<Pick<DoctorFinding, 'text' | 'next' | 'gravity' | 'since' | 'evidence'>> = {},
 ): DoctorCheck {
   const { node, withoutCredentials } = patient;
   const { contact } = node;
@@ -73,7 +73,7 @@ export function contactCheck(
     next: patient.object?.ready === true ? `${stillReady} ${advice}` : advice,
     opens: { tab: 'overview' },
     since: silentSince(patient),
-    ...told,
+    ...overrides,
     ...stranger,
   };
   const isKnown = contact.state === 'answering' || contact.state === 'failing';
@@ -110,7 +110,7 @@ const staleNodeStatus = [
   { tab: 'events' },
 ] as const;
 
-const eventsTell = ['The events show what the machine is doing.', { tab: 'events' }] as const;
+const seeEventsAdvice = ['The events show what the machine is doing.', { tab: 'events' }] as const;
 
 const endings = ['rebooting', 'shutting down', 'resetting', 'upgrading'];
 
@@ -119,7 +119,7 @@ export const isEnding = ({ facts }: NodeRecord): boolean =>
 
 function conditionFinding(name: string, reason: string, { object }: Machine): NodeFinding {
   const isOnlyTalos = name === 'nodeReady' && object?.ready === true;
-  const usual = reason === 'waiting on: connectivity' ? noRoute : (conditions[name] ?? eventsTell);
+  const usual = reason === 'waiting on: connectivity' ? noRoute : (conditions[name] ?? seeEventsAdvice);
   const [next, opens] = isOnlyTalos ? staleNodeStatus : usual;
   return {
     name: 'condition',
@@ -136,7 +136,7 @@ function stageFindings(patient: Machine): readonly NodeFinding[] {
   return signsOf(patient.node).flatMap((sign): readonly NodeFinding[] => {
     if (sign.kind === 'condition') return [conditionFinding(sign.name, sign.reason, patient)];
     if (sign.kind !== 'stage' && sign.kind !== 'not ready') return [];
-    const [next, opens] = eventsTell;
+    const [next, opens] = seeEventsAdvice;
     const stuck = isEnding(patient.node) ? stuckEnding(patient) : stuckBoot(patient);
     const text = sign.kind === 'stage' ? `stage ${sign.stage}` : 'not ready; Talos gives no reason';
     return [stuck ?? { name: 'stage', key: 'stage', gravity: 'warning', text, next, opens }];

@@ -26,8 +26,8 @@ const hash = /\b(?=[a-z]*\d)(?=\d*[a-z])[a-z\d]{5,}\b/g;
 
 /** Lists each item once, prefixed with its node's name unless all nodes have exactly the same item. */
 function joinedEvidence(same: Same, nameOf: NameOf): NonNullable<DoctorFinding['evidence']> {
-  const told = same.flatMap(({ node, evidence = [] }) => evidence.map((one) => ({ ...one, node })));
-  const alike = Map.groupBy(told, ({ node, text }) => withoutName(text, node, nameOf).replace(hash, ''));
+  const items = same.flatMap(({ node, evidence = [] }) => evidence.map((one) => ({ ...one, node })));
+  const alike = Map.groupBy(items, ({ node, text }) => withoutName(text, node, nameOf).replace(hash, ''));
   return [...alike.values()].slice(0, maxEvidenceItems).flatMap((all) =>
     all.slice(0, 1).map(({ node, label, text }) => {
       const isOfAll = all.filter((one) => one.text === text).length >= same.length;

@@ -84,16 +84,16 @@ function stuckPodsIn(warnings: readonly PodWarning[], now: number): readonly Stu
     const state = own && stateOf(waits(own), now);
     if (!own || !state) return [];
     const { pod, held, at } = own;
-    const told = state === 'crashing' ? undefined : event;
+    const lastEvent = state === 'crashing' ? undefined : event;
     const runtime = pod?.runtimeClass ? ` (runtime class ${pod.runtimeClass})` : '';
-    const message = cleanMessage(`${told?.message ?? statusOf(own, state)}${runtime}`);
+    const message = cleanMessage(`${lastEvent?.message ?? statusOf(own, state)}${runtime}`);
     return [
       {
         id,
         node: pod?.node ?? held?.node ?? '',
         state,
         since: at,
-        reason: told?.reason ?? '',
+        reason: lastEvent?.reason ?? '',
         message,
         isOfMachine: needsMachine(own, message),
         isApplication: !own.isDaemon && !isSystemPod(id) && !componentOf(id),

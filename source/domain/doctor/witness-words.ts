@@ -133,13 +133,13 @@ export function findKeyErrorLines(lines: readonly string[], hearing: Hearing): r
   const { now, hasExited = false, wasKilled = false, since = null, about } = hearing;
   const from = hasExited ? 0 : Math.min(now - recentMs, (since ?? now) - togetherMs);
   const wanted = about === undefined ? lines : lines.filter((line) => line.includes(about));
-  const said = statementsIn(wanted, now).filter(({ at }) => (at ?? now) >= from);
-  const own = said.filter(({ text }) => !echo.test(text));
+  const recent = statementsIn(wanted, now).filter(({ at }) => (at ?? now) >= from);
+  const own = recent.filter(({ text }) => !echo.test(text));
   const hasExitReason = hasExited && !wasKilled;
-  const final = hasExitReason ? exitLine(said) : said.findLast(({ weight }) => weight === 'fatal');
+  const final = hasExitReason ? exitLine(recent) : recent.findLast(({ weight }) => weight === 'fatal');
   const errors = [final ?? [], byFrequency(own.filter(isError))].flat();
   const others = [
-    ...byFrequency(said.filter(isError)),
+    ...byFrequency(recent.filter(isError)),
     ...byFrequency(own.filter(({ weight, text }) => weight === 'warning' && complaint.test(text))),
   ];
   const best = errors.length > 0 ? errors : others.slice(0, 1);

@@ -28,8 +28,8 @@ function findingsOf(
   nodes: readonly NodeRecord[],
 ): readonly HealthFinding[] {
   const parts = sentencesOf(step);
-  const said = parts.length === 0 && state === 'failed' ? ['timed out'] : parts;
-  return said.map((part) =>
+  const messages = parts.length === 0 && state === 'failed' ? ['timed out'] : parts;
+  return messages.map((part) =>
     healthFinding(state, withName(part, nodes), findInspectTarget(step.name, part, nodes), remedyFor(step.name)),
   );
 }

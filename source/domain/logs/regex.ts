@@ -24,8 +24,8 @@ function misunderstood(piece: string): string | null {
   if (/^\{,\d+\}$/u.test(piece)) return `a count needs a minimum: write {0${piece.slice(1)}`;
   for (const text of piece.startsWith('\\') || piece.startsWith('[') ? (piece.match(escapes) ?? []) : []) {
     if (known.test(text)) continue;
-    const [, tell] = foreign.find(([form]) => form.test(text)) ?? [];
-    if (tell) return tell(text);
+    const [, describe] = foreign.find(([form]) => form.test(text)) ?? [];
+    if (describe) return describe(text);
   }
   return null;
 }

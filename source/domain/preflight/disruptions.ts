@@ -176,8 +176,8 @@ function placesOf(nodes: readonly LabelledNode[], pods: readonly Pod[]): Readonl
 
 /** Returns where the pods of a drained node can move. `name` is the node's Kubernetes name. */
 export function podPlaces({ nodes, evictable, places }: KubernetesReport, name: string): PodPlaces {
-  const told = places?.[name];
-  if (told) return told;
+  const reported = places?.[name];
+  if (reported) return reported;
   const others = nodes.filter((node) => node.name !== name && isOpen(node)).length;
   return { nodes: others, stuck: others === 0 ? (evictable[name] ?? 0) : 0 };
 }

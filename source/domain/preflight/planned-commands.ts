@@ -173,8 +173,8 @@ function gateCommand(input: PlanInput): readonly string[] {
 function gateBefore(input: PlanInput, next: NodePlan, last: NodePlan, gate: readonly string[]): PlannedStep {
   const controlPlanes = input.nodes.filter(isControlPlane);
   const stays = controlPlanes.find(({ address, contact }) => address !== next.address && contact.state === 'answering');
-  const teller = stays ?? controlPlanes[0];
-  const command = teller && commandOn(input, teller, gate);
+  const gateNode = stays ?? controlPlanes[0];
+  const command = gateNode && commandOn(input, gateNode, gate);
   return {
     title: `Continue only when ${last.name} is back and healthy`,
     commands: command ? [command] : [],

@@ -57,15 +57,15 @@ export function afterRestore(
     const planes = nodes.filter(({ address }) => address === order.address);
     return waitedMs < restoreLimits.broken ? { kind: 'wait', what: 'leader', planes } : { kind: 'leaderless', planes };
   }
-  const wasTold = ({ address }: NodeRecord, problem?: JoinProblem): boolean =>
+  const wasAdvised = ({ address }: NodeRecord, problem?: JoinProblem): boolean =>
     memory.advised.some((one) => one.address === address && one.problem === (problem ?? one.problem));
   for (const plane of missing) {
     const problem = problemOf(plane, waitedMs);
-    if (problem !== null && !wasTold(plane, problem)) return { kind: 'advise', plane, problem };
+    if (problem !== null && !wasAdvised(plane, problem)) return { kind: 'advise', plane, problem };
   }
   if (missing.length > 0) return { kind: 'wait', what: 'join', planes: missing };
   const { silent } = planesOf(nodes);
-  const restarting = silent.filter((node) => wasTold(node) && waitedMs < restoreLimits.restart);
+  const restarting = silent.filter((node) => wasAdvised(node) && waitedMs < restoreLimits.restart);
   if (restarting.length > 0) return { kind: 'wait', what: 'restart', planes: restarting };
   const stale = staleKubelets(nodes, order.at);
   const [plane] = stale;

@@ -1,4 +1,4 @@
-import type { SaidLine } from '../lines.ts';
+import type { MessageLine } from '../lines.ts';
 import type { GuardedCommand } from '../roles.ts';
 
 /** The phases are in their normal order. A resumed task skips some, and a restore may go back. */
@@ -37,7 +37,7 @@ export interface RecoveryResult {
    * verdict.
    */
   readonly kind: 'complete' | 'incomplete' | 'unreachable' | 'stopped';
-  readonly lines: readonly SaidLine[];
+  readonly lines: readonly MessageLine[];
   /** Only the full-screen page shows these facts. */
   readonly facts?: readonly (readonly [label: string, text: string])[];
 }
@@ -55,7 +55,7 @@ export interface RecoveryGuide {
   announce(text: string): Promise<void>;
   /** Reports what the running change is waiting for. */
   progress(text: string): void;
-  tell(kind: RecoveryNoteKind, ...lines: readonly SaidLine[]): Promise<void>;
+  notify(kind: RecoveryNoteKind, ...lines: readonly MessageLine[]): Promise<void>;
   /** Resolves once the user has typed the word. `purpose` starts with a verb. */
   confirm(word: string, purpose: string): Promise<void>;
   /** Shows the change and resolves once the user has typed its confirmation word. */

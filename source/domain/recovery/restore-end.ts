@@ -1,7 +1,7 @@
 import { timeSince } from '../age.ts';
 import { kubectlLine, talosTuiLine } from '../command-line.ts';
 import { hasOnePlane } from '../etcd-members.ts';
-import type { SaidLine } from '../lines.ts';
+import type { MessageLine } from '../lines.ts';
 import { nodeName, nodeNames } from '../node.ts';
 import { userKey } from '../own-keys.ts';
 import type { RecoveryPlace } from './guide.ts';
@@ -16,7 +16,7 @@ const tryAgain = (place: RecoveryPlace): string =>
 
 const replaceByKey = (): string => `select it in the node list and press ${keyOfTask('replace')}`;
 
-function restoreBlockerLines({ obstacle, planes }: Of<'blocked'>, place: RecoveryPlace): readonly SaidLine[] {
+function restoreBlockerLines({ obstacle, planes }: Of<'blocked'>, place: RecoveryPlace): readonly MessageLine[] {
   const again = tryAgain(place);
   const names = nodeNames(planes);
   switch (obstacle) {
@@ -56,7 +56,7 @@ function returnedLines(
   observation: RestoreObservation,
   { planes, missing }: Of<'quorum returned'>,
   place: RecoveryPlace,
-): readonly SaidLine[] {
+): readonly MessageLine[] {
   const rejoins =
     'A wiped machine rejoins automatically. If that takes more than 5 minutes, remove its old member on the etcd page';
   const advice =
@@ -81,7 +81,7 @@ export function endLines(
   observation: RestoreObservation,
   end: RestoreEnd,
   place: RecoveryPlace = 'shell',
-): readonly SaidLine[] {
+): readonly MessageLine[] {
   const isOnScreen = place === 'screen';
   const isAlone = hasOnePlane(observation.nodes);
   switch (end.kind) {

@@ -2,7 +2,7 @@ import { hostOf } from '../address.ts';
 import { talosTuiLine } from '../command-line.ts';
 import { restoreEtcdCommand, type SnapshotToRestore, wipeEtcdCommand } from '../etcd.ts';
 import { hasOnePlane } from '../etcd-members.ts';
-import type { SaidLine } from '../lines.ts';
+import type { MessageLine } from '../lines.ts';
 import { type NodeRecord, nodeName } from '../node.ts';
 import { isEtcdUsable, nextRestore } from './next-restore.ts';
 import { isApartOn } from './planes.ts';
@@ -59,10 +59,10 @@ export function restoreOutlook(observation: RestoreObservation, { step, memory }
 
 /** This is a snapshot that the user restores by hand. `before` explains how to obtain the file. */
 export interface SnapshotByHand extends SnapshotToRestore {
-  readonly before: readonly SaidLine[];
+  readonly before: readonly MessageLine[];
 }
 
-function saveLines(saves: readonly SaveStep[]): readonly SaidLine[] {
+function saveLines(saves: readonly SaveStep[]): readonly MessageLine[] {
   const running = saves.filter(({ canAsk }) => canAsk);
   return [
     ...(running.length === 0 ? [] : ['Save what each control plane still has. It may be newer than your snapshot:']),
@@ -75,9 +75,9 @@ function stepLines(
   observation: RestoreObservation,
   preview: RestorePreview,
   snapshot: SnapshotByHand,
-): readonly SaidLine[] {
+): readonly MessageLine[] {
   const { step } = preview;
-  const wipe = (node: NodeRecord): SaidLine =>
+  const wipe = (node: NodeRecord): MessageLine =>
     talosctlOn(node, ...wipeEtcdCommand(isApartOn(observation, node) ?? false));
   switch (step.kind) {
     case 'wipe':
@@ -121,7 +121,7 @@ export function restorePreviewLines(
   observation: RestoreObservation,
   preview: RestorePreview,
   snapshot: SnapshotByHand,
-): readonly SaidLine[] {
+): readonly MessageLine[] {
   return [
     ...preview.questions.flatMap((question) => askedLines(observation, question)),
     ...saveLines(preview.saves),

@@ -5,7 +5,7 @@ import { talosctlLine, talosTuiLine } from '../command-line.ts';
 import { wipeEtcdCommand } from '../etcd.ts';
 import { corruptionOf, planesOf } from '../etcd-members.ts';
 import { unnamedCorruption } from '../etcd-words.ts';
-import type { SaidLine } from '../lines.ts';
+import type { MessageLine } from '../lines.ts';
 import { type NodeRecord, nameWithAddress, nodeName, nodeNames } from '../node.ts';
 import { counted } from '../words.ts';
 import type { RecoveryPlace } from './guide.ts';
@@ -22,11 +22,11 @@ import { keyOfTask } from './session.ts';
 import { explainForeignSnapshot } from './snapshots.ts';
 
 /** Without quorum there is no virtual IP, so each machine is its own endpoint. */
-export const talosctlOn = ({ address }: NodeRecord, ...args: readonly string[]): SaidLine => ({
+export const talosctlOn = ({ address }: NodeRecord, ...args: readonly string[]): MessageLine => ({
   command: talosctlLine(...args, '--endpoints', hostOf(address), '-n', hostOf(address)),
 });
 
-export const talosTuiCommand = (...args: readonly string[]): SaidLine => ({
+export const talosTuiCommand = (...args: readonly string[]): MessageLine => ({
   command: talosTuiLine(...args),
 });
 
@@ -57,7 +57,7 @@ export function describeRestoreWait({ what, planes }: Of<'wait'>): string {
   }
 }
 
-function giveUpLines({ orders, now }: RestoreObservation, plane: NodeRecord): readonly SaidLine[] {
+function giveUpLines({ orders, now }: RestoreObservation, plane: NodeRecord): readonly MessageLine[] {
   const { restore } = orders;
   return [
     `${nameWithAddress(plane)} is not responding.`,
@@ -75,7 +75,7 @@ function giveUpLines({ orders, now }: RestoreObservation, plane: NodeRecord): re
   ];
 }
 
-function riskLines(observation: RestoreObservation, { risk, planes }: Of<'accept'>): readonly SaidLine[] {
+function riskLines(observation: RestoreObservation, { risk, planes }: Of<'accept'>): readonly MessageLine[] {
   const names = nodeNames(planes);
   switch (risk) {
     case 'unseen members':
@@ -112,7 +112,7 @@ function riskLines(observation: RestoreObservation, { risk, planes }: Of<'accept
 }
 
 /** Returns the background that the user needs to answer the question. */
-export function askedLines(observation: RestoreObservation, question: RestoreQuestion): readonly SaidLine[] {
+export function askedLines(observation: RestoreObservation, question: RestoreQuestion): readonly MessageLine[] {
   if (question.kind === 'give up') return giveUpLines(observation, question.plane);
   if (question.kind === 'accept') return riskLines(observation, question);
   const { revision } = observation.snapshot;
@@ -139,7 +139,7 @@ export function adviceLines(
   observation: RestoreObservation,
   { plane, problem }: Of<'advise'>,
   place: RecoveryPlace = 'shell',
-): readonly SaidLine[] {
+): readonly MessageLine[] {
   const name = nodeName(plane);
   switch (problem) {
     case 'old data': {
@@ -182,7 +182,7 @@ export const kubeletLines = ({ left }: Of<'restart kubelet'>): readonly string[]
 ];
 
 /** Explains how to copy the database of a control plane whose etcd cannot provide a snapshot. */
-export const unsavedLines = (plane: NodeRecord): readonly SaidLine[] => [
+export const unsavedLines = (plane: NodeRecord): readonly MessageLine[] => [
   `Nothing could be saved on ${nodeName(plane)}. To keep its database file, copy it before the wipe:`,
   talosctlOn(plane, 'copy', '/var/lib/etcd/member/snap/db', `etcd-${nodeName(plane)}`),
 ];

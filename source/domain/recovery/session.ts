@@ -1,5 +1,5 @@
 import { talosTuiLine } from '../command-line.ts';
-import type { SaidLine } from '../lines.ts';
+import type { MessageLine } from '../lines.ts';
 import { userKey } from '../own-keys.ts';
 import {
   type RecoveryChange,
@@ -32,7 +32,7 @@ export interface RecoveryQuestion {
 
 export interface RecoveryNote {
   readonly kind: RecoveryNoteKind;
-  readonly lines: readonly SaidLine[];
+  readonly lines: readonly MessageLine[];
 }
 
 /** Times are in ms since the epoch. */

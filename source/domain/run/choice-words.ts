@@ -7,51 +7,51 @@ import { conditionLabel } from './condition-words.ts';
 import type { Turn } from './kinds/kind.ts';
 import { actions, kinds, unitOf } from './kinds.ts';
 import { isInOwnDrain, leftByStep, leftRunningOf } from './left-running.ts';
-import type { Eviction, StepName, ToldProgress } from './progress.ts';
+import type { Eviction, ReportedProgress, StepName } from './progress.ts';
 import { isInFinalCheck, turnOf } from './turn.ts';
 import type { Choice, RunState } from './types.ts';
 
-const hasBegun = (told: ToldProgress, name: StepName): boolean =>
-  told.steps.some((step) => step.name === name && step.state !== 'waiting');
+const hasBegun = (progress: ReportedProgress, name: StepName): boolean =>
+  progress.steps.some((step) => step.name === name && step.state !== 'waiting');
 
-const isDone = (told: ToldProgress, name: StepName): boolean =>
-  told.steps.some((step) => step.name === name && step.state === 'done');
+const isDone = (progress: ReportedProgress, name: StepName): boolean =>
+  progress.steps.some((step) => step.name === name && step.state === 'done');
 
 /** talosctl 1.13 and newer performs every step itself, so the result depends on how far it got. */
-function ofClient(name: string, told: ToldProgress): string {
-  if (hasBegun(told, 'reboot')) {
-    const cordon = hasBegun(told, 'drain') ? '; it stays cordoned until you uncordon it' : '';
+function ofClient(name: string, progress: ReportedProgress): string {
+  if (hasBegun(progress, 'reboot')) {
+    const cordon = hasBegun(progress, 'drain') ? '; it stays cordoned until you uncordon it' : '';
     return `${name} is rebooting or about to, and continues on its own${cordon}.`;
   }
-  if (isDone(told, 'install')) {
-    const cordon = hasBegun(told, 'drain') ? ' It stays cordoned, without its evicted pods.' : '';
+  if (isDone(progress, 'install')) {
+    const cordon = hasBegun(progress, 'drain') ? ' It stays cordoned, without its evicted pods.' : '';
     return `The new system is installed, but ${name} has not rebooted; its next boot starts it.${cordon}`;
   }
-  if (hasBegun(told, 'install')) {
+  if (hasBegun(progress, 'install')) {
     return `${name} is installing, which may continue on its own; its next boot may start the new system.`;
   }
-  const isUpgrade = told.steps.some((step) => step.name === 'install');
-  const cordon = hasBegun(told, 'drain') ? ` ${name} may stay cordoned.` : '';
+  const isUpgrade = progress.steps.some((step) => step.name === 'install');
+  const cordon = hasBegun(progress, 'drain') ? ` ${name} may stay cordoned.` : '';
   return `${isUpgrade ? 'Nothing is installed' : `${name} is not rebooted`}.${cordon}`;
 }
 
 /** Describes what stopping talosctl now would leave behind. `progress` is null if it is unknown. */
-export function describeStoppingTalosctl(state: RunState, told: ToldProgress | null = null): string {
+export function describeStoppingTalosctl(state: RunState, progress: ReportedProgress | null = null): string {
   const turn = turnOf(state);
   const { step } = state;
   if (!turn || !step) return 'No talosctl is running.';
   const { name } = turn.node;
   if (turn.own.condition === kinds[turn.task.kind].wanted) return `${name} is already done; only talosctl hangs.`;
   if (isInOwnDrain(state)) return `It has not started yet, so this stops the drain and uncordons ${name}.`;
-  if (told === null) {
+  if (progress === null) {
     return `Its progress is unknown: ${name} may stay cordoned, be installed but not rebooted, or still be in progress.`;
   }
-  if (told.generation === 'client-driven') return ofClient(name, told);
+  if (progress.generation === 'client-driven') return ofClient(name, progress);
   if (step.action !== 'upgrade') {
     return `talosctl only watches: if ${name} has already accepted the ${actions[step.action].noun}, it continues on its own.`;
   }
-  const isAccepted = told.steps.some(({ name: step, state: how }) => step === 'pull' && how === 'done');
-  return isAccepted || hasBegun(told, 'drain') || hasBegun(told, 'stop')
+  const isAccepted = progress.steps.some(({ name: step, state: how }) => step === 'pull' && how === 'done');
+  return isAccepted || hasBegun(progress, 'drain') || hasBegun(progress, 'stop')
     ? `talosctl only watches: ${name} continues the upgrade on its own.`
     : `talosctl only watches: if ${name} has already accepted the upgrade, it continues on its own.`;
 }
@@ -110,7 +110,7 @@ interface ChoiceText {
   readonly does: string;
 }
 
-type Say = (turn: Turn, state: RunState, told: ToldProgress | null) => string;
+type ChoiceDescriber = (turn: Turn, state: RunState, progress: ReportedProgress | null) => string;
 
 const labels: Readonly<Record<Exclude<Choice, 'skip'>, string>> = {
   retry: 'retry',
@@ -156,11 +156,11 @@ function abort(state: RunState): string {
 }
 
 const repair =
-  (action: 'reboot' | 'rollback'): Say =>
+  (action: 'reboot' | 'rollback'): ChoiceDescriber =>
   (turn) =>
     `Checks ${turn.node.name} and asks for confirmation; then ${kinds[turn.task.kind].repairs?.[action]?.does(turn) ?? `starts a ${action}.`}`;
 
-const says: Readonly<Record<Choice, Say>> = {
+const says: Readonly<Record<Choice, ChoiceDescriber>> = {
   retry: ({ task, node }) =>
     `Checks ${node.name} again and asks for confirmation; then starts the ${actions[task.kind].noun} again from the beginning.`,
   watch: ({ node }, { step }) => {
@@ -175,7 +175,8 @@ const says: Readonly<Record<Choice, Say>> = {
   uncordon: ({ node }) =>
     `Lets Kubernetes schedule pods on ${node.name} again, then checks it. Nothing else on it changes.`,
   rollback: repair('rollback'),
-  'end talosctl': (_turn, state, told) => `Stops the running talosctl. ${describeStoppingTalosctl(state, told)}`,
+  'end talosctl': (_turn, state, progress) =>
+    `Stops the running talosctl. ${describeStoppingTalosctl(state, progress)}`,
   keep: ({ node }) => `Checks ${node.name} and asks for confirmation; then makes its new configuration permanent.`,
   revert: ({ node }) =>
     `Stops asking, and watches ${node.name} until its previous configuration is back. Nothing is started.`,
@@ -193,7 +194,11 @@ function labelOf(choice: Choice, { plan, phase }: RunState): string {
 }
 
 /** `progress` is that of the running talosctl, if known. It is used to explain what stopping it leaves behind. */
-export function describeRunChoice(choice: Choice, state: RunState, told: ToldProgress | null = null): ChoiceText {
+export function describeRunChoice(
+  choice: Choice,
+  state: RunState,
+  progress: ReportedProgress | null = null,
+): ChoiceText {
   const turn = turnOf(state);
-  return { label: labelOf(choice, state), does: turn ? says[choice](turn, state, told) : 'The run is over.' };
+  return { label: labelOf(choice, state), does: turn ? says[choice](turn, state, progress) : 'The run is over.' };
 }

@@ -1,5 +1,5 @@
 import { otherDefault } from './health.ts';
-import type { Course, Said } from './kinds/kind.ts';
+import type { Course, HeadingWithDetails } from './kinds/kind.ts';
 import { actions, kinds } from './kinds.ts';
 import { taskAt } from './turn.ts';
 import type { Condition, RunNode, RunState, RunTask } from './types.ts';
@@ -28,10 +28,10 @@ const labels: Partial<Readonly<Record<Condition, string>>> = {
 export const conditionLabel = (condition: Condition): string => labels[condition] ?? condition;
 
 /** `noun` names the task, e.g. "reboot". */
-type Say = (node: RunNode, course: Course, noun: string) => Said;
+type ConditionDescriber = (node: RunNode, course: Course, noun: string) => HeadingWithDetails;
 
 /** Only the boot loader's default shows whether Talos rolled back or somebody chose the old entry for one boot. */
-function rolledBack({ fromVersion, toVersion }: RunNode, { action, installed, seen }: Course): Said {
+function rolledBack({ fromVersion, toVersion }: RunNode, { action, installed, seen }: Course): HeadingWithDetails {
   if (action === 'rollback') return [`Rolled back to ${fromVersion}, as chosen.`];
   if (otherDefault(seen) !== null) {
     return [
@@ -53,7 +53,7 @@ function rolledBack({ fromVersion, toVersion }: RunNode, { action, installed, se
 }
 
 /** These are the default texts. A kind of step can override them. */
-const says: Readonly<Record<Condition, Say>> = {
+const says: Readonly<Record<Condition, ConditionDescriber>> = {
   untouched: ({ fromVersion }, _course, noun) => [
     `Untouched: runs ${fromVersion} as before.`,
     `It has not rebooted: the ${noun} did not take place.`,
@@ -109,12 +109,12 @@ export function describeCondition(
     seen = null,
   }: ConditionContext = {},
 ): ConditionText {
-  const say: Say = kinds[task].says?.[condition] ?? says[condition];
-  const [heading, ...sentences] = say(node, { action, installed, seen }, actions[task].noun);
+  const describe: ConditionDescriber = kinds[task].says?.[condition] ?? says[condition];
+  const [heading, ...sentences] = describe(node, { action, installed, seen }, actions[task].noun);
   const isFalse =
     isPostCheckPassed && task === 'upgrade' && action === 'upgrade' && conditionsRefutingSuccess.includes(condition);
-  const told = isFalse ? ['talosctl reported success, which is wrong.'] : [];
-  return { heading, explanation: [...sentences, ...told].join(' ') };
+  const correction = isFalse ? ['talosctl reported success, which is wrong.'] : [];
+  return { heading, explanation: [...sentences, ...correction].join(' ') };
 }
 
 /** Describes the condition of the step at index `at`. `isPostCheckPassed` means that talosctl reported success. */

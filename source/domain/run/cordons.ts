@@ -67,7 +67,7 @@ export function uncordonedReport(
 }
 
 export function withoutCordon(record: NodeRecord): NodeRecord {
-  const strip = (told: KubernetesNode | null) => told && { ...told, cordoned: false };
+  const strip = (node: KubernetesNode | null) => node && { ...node, cordoned: false };
   return { ...record, facts: { ...record.facts, kubernetes: mapped(record.facts.kubernetes, strip) } };
 }
 

@@ -7,7 +7,7 @@ import type { PlanInput } from '../preflight/plan.ts';
 import type { ApiServer } from '../preflight/survey.ts';
 import { actions, isPower } from './kinds.ts';
 import { overridesIn } from './overrides.ts';
-import type { StepName, ToldProgress } from './progress.ts';
+import type { ReportedProgress, StepName } from './progress.ts';
 import { taskAt } from './turn.ts';
 import type { RunNode, RunState, RunTask } from './types.ts';
 
@@ -21,10 +21,10 @@ type Stoppable = 'now' | 'later' | 'no';
  * @param progress - as reported by the running talosctl, or null if it is unknown
  * @param isEmpty - true if the run has already drained the node, so talosctl's drain takes no time
  */
-export function stoppable(told: ToldProgress | null, isEmpty = false): Stoppable {
-  if (told === null) return 'later';
-  const stateOf = (name: StepName) => told.steps.find((step) => step.name === name)?.state;
-  if (told.generation !== 'client-driven' || stateOf('reboot') !== 'waiting') return 'no';
+export function stoppable(progress: ReportedProgress | null, isEmpty = false): Stoppable {
+  if (progress === null) return 'later';
+  const stateOf = (name: StepName) => progress.steps.find((step) => step.name === name)?.state;
+  if (progress.generation !== 'client-driven' || stateOf('reboot') !== 'waiting') return 'no';
   const isDrained = stateOf('drain') !== undefined && !isEmpty;
   // Without a drain the reboot follows immediately, and the installer continues without talosctl.
   return stateOf('install') === 'running' && isDrained ? 'later' : 'now';

@@ -19,10 +19,10 @@ export interface ObservedFacts {
 /** A node that reported nothing itself counts as not responding. */
 export function observationOf(facts: ObservedFacts): Observation {
   const { machineStatus, version, bootId, extensions, services, kubernetes, member, configuration } = facts;
-  const told = [machineStatus, version, bootId, extensions, services, kubernetes];
+  const reported = [machineStatus, version, bootId, extensions, services, kubernetes];
   const unmet = machineStatus?.unmetConditions.map(({ name }) => name) ?? [];
   return {
-    answers: told.some((fact) => fact !== undefined),
+    answers: reported.some((fact) => fact !== undefined),
     version: version?.talosVersion ?? null,
     bootId: bootId ?? null,
     bootMarker: machineStatus?.bootMarker ?? null,

@@ -5,9 +5,9 @@ import {
   followedCommandOf,
   type ProgressState,
   type ProgressStep,
+  type ReportedProgress,
   type StepName,
   stepNamesOf,
-  type ToldProgress,
 } from './progress.ts';
 import { turnOf, upgradeIn } from './turn.ts';
 import type { RunState, Step } from './types.ts';
@@ -34,7 +34,7 @@ export interface NodeMilestoneTimes {
 interface Watched {
   readonly turn: Turn;
   readonly step: Step;
-  readonly told: ToldProgress | null;
+  readonly told: ReportedProgress | null;
   readonly seen: NodeMilestoneTimes | null;
 }
 
@@ -48,21 +48,21 @@ interface OwnWatch {
 }
 
 /** Before this point, a silent node suggests a network problem rather than a reboot. */
-function mayGoDown({ step, told }: Watched): boolean {
-  if (told === null || step.end !== null) return true;
-  const hasBegun = (name: StepName) => told.steps.some((one) => one.name === name && one.state !== 'waiting');
-  return hasBegun('reboot') || (told.generation === 'legacy' && hasBegun('install'));
+function mayGoDown({ step, told: reported }: Watched): boolean {
+  if (reported === null || step.end !== null) return true;
+  const hasBegun = (name: StepName) => reported.steps.some((one) => one.name === name && one.state !== 'waiting');
+  return hasBegun('reboot') || (reported.generation === 'legacy' && hasBegun('install'));
 }
 
 function ownWatchOf(watched: Watched): OwnWatch {
-  const { seen, turn, told } = watched;
+  const { seen, turn, told: reported } = watched;
   const { before, seen: now } = turn.own;
-  const toldBoot = told?.steps.some(({ name, state }) => name === 'boot' && state === 'done') ?? false;
+  const isBootReported = reported?.steps.some(({ name, state }) => name === 'boot' && state === 'done') ?? false;
   const isBooted =
     (seen?.bootedAt ?? null) !== null || (before !== null && now !== null && hasRebooted(before, now) === true);
   const isAway = (seen?.downAt ?? null) !== null && now?.answers !== true;
   const isRunning = isBooted && ((seen?.runningAt ?? null) !== null || now?.stage === 'running');
-  const isBack = isBooted || toldBoot;
+  const isBack = isBooted || isBootReported;
   return {
     isDown: isAway && !isBooted && mayGoDown(watched),
     isBooted,
@@ -123,14 +123,14 @@ function passed(row: StepRow, seen: NodeMilestoneTimes | null): StepRow {
   return row.state === 'running' ? { ...row, state: 'not seen', endedAt } : row;
 }
 
-function verifyRow(row: StepRow, { turn, step, seen, told }: Watched, watch: OwnWatch): StepRow {
+function verifyRow(row: StepRow, { turn, step, seen, told: reported }: Watched, watch: OwnWatch): StepRow {
   const { condition, state, reasons } = turn.own;
   const times = { startedAt: seen?.bootedAt ?? null, endedAt: seen?.verifiedAt ?? null };
   const isAsWanted =
     condition === kinds[turn.task.kind].wanted || (step.action === 'rollback' && condition === 'rolled back');
   if (isAsWanted) return { ...row, ...times, state: 'done' };
   const words = reasons.length > 0 ? reasons.join('; ') : null;
-  const isPastServices = told?.steps.some(({ name, state: how }) => name === 'services' && how === 'done') ?? false;
+  const isPastServices = reported?.steps.some(({ name, state: how }) => name === 'services' && how === 'done') ?? false;
   // For a machine that stays down, other members still report whether its etcd member left.
   const isAwayForGood = condition === 'not well' && turn.own.seen?.answers === false;
   if (!watch.isBooted && !isPastServices && !isAwayForGood) return row;
@@ -139,8 +139,8 @@ function verifyRow(row: StepRow, { turn, step, seen, told }: Watched, watch: Own
 }
 
 /** A node that was never drained is never uncordoned. */
-function isNeverDrained({ told }: Watched, { isBooted }: OwnWatch): boolean {
-  const drain = told?.steps.find(({ name }) => name === 'drain');
+function isNeverDrained({ told: reported }: Watched, { isBooted }: OwnWatch): boolean {
+  const drain = reported?.steps.find(({ name }) => name === 'drain');
   return isBooted && drain !== undefined && ['waiting', 'not seen'].includes(drain.state) && !drain.startedAt;
 }
 
@@ -199,7 +199,7 @@ function oneRunning(rows: readonly StepRow[], { isAtWork, step }: Work): readonl
 interface NodeStepsInput {
   readonly state: RunState;
   /** This is the progress of the last talosctl process that was followed. */
-  readonly step: { readonly ticket: number; readonly told: ToldProgress } | null;
+  readonly step: { readonly ticket: number; readonly told: ReportedProgress } | null;
   readonly sightings: NodeMilestoneTimes | null;
 }
 
@@ -215,8 +215,8 @@ const waiting = (name: StepRow['name']): StepRow => ({
   endedAt: null,
 });
 
-function toldRows({ node, own }: Turn, step: Step, told: ToldProgress | null): readonly StepRow[] {
-  const all: readonly StepRow[] = told?.steps ?? namesOf(step).map(waiting);
+function buildReportedRows({ node, own }: Turn, step: Step, reported: ReportedProgress | null): readonly StepRow[] {
+  const all: readonly StepRow[] = reported?.steps ?? namesOf(step).map(waiting);
   // The command is the same for all nodes, but a worker has no etcd to leave.
   const rows = all.filter(({ name }) => name !== 'leave' || node.role !== 'worker');
   const names = rows.map(({ name }) => name);
@@ -236,9 +236,9 @@ function toldRows({ node, own }: Turn, step: Step, told: ToldProgress | null): r
 export function nodeSteps({ state, step: followed, sightings }: NodeStepsInput): readonly StepRow[] {
   const [turn, { step }] = [turnOf(state), state];
   if (!turn || !step || turn.own.starts === 0) return [];
-  const told = followed?.ticket === step.ticket ? followed.told : null;
+  const reported = followed?.ticket === step.ticket ? followed.told : null;
   const seen = sightings?.address === turn.node.address ? sightings : null;
-  const watched = withOwnWatch(toldRows(turn, step, told), { turn, step, told, seen });
+  const watched = withOwnWatch(buildReportedRows(turn, step, reported), { turn, step, told: reported, seen });
   return oneRunning(watched, { isAtWork: turn.own.state === 'working', step });
 }
 

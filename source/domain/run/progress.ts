@@ -43,7 +43,7 @@ export interface Eviction {
   readonly reason: string | null;
 }
 
-export type ToldProblemKind =
+export type ReportedProblemKind =
   | 'etcd'
   | 'image'
   | 'permission'
@@ -58,8 +58,8 @@ export type ToldProblemKind =
   | 'aborted'
   | 'other';
 
-export interface ToldProblem {
-  readonly kind: ToldProblemKind;
+export interface ReportedProblem {
+  readonly kind: ReportedProblemKind;
   readonly message: string;
   readonly hint: string | null;
   /** This is true if the command was refused before anything started on the node. */
@@ -67,12 +67,12 @@ export interface ToldProblem {
 }
 
 /** This is what talosctl reports about an upgrade or reboot. None of it is verified. */
-export interface ToldProgress {
+export interface ReportedProgress {
   readonly generation: Generation;
   readonly steps: readonly ProgressStep[];
   /** These pods delay the drain, longest first. A legacy drain by the node itself does not name them. */
   readonly evictions: readonly Eviction[];
-  readonly problems: readonly ToldProblem[];
+  readonly problems: readonly ReportedProblem[];
   /** talosctl prints "post check passed" once the boot id has changed and the node is ready, even after a rollback. */
   readonly isPostCheckPassed: boolean;
   /** talosctl prints "events check condition met" once the node has completed the shutdown or reset. */
@@ -135,33 +135,33 @@ export function followedCommandOf(action: Action, command: readonly string[]): F
  * upgrade, the result is `no` if the server refused and unknown otherwise. A rollback returns before the node goes
  * down, so its success proves nothing.
  */
-export function installedOf(told: ToldProgress, action: Action, end: StepEnd): Installed {
-  const isRefused = told.problems.some((problem) => problem.isRefusal);
+export function installedOf(progress: ReportedProgress, action: Action, end: StepEnd): Installed {
+  const isRefused = progress.problems.some((problem) => problem.isRefusal);
   if (action !== 'upgrade') return isRefused ? 'no' : 'not known';
-  const install = stateOf(told, 'install');
+  const install = stateOf(progress, 'install');
   if (install === 'done') return 'yes';
   if (install === 'failed' || isRefused) return 'no';
-  return told.generation === 'legacy' ? byNode(told) : byTalosctl(told, install, end);
+  return progress.generation === 'legacy' ? byNode(progress) : byTalosctl(progress, install, end);
 }
 
 /** Whether talosctl disappeared during the drain. It has not requested the reboot, and nothing else will. */
-export function isLostInDrain({ generation, steps }: ToldProgress, end: StepEnd): boolean {
+export function isLostInDrain({ generation, steps }: ReportedProgress, end: StepEnd): boolean {
   const [drain, reboot] = [steps.find(({ name }) => name === 'drain'), steps.find(({ name }) => name === 'reboot')];
   const isBegun = drain !== undefined && drain.startedAt !== null && drain.state !== 'done';
   return end.kind === 'unknown' && generation === 'client-driven' && isBegun && reboot?.state === 'waiting';
 }
 
-const stateOf = ({ steps }: ToldProgress, name: StepName): ProgressState | null =>
+const stateOf = ({ steps }: ReportedProgress, name: StepName): ProgressState | null =>
   steps.find((step) => step.name === name)?.state ?? null;
 
 /** The node continues without talosctl, so only a failure in an earlier step proves that nothing was installed. */
-function byNode(told: ToldProgress): Installed {
+function byNode(progress: ReportedProgress): Installed {
   const before: readonly StepName[] = ['pull', 'drain', 'stop'];
-  return before.some((name) => stateOf(told, name) === 'failed') ? 'no' : 'not known';
+  return before.some((name) => stateOf(progress, name) === 'failed') ? 'no' : 'not known';
 }
 
 /** talosctl runs the steps itself and never drains or reboots before the installation is done. */
-function byTalosctl({ steps }: ToldProgress, install: ProgressState | null, end: StepEnd): Installed {
+function byTalosctl({ steps }: ReportedProgress, install: ProgressState | null, end: StepEnd): Installed {
   const at = steps.findIndex(({ name }) => name === 'install');
   // An uncordon also follows a failure.
   const later = steps.slice(at + 1).filter(({ name }) => name !== 'uncordon');

@@ -28,14 +28,14 @@ export const cameWith = {
 
 /** Talos omits values that are false or disabled, so they are filled in if the version supports the field. */
 export function withLeftOut(state: SecurityState, talosVersion: string | null): SecurityState {
-  const isTold = (field: keyof typeof cameWith): boolean => isFrom(cameWith[field], talosVersion) === true;
+  const isSupported = (field: keyof typeof cameWith): boolean => isFrom(cameWith[field], talosVersion) === true;
   const { bootedWithUki, moduleSignatureEnforced, selinux, fips } = state;
   return {
     ...state,
-    bootedWithUki: bootedWithUki ?? (isTold('bootedWithUki') ? false : null),
-    moduleSignatureEnforced: moduleSignatureEnforced ?? (isTold('moduleSignatureEnforced') ? false : null),
-    selinux: selinux ?? (isTold('selinux') ? 'disabled' : null),
-    fips: fips ?? (isTold('fips') ? 'disabled' : null),
+    bootedWithUki: bootedWithUki ?? (isSupported('bootedWithUki') ? false : null),
+    moduleSignatureEnforced: moduleSignatureEnforced ?? (isSupported('moduleSignatureEnforced') ? false : null),
+    selinux: selinux ?? (isSupported('selinux') ? 'disabled' : null),
+    fips: fips ?? (isSupported('fips') ? 'disabled' : null),
   };
 }
 

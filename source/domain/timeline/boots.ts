@@ -90,9 +90,9 @@ const traceLines = 80;
 
 /** A panic rarely reaches the disk, but the kernel bug that caused it may be the last entry that did. */
 function crashOf({ lines }: BootLog): string | null {
-  const said = lines.filter(({ writer }) => writer === 'kernel').map(({ message }) => message);
-  const [bug] = said.slice(-traceLines).flatMap((one) => /^kernel BUG at [\w./-]{1,80}:\d+/.exec(one) ?? []);
-  return bug ?? (said.some((one) => one.startsWith('Kernel panic')) ? 'kernel panic' : null);
+  const kernelLines = lines.filter(({ writer }) => writer === 'kernel').map(({ message }) => message);
+  const [bug] = kernelLines.slice(-traceLines).flatMap((one) => /^kernel BUG at [\w./-]{1,80}:\d+/.exec(one) ?? []);
+  return bug ?? (kernelLines.some((one) => one.startsWith('Kernel panic')) ? 'kernel panic' : null);
 }
 
 function reasonOf(before: BootLog | undefined, boot: BootLog): Reason {
@@ -124,10 +124,10 @@ const resetReasons: readonly (readonly [RegExp, string])[] = [
 ];
 
 function hardwareOf({ lines }: BootLog): string | null {
-  const said = lines.filter(
+  const kernelLines = lines.filter(
     ({ writer, message }) => writer === 'kernel' && message.includes('Previous system reset reason'),
   );
-  return resetReasons.find(([pattern]) => said.some(({ message }) => pattern.test(message)))?.[1] ?? null;
+  return resetReasons.find(([pattern]) => kernelLines.some(({ message }) => pattern.test(message)))?.[1] ?? null;
 }
 
 const podUidIn = (cgroup: string): string | null => /\/pod([\da-f-]{32,36})/.exec(cgroup)?.[1] ?? null;

@@ -218,9 +218,9 @@ export function timelineEntries(input: TimelineInput): readonly TimelineEntry[] 
   const ofCluster = (what: Lesser) => spellDrafts(what, { machine: null, notes }, context);
   const isOwnPart = (part: EntryDraft, whole: EntryDraft) => isOnNodeOf(part, whole) && isDuring(part, whole, now);
   // A configuration change keeps its own entry, because the entry for its reboot does not mention it.
-  const told = new Set(absences.flatMap(({ ours }) => ours).filter(({ kind }) => kind !== 'configure'));
+  const covered = new Set(absences.flatMap(({ ours }) => ours).filter(({ kind }) => kind !== 'configure'));
   const commands = commandDrafts(
-    changes.filter((one) => !told.has(one)),
+    changes.filter((one) => !covered.has(one)),
     machines.map(({ machine }) => machine),
   );
 

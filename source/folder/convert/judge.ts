@@ -92,11 +92,11 @@ export function createJudge({ talosctlFor, run, signal, isQuick }: JudgeTools): 
     const key = `${talosctl.file}\n${text}`;
     const answer = answers.get(key) ?? validateConfiguration(text, null, { talosctl, run, signal });
     answers.set(key, answer);
-    const said = await answer;
+    const errors = await answer;
     // Line numbers are removed: they refer to a merged text that the user never sees, and shift with each conversion.
-    return 'problem' in said
-      ? said
-      : said.map((one) => ({ ...one, reason: one.reason.replace(/;? ?\(?line \d+.*/, '') }));
+    return 'problem' in errors
+      ? errors
+      : errors.map((one) => ({ ...one, reason: one.reason.replace(/;? ?\(?line \d+.*/, '') }));
   }
 
   async function mistakesIn(documents: Documents, machine: ConvertedMachine) {

@@ -84,10 +84,10 @@ export function layerOf(file: string, filled: Filled | null, original: string, f
 /** Adds the leading "v" if it is missing, as in "v1.13.3". */
 export const withV = (version: string | null): string | null => (version === null ? null : version.replace(/^v?/, 'v'));
 
-type Said = Pick<Layer, 'documents' | 'sets'>;
+type LayerContent = Pick<Layer, 'documents' | 'sets'>;
 
 /** A version is undefined if the patch does not set it, and null if only the folder's tool knows it. */
-function saidBy({ documents, sets }: Said): Partial<RunningVersions> {
+function getPatchVersions({ documents, sets }: LayerContent): Partial<RunningVersions> {
   const { installImage, kubeletImage } = factsOf(documents);
   const { talos, schematic, kubernetes } = wantedBy(documents);
   const isHidden = (image: string | null, holder: string): boolean =>
@@ -101,8 +101,8 @@ function saidBy({ documents, sets }: Said): Partial<RunningVersions> {
 }
 
 /** Returns the versions that a machine should run. A patch may override the image that the tool sets. */
-export const wantedWith = (base: RunningVersions, layers: readonly Said[]): RunningVersions =>
-  Object.assign({}, base, ...layers.map(saidBy)) as RunningVersions;
+export const wantedWith = (base: RunningVersions, layers: readonly LayerContent[]): RunningVersions =>
+  Object.assign({}, base, ...layers.map(getPatchVersions)) as RunningVersions;
 
 /** Tools have their own fields for these settings, so they need no patch. */
 export type Subject =

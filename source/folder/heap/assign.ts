@@ -177,8 +177,8 @@ function assign(patch: Patch, uses: readonly Use[], evidence: Evidence): Found {
   const { answers, nodes } = evidence;
   const answer = Object.hasOwn(answers, patch.file) ? answers[patch.file] : undefined;
   if (answer) return found(answer, 'config');
-  const said = ownNode(patch, nodes) ?? byRecipe(uses, nodes) ?? byLayout(patch.file);
-  if (said) return said;
+  const explicit = ownNode(patch, nodes) ?? byRecipe(uses, nodes) ?? byLayout(patch.file);
+  if (explicit) return explicit;
   // Matching by role would be wrong here, because all nodes of that role would get one machine's settings.
   if (isOfOneMachine(patch)) return bySimilarName(patch, nodes) ?? byNodes(patch, evidence) ?? found([], 'nothing');
   return byRole(patch) ?? bySimilarName(patch, nodes) ?? byNodes(patch, evidence) ?? matchByRoleWord(patch);

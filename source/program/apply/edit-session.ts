@@ -163,14 +163,14 @@ function remainderOf(text: string, { edit, mistakes }: Turn, { start }: EditSess
 
 async function stop(stopReason: EditEnd, { edit, mistakes }: Turn, session: EditSession): Promise<EditResult> {
   const { file, name, homeDirectory } = session;
-  const said = (line: number): string =>
+  const describe = (line: number): string =>
     stopReason.kind === 'other' ? stopReason.message : describeInvalidEdit(mistakes, line);
   if (isUnchanged(edit.text, session)) {
     await forget(file);
-    return { kind: 'ended', sentence: said(1) };
+    return { kind: 'ended', sentence: describe(1) };
   }
   const line = await writeEdit(file, edit, { name, mistakes, notes: [] });
-  return { kind: 'ended', sentence: said(line), keptIn: shownPath(file, homeDirectory) };
+  return { kind: 'ended', sentence: describe(line), keptIn: shownPath(file, homeDirectory) };
 }
 
 /** Opens the editor once. */

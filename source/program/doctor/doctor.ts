@@ -4,7 +4,7 @@ import type { WithoutCredentials } from '../../domain/machine.ts';
 import { wayBackOf } from '../../domain/run/report.ts';
 import { upgradeIn } from '../../domain/run/turn.ts';
 import { createDoctor, type Doctor } from '../../state/doctor/doctor.ts';
-import { controlPlaneTellers } from '../../state/preflight/cluster-sources.ts';
+import { selectControlPlanesToTry } from '../../state/preflight/cluster-sources.ts';
 import { endedRuns } from '../../state/run/find-run.ts';
 import { whenSettled } from '../../state/settled.ts';
 import { update } from '../../state/store.ts';
@@ -34,7 +34,7 @@ export function openDoctor(engine: Engine, found: ClusterSetup, timeline = openT
   /** This also reads the storage systems, using the same kubeconfig. */
   async function readWarnings(signal: AbortSignal, isSmall: boolean): Promise<readonly PodWarning[]> {
     // Just after startup, it is not yet known which node can provide the kubeconfig.
-    await whenSettled(cluster, kubernetesMs, (state) => controlPlaneTellers(state) !== null);
+    await whenSettled(cluster, kubernetesMs, (state) => selectControlPlanesToTry(state) !== null);
     const kubeconfig = await engine.readKubeconfig(signal);
     if ('problem' in kubeconfig) {
       const error = new AppError(kubeconfig.problem.kind, kubeconfig.problem.message);

@@ -118,18 +118,18 @@ function parsed(file: string, text: string): unknown {
   throw refused(file, [`it is not valid JSON: line ${line}, column ${column}: ${what}`]);
 }
 
-function ownNode(told: z.output<typeof node>): OwnNode {
+function ownNode(entry: z.output<typeof node>): OwnNode {
   return {
-    address: told.address,
-    hostname: told.hostname ?? told.address,
-    role: told.role,
-    architecture: told.architecture ?? 'amd64',
-    talosVersion: told.talosVersion,
-    kubernetesVersion: told.kubernetesVersion,
-    schematic: told.schematic,
-    extensions: told.extensions ?? [],
-    etcdMemberId: told.role === 'controlplane' ? (told.etcd?.memberId ?? null) : null,
-    memoryBytes: told.memory.totalBytes,
+    address: entry.address,
+    hostname: entry.hostname ?? entry.address,
+    role: entry.role,
+    architecture: entry.architecture ?? 'amd64',
+    talosVersion: entry.talosVersion,
+    kubernetesVersion: entry.kubernetesVersion,
+    schematic: entry.schematic,
+    extensions: entry.extensions ?? [],
+    etcdMemberId: entry.role === 'controlplane' ? (entry.etcd?.memberId ?? null) : null,
+    memoryBytes: entry.memory.totalBytes,
   };
 }
 

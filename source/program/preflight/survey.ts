@@ -43,8 +43,8 @@ export function openSurvey(options: OpenSurveyOptions): {
     client: { ...client, readKubeconfig },
     channel,
     readProgramVersion: async (path, signal) => {
-      const said = await readProgramVersion(path, signal);
-      return 'version' in said ? { value: said.version } : said;
+      const result = await readProgramVersion(path, signal);
+      return 'version' in result ? { value: result.version } : result;
     },
     // This is imported lazily, because TLS and HTTP are needed only for a plan.
     readKubernetes: async (kubeconfig, limits) =>

@@ -5,13 +5,13 @@ import { shownCommand } from '../shown-command.ts';
 import type { RecoveryWork } from './work.ts';
 
 /** Reports what a step is waiting for, since a restart takes minutes. Returns a function that stops it. */
-function tellProgress({ actions, guide }: RecoveryWork): () => void {
-  let said = '';
+function startProgressReports({ actions, guide }: RecoveryWork): () => void {
+  let lastText = '';
   return actions.subscribe(() => {
     const state = actions.getState();
     const text = state?.progress[0]?.words ?? '';
-    if (text === said || !['working', 'watching'].includes(phaseOf(state) ?? '')) return;
-    said = text;
+    if (text === lastText || !['working', 'watching'].includes(phaseOf(state) ?? '')) return;
+    lastText = text;
     if (text !== '') guide.progress(text);
   });
 }
@@ -25,7 +25,7 @@ async function agree({ found, guide, warnings }: RecoveryWork, asked: ActionStat
   const [step] = asked.plan.steps;
   if (!step || phaseOf(asked) === 'failed') {
     const text = asked.progress[0]?.words ?? null;
-    await guide.tell('blocked', step?.blocked.join('; ') || (text ?? 'it cannot be done'));
+    await guide.notify('blocked', step?.blocked.join('; ') || (text ?? 'it cannot be done'));
     return false;
   }
   await guide.confirmChange({
@@ -43,7 +43,7 @@ export async function change(work: RecoveryWork, request: ActionRequest): Promis
   const { guide, actions } = work;
   const refusal = actions.begin(request);
   if (refusal !== null) {
-    await guide.tell('refused', refusal);
+    await guide.notify('refused', refusal);
     return false;
   }
   let isAgreed = false;
@@ -56,13 +56,13 @@ export async function change(work: RecoveryWork, request: ActionRequest): Promis
     // If the check has gone stale by now, it is repeated.
     isAgreed = actions.confirm(asked.ticket, asked.plan.steps[0]?.word ?? '');
     if (!isAgreed) continue;
-    const stopTelling = tellProgress(work);
+    const stopTelling = startProgressReports(work);
     const ended = await whenIn(actions, 'done', 'failed');
     stopTelling();
     const isDone = phaseOf(ended) === 'done';
     const outcome = isDone ? 'done' : 'failed';
     if (isDone || ended.progress[0]?.refusal !== 'too-early' || tries === maxAttempts) {
-      await guide.tell(outcome, ended.progress[0]?.words ?? outcome);
+      await guide.notify(outcome, ended.progress[0]?.words ?? outcome);
       actions.close();
       return isDone;
     }

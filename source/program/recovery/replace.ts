@@ -1,5 +1,5 @@
 import { talosTuiLine } from '../../domain/command-line.ts';
-import type { SaidLine } from '../../domain/lines.ts';
+import type { MessageLine } from '../../domain/lines.ts';
 import { type NodeRecord, nodeName, roleOfNode } from '../../domain/node.ts';
 import type { RecoveryResult } from '../../domain/recovery/guide.ts';
 import {
@@ -22,14 +22,14 @@ async function save({ engine, found, guide }: RecoveryWork): Promise<boolean> {
   const snapshots = openSnapshots(engine, found);
   guide.phase('snapshot');
   await guide.announce('saving an etcd snapshot first');
-  const warn = (message: string): void => void guide.tell('warning', message);
+  const warn = (message: string): void => void guide.notify('warning', message);
   const taken = await takeFrom(sources, snapshots, warn, ...savingBefore('replace', found));
-  if ('snapshot' in taken) await guide.tell('done', ...snapshotSentences(taken));
-  else await guide.tell('blocked', 'no etcd snapshot could be saved');
+  if ('snapshot' in taken) await guide.notify('done', ...snapshotSentences(taken));
+  else await guide.notify('blocked', 'no etcd snapshot could be saved');
   return 'snapshot' in taken;
 }
 
-const joinLines = (node: NodeRecord): readonly SaidLine[] => [
+const joinLines = (node: NodeRecord): readonly MessageLine[] => [
   `Nothing is left of ${nodeName(node)} in etcd and Kubernetes.`,
   'Boot the new machine from the Talos image. This command asks for its address and adds it:',
   { command: talosTuiLine('deploy') },
@@ -56,7 +56,7 @@ async function take(
       await pause(nodePollIntervalMs);
       return true;
     case 'ask':
-      await guide.tell('loss', step.message);
+      await guide.notify('loss', step.message);
       await guide.confirm(nodeName(node), 'confirm that it is dead');
       return true;
     case 'snapshot':
@@ -77,7 +77,7 @@ export async function replaceMachine(work: RecoveryWork, node: NodeRecord): Prom
     // The etcd member is gone, so any blocker from here on concerns the Node object.
     if (step.kind !== 'join' && history.removed.length > 0) guide.phase('delete node');
     if (step.kind === 'join') return { kind: 'complete', lines: joinLines(node) };
-    if (step.kind === 'blocked') await guide.tell('blocked', step.message);
+    if (step.kind === 'blocked') await guide.notify('blocked', step.message);
     if (step.kind === 'blocked' || !(await take(work, node, step))) {
       // A removal that reported failure may still have taken effect.
       const isUntouched = history.removed.length === 0 && step.kind !== 'remove';

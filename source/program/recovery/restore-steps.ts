@@ -1,5 +1,5 @@
 import { freshStatus } from '../../domain/etcd.ts';
-import type { SaidLine } from '../../domain/lines.ts';
+import type { MessageLine } from '../../domain/lines.ts';
 import { nodeName, nodeNames } from '../../domain/node.ts';
 import { isApartOn } from '../../domain/recovery/planes.ts';
 import {
@@ -57,13 +57,13 @@ async function choose(tools: RestoreTools, question: Of<'choose'>): Outcome {
 async function openSaved({ work, signal }: RestoreTools, file: string): Promise<OpenedSnapshot | null> {
   const opened = await openSnapshot(work.engine, work.found, { typed: file, ageIdentity: null }, signal);
   if (!('problem' in opened)) return opened;
-  await work.guide.tell('failed', opened.problem);
+  await work.guide.notify('failed', opened.problem);
   return null;
 }
 
 async function ask(tools: RestoreTools, question: RestoreQuestion): Outcome {
   const { guide } = tools.work;
-  await guide.tell('info', ...askedLines(tools.observation, question));
+  await guide.notify('info', ...askedLines(tools.observation, question));
   if (question.kind === 'choose') return choose(tools, question);
   if (question.kind === 'accept') await guide.confirm(...riskConfirmations[question.risk]);
   else await guide.confirm(nodeName(question.plane), 'continue without it');
@@ -73,8 +73,8 @@ async function ask(tools: RestoreTools, question: RestoreQuestion): Outcome {
 async function save(tools: RestoreTools, { plane, canAsk }: Of<'save'>): Outcome {
   const { work, memory } = tools;
   const name = nodeName(plane);
-  const noted = async (isSaved: boolean, lines: readonly SaidLine[]): Outcome => {
-    await work.guide.tell(isSaved ? 'done' : 'failed', ...lines);
+  const noted = async (isSaved: boolean, lines: readonly MessageLine[]): Outcome => {
+    await work.guide.notify(isSaved ? 'done' : 'failed', ...lines);
     return { ...memory, saved: new Map(memory.saved).set(plane.address, isSaved) };
   };
   if (!canAsk) return noted(false, unsavedLines(plane));
@@ -82,7 +82,7 @@ async function save(tools: RestoreTools, { plane, canAsk }: Of<'save'>): Outcome
   const taken = await takeFrom(
     [plane.address],
     openSnapshots(work.engine, work.found),
-    (message) => void work.guide.tell('warning', message),
+    (message) => void work.guide.notify('warning', message),
     ...savingBefore('wipe', work.found),
   );
   if ('problem' in taken) return noted(false, unsavedLines(plane));
@@ -90,14 +90,14 @@ async function save(tools: RestoreTools, { plane, canAsk }: Of<'save'>): Outcome
     const revision = taken.info?.revision ?? 'unknown';
     return noted(true, [`Saved what etcd has on ${name}, revision ${revision}: ${taken.snapshot.path}`]);
   }
-  await work.guide.tell(
+  await work.guide.notify(
     'failed',
     `${name} was not wiped: what etcd has there must be saved on this machine first, and that failed.`,
   );
   return null;
 }
 
-async function sayNotWiped(
+async function explainFailedWipe(
   tools: RestoreTools,
   { plane }: WipeStep,
   { nodes, orders }: RestoreObservation,
@@ -105,7 +105,7 @@ async function sayNotWiped(
   if ((orders.wipes.get(plane.address) ?? 0) < tools.observation.now) return;
   const name = nodeName(plane);
   const isBack = nodes.some((one) => one.address === plane.address && freshStatus(one) !== null);
-  await tools.work.guide.tell(
+  await tools.work.guide.notify(
     'info',
     ...(isBack
       ? [
@@ -120,13 +120,13 @@ async function wipe(tools: RestoreTools, step: WipeStep): Outcome {
   const { work, observation, memory, reader } = tools;
   const { plane, planes, hasLeader } = step;
   const { address } = plane;
-  await work.guide.tell('loss', ...wipeReasons(observation, step), ...lossWarnings(observation, memory, planes));
+  await work.guide.notify('loss', ...wipeReasons(observation, step), ...lossWarnings(observation, memory, planes));
   work.guide.doing(`working on the wipe of ${nodeName(plane)}`);
   const unsaved = memory.saved.get(address) === false ? ['nothing of its data was saved'] : [];
   const isApart = isApartOn(observation, plane) === true;
   const request = { kind: 'wipe etcd', address, isApart, isCorrupt: hasLeader } as const;
   if (await change({ ...work, warnings: [...unsaved, ...work.warnings] }, request)) return memory;
-  await sayNotWiped(tools, step, await reader.look());
+  await explainFailedWipe(tools, step, await reader.look());
   return null;
 }
 
@@ -140,7 +140,7 @@ async function recover(tools: RestoreTools, { plane, saved }: Of<'recover'>): Ou
     return { ...memory, isRestored: true };
   }
   const retry = findRestoreRetryReason(await reader.look(), plane, observation.now);
-  if (retry !== null) await work.guide.tell('info', retry);
+  if (retry !== null) await work.guide.notify('info', retry);
   return retry === null ? null : memory;
 }
 
@@ -168,17 +168,17 @@ export async function doRestoreStep(tools: RestoreTools, step: Exclude<RestoreSt
     case 'recover':
       return recover(tools, step);
     case 'advise':
-      await work.guide.tell('info', ...adviceLines(observation, step, work.guide.place));
+      await work.guide.notify('info', ...adviceLines(observation, step, work.guide.place));
       return {
         ...memory,
         advised: [...memory.advised, { address: step.plane.address, problem: step.problem }],
       };
     case 'restart kubelet': {
-      await work.guide.tell('info', ...kubeletLines(step));
+      await work.guide.notify('info', ...kubeletLines(step));
       work.guide.doing(`working on the kubelet of ${nodeName(step.plane)}`);
       const targets = [{ address: step.plane.address, service: 'kubelet' }];
       if (await change(work, { kind: 'service', verb: 'restart', targets })) return memory;
-      await work.guide.tell('failed', 'etcd is restored, but some kubelets still need a restart.');
+      await work.guide.notify('failed', 'etcd is restored, but some kubelets still need a restart.');
       return null;
     }
   }

@@ -69,7 +69,7 @@ const isQuestion = ({ kind }: RestoreStep): boolean => ['give up', 'accept', 'ch
 
 async function tidy({ engine, found, guide }: RecoveryWork, { file }: OpenedSnapshot): Promise<void> {
   const removed = await removeEarlierSaves(engine, found, file);
-  if (removed > 0) await guide.tell('info', `Deleted ${counted(removed, 'snapshot')} of earlier restores.`);
+  if (removed > 0) await guide.notify('info', `Deleted ${counted(removed, 'snapshot')} of earlier restores.`);
 }
 
 /** Decrypts and verifies the snapshot. Returns null if etcd cannot be restored from it. */
@@ -80,16 +80,16 @@ export async function checkSnapshot(
 ): Promise<OpenedSnapshot | null> {
   if (found.settings.jumpHost?.mode === 'remote') {
     const reason = 'the snapshot is on this machine, but talosctl runs on the jump host; use --jump-mode forward';
-    await guide.tell('refused', reason);
+    await guide.notify('refused', reason);
     return null;
   }
   await guide.announce('checking the snapshot');
   const opened = await openSnapshot(engine, found, named, signal);
   if ('problem' in opened) {
-    await guide.tell('refused', opened.problem);
+    await guide.notify('refused', opened.problem);
     return null;
   }
-  if (opened.why !== null) await guide.tell('info', opened.why);
+  if (opened.why !== null) await guide.notify('info', opened.why);
   return opened;
 }
 
@@ -115,7 +115,7 @@ export async function restoreFrom(
   );
   let step = nextRestore(observation, memory);
   if (!isRestoreEnd(step) && !isEtcdUsable(observation, memory))
-    await guide.tell('info', ...introduction(observation, memory, guide));
+    await guide.notify('info', ...introduction(observation, memory, guide));
   while (!isRestoreEnd(step)) {
     enterPhase(guide, step);
     const next = await doRestoreStep({ work, reader, observation, memory, snapshot, signal }, step);

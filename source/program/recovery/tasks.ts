@@ -25,9 +25,9 @@ async function doBackup(wanted: BackupWanted, { engine, found, guide }: TaskTool
   }
   guide.phase('snapshot');
   await guide.announce('saving an etcd snapshot');
-  const saved = await backUp(engine, found, wanted, (message) => void guide.tell('warning', message));
+  const saved = await backUp(engine, found, wanted, (message) => void guide.notify('warning', message));
   if (!saved) return stoppedWith('No snapshot was saved.');
-  if (!areSecretsUsable(saved.secrets)) await guide.tell('warning', secretsSentence(saved.secrets));
+  if (!areSecretsUsable(saved.secrets)) await guide.notify('warning', secretsSentence(saved.secrets));
   const source = engine.store.getState().nodes.byId[saved.node];
   return backupResult(saved, source ? nodeName(source) : saved.node);
 }

@@ -73,7 +73,7 @@ async function readControlPlanes(engine: Engine) {
   });
   const names = read.map(({ name }) => name);
   const unread = records.map(nodeName).filter((name) => !names.includes(name));
-  return { read, unread, older, teller: records[0] };
+  return { read, unread, older, reporter: records[0] };
 }
 
 /** Only updates made from this machine are known. An interrupted update counts as failed. */
@@ -86,12 +86,12 @@ function hasFailed(found: ClusterSetup, state: ClusterState): boolean {
 /** Returns null while the control plane components differ in version, since an upgrade is then unfinished. */
 async function readStanding({ engine, found, upgrade }: ManifestsJob): Promise<Standing | null> {
   const { store, surveyStore, feed, client } = engine;
-  const { read, unread, older, teller } = await readControlPlanes(engine);
+  const { read, unread, older, reporter } = await readControlPlanes(engine);
   const [version, ...others] = new Set(read.map((one) => one.version));
   if (!version || others.length > 0) return null;
   const input = planInput(store.getState(), surveyStore.getState(), upgrade.defaults, upgrade.releases, Date.now());
-  const program = programFor(teller ? talosVersionOf(teller) : null, input.survey.cluster.programs);
-  const planned = teller ? commandOn(input, teller, []) : null;
+  const program = programFor(reporter ? talosVersionOf(reporter) : null, input.survey.cluster.programs);
+  const planned = reporter ? commandOn(input, reporter, []) : null;
   const shownAt =
     (target: PlannedCommand | null): ManifestsInput['shown'] =>
     (command) =>
@@ -109,8 +109,8 @@ async function readStanding({ engine, found, upgrade }: ManifestsJob): Promise<S
   };
   const command = manifestsCommand(manifests);
   const isReady = command !== null && !('instead' in command);
-  if (!isReady || !planned || !teller) return { input: manifests, command, target: planned };
-  const meant = { name: nodeName(teller), identity: identityOf(teller) };
+  if (!isReady || !planned || !reporter) return { input: manifests, command, target: planned };
+  const meant = { name: nodeName(reporter), identity: identityOf(reporter) };
   const aim = await aimCommand({ cluster: store, feed, client }, planned, meant, new AbortController().signal);
   return 'problem' in aim
     ? { input: manifests, command: { instead: [oldManifests(manifests), aim.problem] }, target: planned }
@@ -131,7 +131,7 @@ function checkedRunner(job: ManifestsJob, offered: readonly string[]) {
       return null;
     }
     const { node, endpoint } = target;
-    const { end, printed } = await engine.client.actTold(node, words, { endpoint, timeoutMs });
+    const { end, printed } = await engine.client.actWithOutput(node, words, { endpoint, timeoutMs });
     if (end.kind === 'taken') return printed;
     const when = 'If nothing is staged or on trial, it is safe to run it again; this deletes nothing:';
     const again = input.shown(words.includes('--dry-run') ? words : offered) ?? '';

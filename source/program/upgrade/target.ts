@@ -15,13 +15,13 @@ export interface TypedTarget {
 /** Adds the "v" to "1.13.9", and expands "1.13" to the latest known patch. */
 function versionFrom(text: string, source: string, releases: ReleaseTable): string {
   const meant = typedVersion(text, releases);
-  const said = sanitizeLine(text);
+  const input = sanitizeLine(text);
   if (meant === 'no version') {
     const remedy = text.includes('/') ? 'give an image with --image' : 'use e.g. v1.13.9, or 1.13';
-    throw new AppError('configuration', `${source}: ${JSON.stringify(said)} is not a Talos version`, remedy);
+    throw new AppError('configuration', `${source}: ${JSON.stringify(input)} is not a Talos version`, remedy);
   }
   if (meant !== 'no release') return meant.version;
-  const message = `${source}: no known release of Talos ${said} (release list from ${releases.date})`;
+  const message = `${source}: no known release of Talos ${input} (release list from ${releases.date})`;
   throw new AppError('configuration', message, 'give a full version, e.g. v1.13.9');
 }
 

@@ -102,7 +102,7 @@ function matches(disk: AttachedDisk, name: string, value: unknown): boolean {
   const wanted = String(value);
   if (name === 'size') return hasSize(disk.bytes, wanted);
   if (name === 'type') return wanted === typeOf(disk);
-  const told: Readonly<Record<string, string>> = {
+  const attributes: Readonly<Record<string, string>> = {
     name: `/dev/${disk.id}`,
     model: disk.model,
     serial: disk.serial,
@@ -110,7 +110,7 @@ function matches(disk: AttachedDisk, name: string, value: unknown): boolean {
     busPath: disk.busPath,
   };
   const pattern = wanted.replaceAll(/[.+?^${}()|[\]\\]/g, '\\$&').replaceAll('*', '.*');
-  return new RegExp(`^${pattern}$`).test(told[name] ?? '');
+  return new RegExp(`^${pattern}$`).test(attributes[name] ?? '');
 }
 
 function typeOf({ transport, isRotational }: AttachedDisk): string {

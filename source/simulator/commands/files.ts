@@ -35,9 +35,9 @@ async function streamRows(
   const errors: string[] = [];
   const rows = opened.flatMap(({ target, loss }): Rows => {
     const state = call.world.byName.get(target);
-    const told = loss || !state ? { error: loss?.error ?? '' } : rowsOf(state);
-    if (!('error' in told)) return told.map((row) => [target, ...row]);
-    errors.push(told.error);
+    const reported = loss || !state ? { error: loss?.error ?? '' } : rowsOf(state);
+    if (!('error' in reported)) return reported.map((row) => [target, ...row]);
+    errors.push(reported.error);
     return [];
   });
   call.stdout(table([['NODE', ...header], ...rows]));
@@ -81,15 +81,15 @@ export function list(call: Call): Promise<number> {
  * If another folder follows, Talos skips a folder that is empty or whose name is a prefix of the next one's
  * (`flushFolders` of DiskUsage, internal/app/machined/internal/server/v1alpha1/v1alpha1_server.go).
  */
-function isTold({ name, entries = [] }: SimulatedFile, next: SimulatedFile | undefined): boolean {
+function isFolderReported({ name, entries = [] }: SimulatedFile, next: SimulatedFile | undefined): boolean {
   return next === undefined || (entries.length > 0 && !next.name.startsWith(name));
 }
 
 /** Lists folders down to `levels` deep, each after its subfolders. */
 function usedBy(folder: SimulatedFile, levels: number, before = ''): Rows {
   const folders = (folder.entries ?? []).filter(({ entries }) => entries !== undefined);
-  const told = levels === 0 ? [] : folders.filter((one, at) => isTold(one, folders[at + 1]));
-  return told.flatMap((one) => {
+  const reported = levels === 0 ? [] : folders.filter((one, at) => isFolderReported(one, folders[at + 1]));
+  return reported.flatMap((one) => {
     const name = `${before}${one.name}`;
     return [...usedBy(one, levels - 1, `${name}/`), [String(totalOf(one)), name]];
   });

@@ -53,7 +53,7 @@ async function watch(call: Call, { of, print }: WatchOptions): Promise<number> {
   }
   const known = new Map<string, Resources>();
 
-  function tell(target: string, world: World): void {
+  function printChanges(target: string, world: World): void {
     const state = reach(world, target);
     if ('error' in state) return;
     const before = known.get(target) ?? new Map<string, Resource>();
@@ -62,10 +62,10 @@ async function watch(call: Call, { of, print }: WatchOptions): Promise<number> {
     known.set(target, now);
   }
 
-  for (const target of targets(call)) tell(target, call.world);
+  for (const target of targets(call)) printChanges(target, call.world);
   let error: string | null = null;
   const ending = await follow(call, subscribe(call), {
-    read: ({ target }, world, _from, to) => tell(target, { ...world, now: to }),
+    read: ({ target }, world, _from, to) => printChanges(target, { ...world, now: to }),
     lost: (message) => {
       error ??= message;
     },

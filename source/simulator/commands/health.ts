@@ -142,18 +142,18 @@ async function waitFor(
   nodes: Omit<HealthScope, 'world'>,
   deadline: number,
 ): Promise<'passed' | 'timeout' | 'ended'> {
-  const tell = (message: string) => call.stderr(`waiting for ${name}: ${message}\n`);
-  tell('...');
-  let told: string | null = null;
+  const report = (message: string) => call.stderr(`waiting for ${name}: ${message}\n`);
+  report('...');
+  let lastProblem: string | null = null;
   for (;;) {
     const { actions, now } = call.look();
     const problem = problemOf({ ...nodes, world: worldAt(call.world.scenario, actions, now) });
     if (problem === null) {
-      tell('OK');
+      report('OK');
       return 'passed';
     }
-    if (problem !== told) tell(problem);
-    told = problem;
+    if (problem !== lastProblem) report(problem);
+    lastProblem = problem;
     if (now >= deadline) return 'timeout';
     if (!(await call.pause(Math.min(again, deadline - now)))) return 'ended';
   }

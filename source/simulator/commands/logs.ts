@@ -28,10 +28,10 @@ export async function logs(call: Call): Promise<number> {
   for (const { target, loss } of opened) {
     if (!loss) await print(target, logOn(call, world, target)?.tail(count, world.now) ?? []);
   }
-  return line.follow ? followLogs(call, opened, print) : tellFailures(call, opened);
+  return line.follow ? followLogs(call, opened, print) : reportNodeFailures(call, opened);
 }
 
-async function tellFailures(call: Call, opened: readonly Subscription[]): Promise<number> {
+async function reportNodeFailures(call: Call, opened: readonly Subscription[]): Promise<number> {
   const all = opened.map(({ target }) => target);
   await waitForDials(call, all);
   const errors = opened.flatMap(({ target, loss }) =>

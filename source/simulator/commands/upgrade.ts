@@ -84,7 +84,7 @@ async function install(
   { node, installed }: NodeState,
   image: string,
 ): Promise<'installed' | 'failed' | 'ended'> {
-  const say = (...lines: readonly string[]) => call.stderr(lines.map((line) => `${target}: ${line}\n`).join(''));
+  const print = (...lines: readonly string[]) => call.stderr(lines.map((line) => `${target}: ${line}\n`).join(''));
   const timed = (line: string) => {
     const now = new Date(call.look().now).toISOString().slice(0, 19);
     return `${now.replaceAll('-', '/').replace('T', ' ')} ${line}`;
@@ -108,20 +108,20 @@ async function install(
   const isGoing = () => passTime(call, takes.line);
   for (const line of checks) {
     if (!(await isGoing())) return 'ended';
-    say(line());
+    print(line());
   }
   if (holds(withCurrentWorld(call).world.faults, 'upgrade-install-fails', node.address)) {
     if (!(await isGoing())) return 'ended';
     const failure = timed(`failed to install to ${disk}: no space left on device`);
-    say(failure, 'Exit code: 1', 'upgrade failed with exit code 1');
+    print(failure, 'Exit code: 1', 'upgrade failed with exit code 1');
     return 'failed';
   }
   for (const line of writes) {
     if (!(await isGoing())) return 'ended';
-    say(line());
+    print(line());
   }
   if (!(await isGoing())) return 'ended';
   call.record({ at: call.look().now, node: node.address, install: image });
-  say(timed(`installation of ${version} complete`), 'Exit code: 0', 'upgrade completed');
+  print(timed(`installation of ${version} complete`), 'Exit code: 0', 'upgrade completed');
   return 'installed';
 }

@@ -31,7 +31,7 @@ export interface StepCheck {
   readonly step: ActionStep;
   /** Plans the request again from the current data. */
   readonly planAnew: () => ActionPlan;
-  readonly tell: (text: string) => void;
+  readonly notify: (text: string) => void;
   readonly signal: AbortSignal;
 }
 
@@ -128,8 +128,8 @@ async function findingsOfKubernetes(options: ActionOptions, memberId: string, si
   return blocking(own.some(({ ready }) => ready) ? [stillReady(member.name)] : []);
 }
 
-async function foundAnew(options: ActionOptions, { request, step, signal, tell }: StepCheck): Promise<Findings> {
-  tell('reading all nodes again');
+async function foundAnew(options: ActionOptions, { request, step, signal, notify }: StepCheck): Promise<Findings> {
+  notify('reading all nodes again');
   const unread = await readLive(options, signal);
   if (unread !== null) return blocking([unread]);
   // Without quorum, no member lists the others.
@@ -138,14 +138,14 @@ async function foundAnew(options: ActionOptions, { request, step, signal, tell }
   if (!changesNodeObject(request)) {
     const unlisted = [findStaleEtcdListBlocker(options)].filter((reason) => reason !== null);
     if (request.kind !== 'remove member') return blocking(unlisted);
-    tell('checking the member and its Node object');
+    notify('checking the member and its Node object');
     const [alive, { blocked, warnings }] = await Promise.all([
       findLiveMemberBlockers(options, request.memberId, signal),
       findingsOfKubernetes(options, request.memberId, signal),
     ]);
     return { blocked: [...unlisted, ...alive, ...blocked], warnings };
   }
-  tell('reading the Node objects');
+  notify('reading the Node objects');
   return blocking(await checkNodeObjectChange(options, request, step, signal));
 }
 

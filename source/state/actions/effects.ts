@@ -71,7 +71,7 @@ export function createActionEffects(given: ActionEffectsOptions): ActionEffects 
   /** The state of the current step's target at the time of the check. */
   let before: StepObservation | null = null;
 
-  const teller =
+  const createReporter =
     (ticket: number) =>
     (text: string): void =>
       answer({ type: 'told', ticket, words: text });
@@ -83,7 +83,7 @@ export function createActionEffects(given: ActionEffectsOptions): ActionEffects 
     checking = { ticket, abort: () => abort.abort() };
     const signal = AbortSignal.any([abort.signal, ended]);
     try {
-      const found = await checkStep(options, { request, step, planAnew, tell: teller(ticket), signal });
+      const found = await checkStep(options, { request, step, planAnew, notify: createReporter(ticket), signal });
       if (signal.aborted) return;
       before = found.before;
       answer({ type: 'checked', ticket, step: found.step });
@@ -96,7 +96,7 @@ export function createActionEffects(given: ActionEffectsOptions): ActionEffects 
   /** A node that was down when the user was asked to confirm may be back by now. */
   async function recheckBlockers({ ticket, step }: Of<'start'>, { request }: ActionPlan): Promise<readonly string[]> {
     if (!ofTheDead.includes(request.kind)) return [];
-    const again = { request, step, planAnew, tell: teller(ticket), signal: ended };
+    const again = { request, step, planAnew, notify: createReporter(ticket), signal: ended };
     return (await checkStep(options, again)).step.blocked;
   }
 
@@ -113,7 +113,7 @@ export function createActionEffects(given: ActionEffectsOptions): ActionEffects 
     if (blocked.length > 0) return { kind: 'refused', words: blocked.join('; ') };
     const other = await findMachineMismatch(effect.step).catch(messageOf);
     if (other !== null) return { kind: 'refused', words: other };
-    return runStep(options, plan.request, effect.step, teller(effect.ticket), ended);
+    return runStep(options, plan.request, effect.step, createReporter(effect.ticket), ended);
   }
 
   async function start(effect: Of<'start'>, plan: ActionPlan): Promise<void> {
@@ -123,7 +123,7 @@ export function createActionEffects(given: ActionEffectsOptions): ActionEffects 
 
   async function watch(effect: Of<'watch'>, { request }: ActionPlan): Promise<void> {
     const { ticket } = effect;
-    const watching = { request, effect, before, tell: teller(ticket), signal: ended };
+    const watching = { request, effect, before, notify: createReporter(ticket), signal: ended };
     const fault = (error: unknown) => ({ isSo: false, words: messageOf(error) });
     answer({ type: 'watched', ticket, ...(await watchStep(options, watching).catch(fault)) });
   }

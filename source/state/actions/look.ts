@@ -97,7 +97,7 @@ interface StepWatch {
   readonly request: ActionRequest;
   readonly effect: Extract<ActionEffect, { readonly type: 'watch' }>;
   readonly before: StepObservation | null;
-  readonly tell: (words: string) => void;
+  readonly notify: (words: string) => void;
   readonly signal: AbortSignal;
 }
 
@@ -114,7 +114,7 @@ function createHeld(): (observation: StepObservation) => number {
 /** Polls until the request succeeds, can no longer succeed, or times out. */
 export async function watchStep(
   options: ActionOptions,
-  { request, effect, before, tell, signal }: StepWatch,
+  { request, effect, before, notify, signal }: StepWatch,
 ): Promise<{ readonly isSo: boolean; readonly words: string }> {
   const { limits, now } = options;
   const { step, lost, startedAt } = effect;
@@ -133,7 +133,7 @@ export async function watchStep(
       const late = describeStepTimeout(request, judgement, limit, forLog);
       return { isSo: false, words: lost === null ? late : `the response was lost (${lost}); ${late}` };
     }
-    tell(words);
+    notify(words);
     await pause(limits.look, signal);
   }
 }

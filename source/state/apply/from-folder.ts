@@ -152,11 +152,11 @@ function wantedFor(input: FromFolderInput, entry: FolderConfiguration) {
   const { documents: read, drift, missing } = compareNode(node, entry, there, publicKeyOf);
   const kept = keptOf(there);
   if (missing || !drift || !kept) return { documents: read, drift, missing, stays: [], unset: [] };
-  const said = withOwnImages(withOwnSecrets(read, kept), kept, input);
-  const all = task.removes ? said : withOwnValues(said, kept, entry.deletes ?? [], publicKeyOf);
+  const fromFolder = withOwnImages(withOwnSecrets(read, kept), kept, input);
+  const all = task.removes ? fromFolder : withOwnValues(fromFolder, kept, entry.deletes ?? [], publicKeyOf);
   const open = task.removes ? [] : unchosen(entry, compareConfigurations(all, kept, publicKeyOf));
   const documents = withOwnAt(all, kept, open);
-  const own = compareConfigurations(said, documents, publicKeyOf);
+  const own = compareConfigurations(fromFolder, documents, publicKeyOf);
   const running = drift.differences.filter(({ kind }) => kind === 'running');
   return {
     documents,

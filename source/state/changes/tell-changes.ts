@@ -1,4 +1,4 @@
-import { asTold, beganAt, type Followed, follow, tellableAt } from '../../domain/changes/follow.ts';
+import { beganAt, type Followed, follow, markReported, tellableAt } from '../../domain/changes/follow.ts';
 import {
   type HealthObservation,
   type NoticedChange,
@@ -38,10 +38,10 @@ export interface ChangesOptions {
   /** The minimum time between two reports. */
   readonly pauseMs: number;
   /** Whether a node that appears later counts as a change. If not, its first known state is not reported. */
-  readonly tellsNew: boolean;
+  readonly shouldReportNew: boolean;
   /** This is called for each change that has lasted long enough. The key is a node's address or "etcd". */
   readonly whatToDo: (key: string, change: NoticedChange) => WhatToDo;
-  readonly tell: (changes: readonly NoticedChange[]) => void;
+  readonly notify: (changes: readonly NoticedChange[]) => void;
 }
 
 /** A postponed change is considered again after this delay. */
@@ -66,19 +66,19 @@ function updated(book: Book, observations: HealthByKey, at: number, steadyMs: nu
     // While the health is unknown, the previous state is kept.
     const followed = observation === null ? before : follow(before, observation ?? null, at, steadyMs);
     if (!followed || (followed.now === null && followed.told === null)) continue;
-    next.set(key, before || tellsNew ? followed : asTold(followed));
+    next.set(key, before || tellsNew ? followed : markReported(followed));
   }
   return next;
 }
 
 /** Reports lasting changes to the nodes and etcd after the initial state. Returns a function that stops this. */
-export function tellChanges(options: ChangesOptions): () => void {
-  const { cluster, steadyMs, gatherMs, pauseMs, tellsNew, whatToDo, tell } = options;
+export function reportHealthChanges(options: ChangesOptions): () => void {
+  const { cluster, steadyMs, gatherMs, pauseMs, shouldReportNew, whatToDo, notify } = options;
   let lastObserved = selectHealthByKey(cluster.getState());
   let book = updated(new Map(), lastObserved, Date.now(), steadyMs, false);
   /** This holds the time at which each postponed change is considered again. */
   const waiting = new Map<string, number>();
-  let toldAt = Number.NEGATIVE_INFINITY;
+  let reportedAt = Number.NEGATIVE_INFINITY;
   let timer: NodeJS.Timeout | undefined;
 
   const arm = (): void => {
@@ -88,8 +88,8 @@ export function tellChanges(options: ChangesOptions): () => void {
       return from === null ? [] : [Math.max(from + gatherMs, waiting.get(key) ?? 0)];
     });
     if (times.length === 0) return;
-    const due = Math.max(Math.min(...times), toldAt + pauseMs);
-    timer = setTimeout(tellDue, Math.max(0, due - Date.now()));
+    const due = Math.max(Math.min(...times), reportedAt + pauseMs);
+    timer = setTimeout(reportDue, Math.max(0, due - Date.now()));
   };
 
   /** Returns the change if it should be reported now. */
@@ -102,17 +102,17 @@ export function tellChanges(options: ChangesOptions): () => void {
     }
     waiting.delete(key);
     if (change.now === null) book.delete(key);
-    else book.set(key, asTold(followed));
+    else book.set(key, markReported(followed));
     return wanted === 'tell' ? change : null;
   };
 
-  const tellDue = (): void => {
+  const reportDue = (): void => {
     const at = Date.now();
     const due = [...book].filter(([, followed]) => (tellableAt(followed, steadyMs) ?? at + 1) <= at);
     const changes = due.flatMap(([key, followed]) => settle(key, followed, at) ?? []);
     if (changes.length > 0) {
-      toldAt = at;
-      tell(changes);
+      reportedAt = at;
+      notify(changes);
     }
     arm();
   };
@@ -123,7 +123,7 @@ export function tellChanges(options: ChangesOptions): () => void {
     if (observations === lastObserved) return;
     lastObserved = observations;
     const known = underNewAddresses(book, state.moved, observations);
-    book = updated(known, observations, Date.now(), steadyMs, tellsNew);
+    book = updated(known, observations, Date.now(), steadyMs, shouldReportNew);
     arm();
   });
   return () => {

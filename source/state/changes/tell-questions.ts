@@ -7,18 +7,18 @@ interface QuestionsOptions {
   readonly awayMs: () => number;
   /** The user is notified after being away for this long. */
   readonly patienceMs: number;
-  readonly tell: (text: string) => void;
+  readonly notify: (text: string) => void;
 }
 
 /** Notifies the user once for each unanswered question of a run. Returns a function that stops this. */
-export function tellQuestions({ run, awayMs, patienceMs, tell }: QuestionsOptions): () => void {
+export function reportUnansweredQuestions({ run, awayMs, patienceMs, notify }: QuestionsOptions): () => void {
   let open: string | null = null;
   let timer: NodeJS.Timeout | undefined;
 
   const wait = (text: string, ms: number): void => {
     timer = setTimeout(() => {
       const left = patienceMs - awayMs();
-      if (left <= 0) tell(text);
+      if (left <= 0) notify(text);
       else wait(text, left);
     }, ms);
   };

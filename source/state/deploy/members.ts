@@ -134,12 +134,12 @@ export function watchMachines(options: WatchOptions): () => void {
   const missed = new Set<string>();
 
   async function askMember(address: string): Promise<MemberObservation | null> {
-    const told = (await options.members()?.look(address, signal)) ?? null;
+    const observation = (await options.members()?.look(address, signal)) ?? null;
     const last = store.getState().seen[address]?.member ?? null;
-    const isSlow = last?.response === 'answers' && told?.response === 'silent' && !missed.has(address);
+    const isSlow = last?.response === 'answers' && observation?.response === 'silent' && !missed.has(address);
     if (isSlow) missed.add(address);
     else missed.delete(address);
-    return isSlow ? last : told;
+    return isSlow ? last : observation;
   }
 
   /** This runs once after each boot of the machine, because only then can its disks or certificate have changed. */

@@ -77,8 +77,8 @@ export const nothingExamined: DoctorState = {
   readAt: null,
 };
 
-function withReadings(before: DoctorState['nodes'], told: DoctorState['nodes']): DoctorState['nodes'] {
-  const merged = [...told].map(([address, { readings }]) => {
+function withReadings(before: DoctorState['nodes'], results: DoctorState['nodes']): DoctorState['nodes'] {
+  const merged = [...results].map(([address, { readings }]) => {
     const known = before.get(address) ?? { ...noReadings, address };
     return [address, { ...known, readings: { ...known.readings, ...readings } }] as const;
   });
@@ -96,8 +96,8 @@ async function probeUnresponsiveNodes(
   signal: AbortSignal,
 ): Promise<void> {
   const silent = selectNodes(cluster.getState().nodes).filter(isSilent).slice(0, maxInsecureProbes);
-  const told = await Promise.all(silent.map(async ({ address }) => [address, await look(address, signal)] as const));
-  if (!signal.aborted) store.setState({ strangers: Object.fromEntries(told) });
+  const results = await Promise.all(silent.map(async ({ address }) => [address, await look(address, signal)] as const));
+  if (!signal.aborted) store.setState({ strangers: Object.fromEntries(results) });
 }
 
 export function createDoctor(options: DoctorOptions): Doctor {
@@ -114,8 +114,8 @@ export function createDoctor(options: DoctorOptions): Doctor {
     if (signal.aborted || nodes.length === 0) return;
     store.setState({ reading: part });
     const words = word === undefined ? [] : [word];
-    const told = await readTabs(nodes, [{ part, words }], { client, askAll, signal, now });
-    if (!signal.aborted) store.setState({ nodes: withReadings(store.getState().nodes, told) });
+    const results = await readTabs(nodes, [{ part, words }], { client, askAll, signal, now });
+    if (!signal.aborted) store.setState({ nodes: withReadings(store.getState().nodes, results) });
   }
 
   async function readParts(parts: readonly Wanted[], signal: AbortSignal): Promise<void> {

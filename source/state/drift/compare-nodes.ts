@@ -87,8 +87,8 @@ function documentsFor(
 ): Pick<FolderAndNode, 'documents' | 'missing'> {
   const own = keptOf(there) ?? [];
   if (layers) return { documents: withLayers(own, layers, alsoSet ?? null), missing: missing ?? null };
-  const said = leftToNode?.secrets ? withOwnSecrets(documents, own, true) : documents;
-  const filled = leftToNode ? filledIn(said, own, leftToNode) : said;
+  const fromFolder = leftToNode?.secrets ? withOwnSecrets(documents, own, true) : documents;
+  const filled = leftToNode ? filledIn(fromFolder, own, leftToNode) : fromFolder;
   const closed = closeValues(withOwnName(filled, own), own);
   const { open } = closed;
   const lacks = open ? { reason: `the folder has no value for ${placeText(open)}`, next: inClear } : null;
@@ -126,11 +126,11 @@ type FormOf = typeof import('../../domain/convert/result.ts').inFormOf;
 
 /** The converter loads lazily, because it is only needed if the folder has documents of the new kinds. */
 async function rulesFor({ entries }: ReadFolder): Promise<FormOf | null> {
-  const isNew = entries.some((entry) => saidBy(entry).some(({ kind }) => kind !== 'v1alpha1'));
+  const isNew = entries.some((entry) => getEntryDocuments(entry).some(({ kind }) => kind !== 'v1alpha1'));
   return isNew ? (await import('../../domain/convert/result.ts')).inFormOf : null;
 }
 
-const saidBy = ({ documents, layers }: FolderConfiguration) => layers?.flat() ?? documents;
+const getEntryDocuments = ({ documents, layers }: FolderConfiguration) => layers?.flat() ?? documents;
 
 /** Converts the node's configuration to the folder's layout, or every setting in a new document would differ. */
 function inForm(
@@ -141,7 +141,7 @@ function inForm(
 ): { readonly there: NodeConfigurations; readonly oldForm: readonly string[] | null } {
   const { hostname, role, address } = matchedNode(node);
   const found = (one: NodeConfigurations['disk']) =>
-    one?.documents && formOf?.(saidBy(entry), one.documents, { name: hostname ?? address, role });
+    one?.documents && formOf?.(getEntryDocuments(entry), one.documents, { name: hostname ?? address, role });
   const [active, disk] = [found(there.active), found(there.disk)];
   if (!active && !disk) return { there, oldForm: null };
   const own = disk ?? (there.disk?.documents ? null : active);

@@ -115,13 +115,13 @@ export function watchApiServers({
   async function read(isShown: boolean, given?: Pods): Promise<void> {
     const nodes = controlPlanes(cluster.getState());
     if (nodes.length === 0) return;
-    const [told, responses] = await Promise.all([
+    const [readings, responses] = await Promise.all([
       given ?? readTabs(nodes, wanted, { client, askAll, signal, now: Date.now }),
       responsesOf(nodes, isShown),
     ]);
     if (signal.aborted) return;
     const problems = nodes.map((node, at) => {
-      const own = told.get(node.address) ?? noReadings;
+      const own = readings.get(node.address) ?? noReadings;
       const [listed, reported] = [readingOf(own, 'pods').loaded, readingOf(own, 'staticPods').loaded];
       const [containers, pods] = [lastValue(listed), lastValue(reported)];
       const response = responses[at];

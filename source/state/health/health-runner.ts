@@ -3,7 +3,7 @@ import type { HealthReport } from '../../domain/health/types.ts';
 import type { Channel } from '../channel.ts';
 import type { ClusterState } from '../cluster.ts';
 import { whenIs } from '../pause.ts';
-import { controlPlaneTellers } from '../preflight/cluster-sources.ts';
+import { selectControlPlanesToTry } from '../preflight/cluster-sources.ts';
 import { attemptHealth } from '../preflight/health-attempts.ts';
 import { healthCommand } from '../preflight/health-run.ts';
 import type { Result } from '../preflight/survey-store.ts';
@@ -35,9 +35,9 @@ function nobodyToAsk({ trouble }: ClusterState): Failure {
 }
 
 /** Resolves to the usable control planes once they are known, or to null if it is aborted first. */
-async function whenTellersAreKnown(cluster: ClusterStore, signal: AbortSignal): Promise<readonly string[] | null> {
-  const known = await whenIs(cluster, (state) => controlPlaneTellers(state) !== null, signal);
-  return signal.aborted ? null : controlPlaneTellers(known);
+async function waitForControlPlanes(cluster: ClusterStore, signal: AbortSignal): Promise<readonly string[] | null> {
+  const known = await whenIs(cluster, (state) => selectControlPlanesToTry(state) !== null, signal);
+  return signal.aborted ? null : selectControlPlanesToTry(known);
 }
 
 export function createHealthRunner({ cluster, follow, now }: HealthRunnerOptions): HealthRunner {
@@ -53,12 +53,12 @@ export function createHealthRunner({ cluster, follow, now }: HealthRunnerOptions
   }
 
   async function run(signal: AbortSignal): Promise<void> {
-    const tellers = await whenTellersAreKnown(cluster, signal);
-    if (tellers === null) return;
-    if (tellers.length === 0) return conclude({ problem: nobodyToAsk(cluster.getState()) });
+    const controlPlanes = await waitForControlPlanes(cluster, signal);
+    if (controlPlanes === null) return;
+    if (controlPlanes.length === 0) return conclude({ problem: nobodyToAsk(cluster.getState()) });
     const result = await attemptHealth({
       follow,
-      tellers,
+      controlPlanes,
       command: () => healthCommand(cluster.getState()),
       signal,
       onAsk: (node) => store.setState({ node }),

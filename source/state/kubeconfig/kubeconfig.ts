@@ -12,7 +12,7 @@ import { AppError } from '../../text/errors.ts';
 import { timePart } from '../../text/file-words.ts';
 import type { ClusterState } from '../cluster.ts';
 import { whenIs } from '../pause.ts';
-import { controlPlaneTellers, explainNoControlPlane } from '../preflight/cluster-sources.ts';
+import { explainNoControlPlane, selectControlPlanesToTry } from '../preflight/cluster-sources.ts';
 import type { SurveyReader } from '../preflight/survey.ts';
 import type { Result } from '../preflight/survey-store.ts';
 import type { ClusterStore } from '../store.ts';
@@ -81,7 +81,7 @@ export interface KubeconfigOptions {
 
 const initial: KubeconfigState = { isReading: false, offered: null, failure: null, look: null };
 
-const tellersMs = 30_000;
+const controlPlaneTimeoutMs = 30_000;
 
 /** Tries the control planes in turn until one returns the kubeconfig. */
 async function ask({ cluster, survey }: KubeconfigOptions, signal: AbortSignal): Promise<Result<string>> {
@@ -89,17 +89,17 @@ async function ask({ cluster, survey }: KubeconfigOptions, signal: AbortSignal):
   let failure: Failure | null = null;
   // The command for getting the kubeconfig depends on the version of talosctl.
   await survey.programVersion(signal);
-  const isKnown = (state: ClusterState): boolean => controlPlaneTellers(state, asked) !== null;
-  const until = AbortSignal.any([signal, AbortSignal.timeout(tellersMs)]);
+  const isKnown = (state: ClusterState): boolean => selectControlPlanesToTry(state, asked) !== null;
+  const until = AbortSignal.any([signal, AbortSignal.timeout(controlPlaneTimeoutMs)]);
   for (;;) {
     await whenIs(cluster, isKnown, until);
-    const tellers = controlPlaneTellers(cluster.getState(), asked) ?? [];
-    if (tellers.length === 0 || signal.aborted)
+    const controlPlanes = selectControlPlanesToTry(cluster.getState(), asked) ?? [];
+    if (controlPlanes.length === 0 || signal.aborted)
       return { problem: failure ?? explainNoControlPlane(cluster.getState()) };
-    const result = await survey.readKubeconfig(tellers, signal);
+    const result = await survey.readKubeconfig(controlPlanes, signal);
     if (!('problem' in result)) return result;
     failure ??= result.problem;
-    for (const teller of tellers) asked.add(teller);
+    for (const controlPlane of controlPlanes) asked.add(controlPlane);
   }
 }
 

@@ -53,7 +53,7 @@ function createRetries() {
 type Retries = ReturnType<typeof createRetries>;
 
 /** Reports to the logs why their process ended. Returns null if the whole program is exiting. */
-function tellEnd(tracks: readonly Track[], end: StreamEnd): { readonly isSlow: boolean } | null {
+function reportStreamEnd(tracks: readonly Track[], end: StreamEnd): { readonly isSlow: boolean } | null {
   const troubles = tracks.map((track) => ({ track, trouble: describeEnd(end, track.source) }));
   for (const { track, trouble } of troubles) if (trouble) track.interrupt(trouble.error);
   if (troubles.every(({ trouble }) => trouble === null)) return null;
@@ -70,15 +70,15 @@ async function loseNode(
   retries: Retries,
   during: AbortSignal,
 ): Promise<boolean> {
-  const said = readNodeTrouble(
+  const nodeError = readNodeTrouble(
     line,
     tracks.map(({ source }) => source),
   );
-  if (!said) return false;
-  if (!said.isNamed) await pause(firstLinesMs, during);
+  if (!nodeError) return false;
+  if (!nodeError.isNamed) await pause(firstLinesMs, during);
   if (during.aborted) return false;
-  const lost = tracks.filter((track) => (said.isNamed ? said.of(track.source) : !track.hasLines));
-  const troubles = lost.map((track) => ({ track, ...said.trouble(track.source) }));
+  const lost = tracks.filter((track) => (nodeError.isNamed ? nodeError.of(track.source) : !track.hasLines));
+  const troubles = lost.map((track) => ({ track, ...nodeError.trouble(track.source) }));
   for (const { track, error } of troubles) track.interrupt(error);
   await pause(retries.next(troubles.length > 0 && troubles.every(({ slow }) => slow)), during);
   return !during.aborted;
@@ -197,9 +197,9 @@ export async function followLogs(options: FollowerOptions): Promise<void> {
       for (const track of tracks) track.interrupt(null);
       continue;
     }
-    const told = tellEnd(tracks, end);
-    if (!told) break;
-    await pause(retries.next(told.isSlow), wanted);
+    const outcome = reportStreamEnd(tracks, end);
+    if (!outcome) break;
+    await pause(retries.next(outcome.isSlow), wanted);
     // A requested restart resets the backoff.
     if (renewal.signal.aborted) retries.reset();
   }

@@ -121,7 +121,7 @@ export function createIntake(nodes: readonly string[], onLine: OnLine, isKernel 
   let cut = 0;
 
   /** `latin1` has one character for each byte. */
-  function tell(bytes: Buffer, latin1: string, from: number, end: number, isPlain: boolean): void {
+  function emitLine(bytes: Buffer, latin1: string, from: number, end: number, isPlain: boolean): void {
     const start = from + router.prefix(latin1, from, end);
     if (end - start > maxLineBytes) cut++;
     const to = Math.min(end, start + maxLineBytes);
@@ -129,11 +129,11 @@ export function createIntake(nodes: readonly string[], onLine: OnLine, isKernel 
     const mended = mend ? mend(router.node(), text) : text;
     if (mended !== text) {
       const whole = Buffer.from(mended, 'latin1');
-      tellText(whole, 0, whole.length, mended, false);
-    } else tellText(bytes, start, to, text, isPlain);
+      emitSanitized(whole, 0, whole.length, mended, false);
+    } else emitSanitized(bytes, start, to, text, isPlain);
   }
 
-  function tellText(bytes: Buffer, start: number, to: number, text: string, isPlain: boolean): void {
+  function emitSanitized(bytes: Buffer, start: number, to: number, text: string, isPlain: boolean): void {
     if (isPlain || !notPlain.test(text)) {
       onLine(router.node(), bytes, start, to, text);
       return;
@@ -143,9 +143,9 @@ export function createIntake(nodes: readonly string[], onLine: OnLine, isKernel 
     onLine(router.node(), encoded, 0, encoded.length, clean);
   }
 
-  function tellOne(bytes: Buffer): void {
+  function emitBuffered(bytes: Buffer): void {
     const to = bytes.at(-1) === carriageReturn ? bytes.length - 1 : bytes.length;
-    tell(bytes, bytes.toString('latin1'), 0, to, false);
+    emitLine(bytes, bytes.toString('latin1'), 0, to, false);
   }
 
   /** Completes the partial line if this chunk contains its end, and returns the position after it. */
@@ -154,7 +154,7 @@ export function createIntake(nodes: readonly string[], onLine: OnLine, isKernel 
     const end = piece.indexOf(lineFeed);
     open.add(end < 0 ? piece : piece.subarray(0, end), maxPartialBytes);
     if (end < 0) return piece.length;
-    tellOne(open.take());
+    emitBuffered(open.take());
     return end + 1;
   }
 
@@ -169,7 +169,7 @@ export function createIntake(nodes: readonly string[], onLine: OnLine, isKernel 
       const isPlain = !notPlainNorLineFeed.test(latin1);
       for (let end = latin1.indexOf('\n', from); end >= 0; end = latin1.indexOf('\n', from)) {
         const to = end > from && piece[end - 1] === carriageReturn ? end - 1 : end;
-        tell(piece, latin1, from, to, isPlain);
+        emitLine(piece, latin1, from, to, isPlain);
         from = end + 1;
       }
       if (from < piece.length) open.add(piece.subarray(from), maxPartialBytes);

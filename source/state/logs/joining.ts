@@ -132,8 +132,8 @@ export function createJoining(kind: LogKind, ledger: Ledger) {
     },
     interrupt(isTold: boolean): void {
       ledger.learnBoot();
-      const { from, isTold: wasTold } = interruption ?? { from: Date.now(), isTold: false };
-      interruption = { from, isTold: isTold || wasTold };
+      const { from, isTold: wasReported } = interruption ?? { from: Date.now(), isTold: false };
+      interruption = { from, isTold: isTold || wasReported };
     },
     /** Call this when lines arrive but there are no known lines to compare them with. */
     flows(): void {

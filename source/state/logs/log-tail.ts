@@ -47,7 +47,7 @@ export interface LogTailOptions {
 
 /** A log is only opened after this delay, because a moving cursor passes over many. */
 const settleMs = 250;
-const tellMs = 100;
+const storeUpdateIntervalMs = 100;
 const maxLogProcesses = 16;
 
 interface RunningChild {
@@ -56,7 +56,7 @@ interface RunningChild {
 }
 
 /** Updates the store, at most as often as the screen can show it. */
-function createTeller(
+function createStoreUpdater(
   store: LogStore,
   archive: LogArchive,
   current: () => readonly FollowedLog[],
@@ -79,7 +79,7 @@ function createTeller(
 
   return {
     soon() {
-      timer ??= setTimeout(now, tellMs);
+      timer ??= setTimeout(now, storeUpdateIntervalMs);
     },
     now,
     stop,
@@ -94,7 +94,7 @@ export function createLogTail(options: LogTailOptions): LogTail {
   /** The key is the set of sources that the process follows. */
   const children = new Map<string, RunningChild>();
   const stalling = new Set<string>();
-  const teller = createTeller(store, archive, () => [...tracks.values()].map(({ followed }) => followed));
+  const updater = createStoreUpdater(store, archive, () => [...tracks.values()].map(({ followed }) => followed));
   let settling: NodeJS.Timeout | null = null;
 
   const planKey = (plan: ChildPlan): string => plan.map(sourceKey).toSorted().join('\n');
@@ -150,7 +150,7 @@ export function createLogTail(options: LogTailOptions): LogTail {
       archive,
       tailLines: source.moment ? -1 : tailLines,
       bootMarker: marker,
-      onChange: teller.soon,
+      onChange: updater.soon,
     });
   }
 
@@ -177,7 +177,7 @@ export function createLogTail(options: LogTailOptions): LogTail {
       stalling.delete(key);
     }
     endUnwanted();
-    teller.now();
+    updater.now();
     const isOther = tracks.size !== before.size || [...tracks.keys()].some((key) => !before.has(key));
     if (isOther) settle();
   }
@@ -187,7 +187,7 @@ export function createLogTail(options: LogTailOptions): LogTail {
     stop() {
       show([]);
       if (settling) clearTimeout(settling);
-      teller.stop();
+      updater.stop();
     },
   };
 }

@@ -8,9 +8,9 @@ import { selectNodes } from '../selectors.ts';
 import type { ClusterStore } from '../store.ts';
 import {
   type ClusterSourcesOptions,
-  controlPlaneTellers,
   createClusterSources,
   explainNoControlPlane,
+  selectControlPlanesToTry,
   silentNodes,
 } from './cluster-sources.ts';
 import { attemptHealth } from './health-attempts.ts';
@@ -105,7 +105,7 @@ export function createClusterReader(options: ClusterReaderOptions): ClusterReade
     if (!signal.aborted) updateSurvey(survey, (state) => withClusterFact(state, fact, result, Date.now()));
   }
 
-  async function readHealth(tellers: readonly string[]): Promise<void> {
+  async function readHealth(controlPlanes: readonly string[]): Promise<void> {
     putOff = findHealthCheckBlocker(cluster.getState());
     if (putOff === beingRead) return;
     if (putOff !== null) return set('health', { problem: putOff });
@@ -116,7 +116,7 @@ export function createClusterReader(options: ClusterReaderOptions): ClusterReade
     const unsubscribe = cluster.subscribe((state) => silentNodes(state) !== null && lostOne.abort());
     const result = await attemptHealth({
       follow: channel.follow,
-      tellers,
+      controlPlanes,
       command: () => healthCommand(cluster.getState()),
       signal: AbortSignal.any([signal, lostOne.signal]),
       onProgress(report) {
@@ -125,25 +125,29 @@ export function createClusterReader(options: ClusterReaderOptions): ClusterReade
       },
     });
     unsubscribe();
-    if (lostOne.signal.aborted && !signal.aborted) return readHealth(tellers);
+    if (lostOne.signal.aborted && !signal.aborted) return readHealth(controlPlanes);
     if (result) set('health', result);
   }
 
   /** The job runs with the responding control planes. If there are none, it waits for one. */
-  function clusterJob(fact: ClusterFact, read: (tellers: readonly string[]) => Promise<void>): Job {
+  function clusterJob(fact: ClusterFact, read: (controlPlanes: readonly string[]) => Promise<void>): Job {
     const run = async (): Promise<void> => {
-      const tellers = controlPlaneTellers(cluster.getState());
-      if (tellers && tellers.length > 0) return read(tellers);
+      const controlPlanes = selectControlPlanesToTry(cluster.getState());
+      if (controlPlanes && controlPlanes.length > 0) return read(controlPlanes);
       waiting.add(fact);
-      if (tellers) set(fact, { problem: explainNoControlPlane(cluster.getState()) });
+      if (controlPlanes) set(fact, { problem: explainNoControlPlane(cluster.getState()) });
     };
     return createJob(run, signal, onIdle);
   }
 
   const jobs: Readonly<Record<ClusterFact, Job>> = {
-    clusterId: clusterJob('clusterId', async (tellers) => set('clusterId', await sources.clusterId(tellers))),
+    clusterId: clusterJob('clusterId', async (controlPlanes) =>
+      set('clusterId', await sources.clusterId(controlPlanes)),
+    ),
     health: clusterJob('health', readHealth),
-    kubernetes: clusterJob('kubernetes', async (tellers) => set('kubernetes', await sources.kubernetes(tellers))),
+    kubernetes: clusterJob('kubernetes', async (controlPlanes) =>
+      set('kubernetes', await sources.kubernetes(controlPlanes)),
+    ),
     apiServers: clusterJob('apiServers', async () =>
       set('apiServers', { value: await options.readApiServers(signal) }),
     ),
@@ -163,11 +167,11 @@ export function createClusterReader(options: ClusterReaderOptions): ClusterReade
       if (putOff !== null && findHealthCheckBlocker(cluster.getState())?.message !== putOff.message)
         void jobs.health.begin();
       if (waiting.size === 0) return;
-      const tellers = controlPlaneTellers(cluster.getState());
-      if (tellers === null) return;
+      const controlPlanes = selectControlPlanesToTry(cluster.getState());
+      if (controlPlanes === null) return;
       const isKnown = (fact: ClusterFact): boolean => survey.getState().cluster[fact].status !== 'loading';
       for (const fact of [...waiting]) {
-        if (tellers.length === 0 && isKnown(fact)) continue;
+        if (controlPlanes.length === 0 && isKnown(fact)) continue;
         waiting.delete(fact);
         void jobs[fact].begin();
       }
@@ -185,7 +189,7 @@ export function createClusterReader(options: ClusterReaderOptions): ClusterReade
     },
     isComplete() {
       // The survey is incomplete until it is known whether a control plane responds.
-      if (waiting.size > 0 && controlPlaneTellers(cluster.getState())?.length !== 0) return false;
+      if (waiting.size > 0 && selectControlPlanesToTry(cluster.getState())?.length !== 0) return false;
       const { clusterId, health, kubernetes, apiServers } = survey.getState().cluster;
       const isBusy = [programs, ...Object.values(jobs)].some((job) => job.isBusy());
       return !isBusy && [clusterId, health, kubernetes, apiServers].every(({ status }) => status !== 'loading');

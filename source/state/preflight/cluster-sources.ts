@@ -28,7 +28,7 @@ function isRunning({ facts }: NodeRecord): boolean {
  * Returns the control planes to try, running ones first, or null while one may still respond.
  * @param tried - the control planes that have already failed.
  */
-export function controlPlaneTellers(
+export function selectControlPlanesToTry(
   state: ClusterState,
   asked: ReadonlySet<string> = nobody,
 ): readonly string[] | null {
@@ -88,11 +88,11 @@ export interface ClusterSourcesOptions {
 /** Reads the cluster-wide facts. The given control planes are tried one after another. */
 interface ClusterSources {
   readPrograms(): Promise<void>;
-  clusterId(tellers: readonly string[]): Promise<Result<string>>;
+  clusterId(controlPlanes: readonly string[]): Promise<Result<string>>;
   /** Returns the admin kubeconfig, which contains secrets. The configured talosctl's version must be known. */
-  kubeconfig(tellers: readonly string[]): Promise<Result<string>>;
+  kubeconfig(controlPlanes: readonly string[]): Promise<Result<string>>;
   /** This also requires the version of talosctl to be known. */
-  kubernetes(tellers: readonly string[]): Promise<Result<KubernetesReport>>;
+  kubernetes(controlPlanes: readonly string[]): Promise<Result<KubernetesReport>>;
 }
 
 export function createClusterSources(options: ClusterSourcesOptions): ClusterSources {
@@ -111,11 +111,11 @@ export function createClusterSources(options: ClusterSourcesOptions): ClusterSou
 
   /** Returns the value from the first node that has it, or else the first failure. */
   async function ask<T>(
-    tellers: readonly string[],
+    controlPlanes: readonly string[],
     read: (node: string, via: Via) => Promise<Reading<T>>,
   ): Promise<Result<T>> {
     let failure: Failure | undefined;
-    for (const node of tellers) {
+    for (const node of controlPlanes) {
       if (signal.aborted) break;
       const { values, errors } = await channel.askAll([node], (_, via) => read(node, via), { signal });
       const value = values.get(node);
@@ -133,16 +133,16 @@ export function createClusterSources(options: ClusterSourcesOptions): ClusterSou
     return compareMinors(minor, firstWithDash) < 0 ? 'file' : 'standard output';
   }
 
-  async function readKubeconfig(tellers: readonly string[]): Promise<Result<string>> {
+  async function readKubeconfig(controlPlanes: readonly string[]): Promise<Result<string>> {
     const way = kubeconfigWay();
     if (way === null) {
       return { problem: { kind: 'other', message: 'talosctl version unknown', hint: null } };
     }
-    return ask(tellers, (node, via) => client.readKubeconfig(node, way, via));
+    return ask(controlPlanes, (node, via) => client.readKubeconfig(node, way, via));
   }
 
-  async function kubernetes(tellers: readonly string[]): Promise<Result<KubernetesReport>> {
-    const kubeconfig = await readKubeconfig(tellers);
+  async function kubernetes(controlPlanes: readonly string[]): Promise<Result<KubernetesReport>> {
+    const kubeconfig = await readKubeconfig(controlPlanes);
     if ('problem' in kubeconfig) return kubeconfig;
     try {
       return { value: await readKubernetes(kubeconfig.value, { signal, timeoutMs: kubernetesTimeoutMs }) };
@@ -156,7 +156,7 @@ export function createClusterSources(options: ClusterSourcesOptions): ClusterSou
 
   return {
     readPrograms,
-    clusterId: (tellers) => ask(tellers, client.readClusterId),
+    clusterId: (controlPlanes) => ask(controlPlanes, client.readClusterId),
     kubeconfig: readKubeconfig,
     kubernetes,
   };

@@ -6,7 +6,7 @@ import type { Result } from './survey-store.ts';
 export interface HealthAttempts {
   readonly follow: Channel['follow'];
   /** The control planes to try, in order. There must be at least one. */
-  readonly tellers: readonly string[];
+  readonly controlPlanes: readonly string[];
   /** The command is rebuilt for each attempt, so that it reflects the current state. */
   readonly command: () => readonly string[];
   readonly signal: AbortSignal;
@@ -16,9 +16,9 @@ export interface HealthAttempts {
 
 /** Runs `talosctl health` on the first control plane that can check anything. Returns null if it is aborted. */
 export async function attemptHealth(options: HealthAttempts): Promise<Result<HealthReport> | null> {
-  const { follow, tellers, command, signal, onAsk, onProgress } = options;
+  const { follow, controlPlanes, command, signal, onAsk, onProgress } = options;
   let last: Result<HealthReport> | null = null;
-  for (const node of tellers) {
+  for (const node of controlPlanes) {
     onAsk?.(node);
     last = await runHealth({ follow, node, command: command(), signal, onProgress });
     if (signal.aborted) return null;

@@ -85,8 +85,8 @@ function concludeHealth(steps: readonly HealthStep[], end: StreamEnd): Result<He
     return { problem: { kind: 'parse', message, hint: null } };
   }
   const isWaiting = steps.some(({ state }) => state === 'waiting');
-  const said = lastLine === null ? null : classify(lastLine);
-  if (isWaiting && end.exitCode !== null && said?.kind === 'timeout' && !said.connection) {
+  const failure = lastLine === null ? null : classify(lastLine);
+  if (isWaiting && end.exitCode !== null && failure?.kind === 'timeout' && !failure.connection) {
     const failed = steps.map((step) => (step.state === 'waiting' ? { ...step, state: 'failed' as const } : step));
     return { value: { steps: failed, isOver: true, problem: null } };
   }

@@ -7,10 +7,10 @@ import type { Channel } from '../channel.ts';
 import type { ClusterStore } from '../store.ts';
 import { createClusterReader, type ReadApiServers } from './cluster-reader.ts';
 import {
-  controlPlaneTellers,
   createClusterSources,
   type ReadKubernetes,
   type ReadProgramVersion,
+  selectControlPlanesToTry,
 } from './cluster-sources.ts';
 import { createNodeReader } from './node-reader.ts';
 import { type ClusterFact, type Result, type SurveyStore, updateSurvey, withPull } from './survey-store.ts';
@@ -101,7 +101,7 @@ export interface SurveyReader {
   /** Pulls the images on their nodes. This is refused if the cluster is read-only. */
   readonly pull: PullImages;
   /** Reads the admin kubeconfig from one of these control planes. It must never be shown, logged or saved. */
-  readKubeconfig(tellers: readonly string[], signal: AbortSignal): Promise<Result<string>>;
+  readKubeconfig(controlPlanes: readonly string[], signal: AbortSignal): Promise<Result<string>>;
   /** Returns the configured talosctl's version, reading it if necessary, or null if talosctl does not report it. */
   programVersion(signal: AbortSignal): Promise<string | null>;
   /** Ends all child processes. The data is retained, and `start` resumes reading. */
@@ -170,7 +170,7 @@ export function createSurvey(options: SurveyOptions): SurveyReader {
   const listeners = new Set<() => void>();
 
   const isComplete = (): boolean => session?.isComplete() ?? false;
-  function tell(): void {
+  function notifyIfComplete(): void {
     if (listeners.size === 0 || !isComplete()) return;
     const waiting = [...listeners];
     listeners.clear();
@@ -179,14 +179,14 @@ export function createSurvey(options: SurveyOptions): SurveyReader {
 
   function start(): void {
     if (session) return;
-    session = begin(options, tell);
+    session = begin(options, notifyIfComplete);
     session.again();
   }
 
   function whenComplete(): Promise<void> {
     return new Promise((resolve) => {
       listeners.add(resolve);
-      tell();
+      notifyIfComplete();
     });
   }
 
@@ -203,7 +203,7 @@ export function createSurvey(options: SurveyOptions): SurveyReader {
       await session?.readAgain(facts);
     },
     pull: (images, how) => session?.pull(images, how),
-    readKubeconfig: (tellers, signal) => createClusterSources({ ...options, signal }).kubeconfig(tellers),
+    readKubeconfig: (controlPlanes, signal) => createClusterSources({ ...options, signal }).kubeconfig(controlPlanes),
     async programVersion(signal) {
       const known = (): string | null => {
         const [program] = options.survey.getState().cluster.programs;
@@ -239,5 +239,5 @@ export async function kubeconfigNow(
 ): Promise<Result<string>> {
   // The command for getting the kubeconfig depends on the version of talosctl.
   await survey.programVersion(signal);
-  return survey.readKubeconfig(controlPlaneTellers(cluster.getState()) ?? [], signal);
+  return survey.readKubeconfig(selectControlPlanesToTry(cluster.getState()) ?? [], signal);
 }

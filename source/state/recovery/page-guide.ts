@@ -1,4 +1,4 @@
-import type { SaidLine } from '../../domain/lines.ts';
+import type { MessageLine } from '../../domain/lines.ts';
 import type { RecoveryGuide } from '../../domain/recovery/guide.ts';
 import { inPhase, type RecoveryQuestion, type RecoverySession, withNote } from '../../domain/recovery/session.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
@@ -15,7 +15,7 @@ export interface PageGuide extends RecoveryGuide {
   answer(ticket: number, typed: string): void;
 }
 
-const sanitized = (line: SaidLine): SaidLine =>
+const sanitized = (line: MessageLine): MessageLine =>
   typeof line === 'string' ? sanitizeLine(line) : { command: sanitizeLine(line.command) };
 
 /** Creates a guide that shows its messages and questions by updating the session on the page. */
@@ -44,7 +44,7 @@ export function pageGuide({ change, nextTicket, signal }: PageGuideOptions): Pag
     doing: (words) => void announce(words),
     announce,
     progress: (words) => void announce(words),
-    tell: (kind, ...lines) =>
+    notify: (kind, ...lines) =>
       show((session) => ({
         ...withNote(session, { kind, lines: lines.map(sanitized) }),
         running: null,

@@ -61,7 +61,7 @@ export function createRecoveries({ blocker, work }: RecoveriesOptions): Recoveri
       current = { guide, end };
       store.setState({ session: newSession(request, Date.now()) });
       work(request, guide, ending.signal).then(end, async (error: unknown) => {
-        await guide.tell('failed', error instanceof Error ? error.message : String(error));
+        await guide.notify('failed', error instanceof Error ? error.message : String(error));
         end({ kind: 'stopped', lines: [] });
       });
       return null;

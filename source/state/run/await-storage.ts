@@ -30,18 +30,18 @@ const keysOf = (blockers: readonly StorageBlocker[]): string =>
 
 /** Returns the event that ends the wait. The event is meaningless once the signal is aborted. */
 async function waitUntilWhole(context: EffectContext, ticket: number, signal: AbortSignal): Promise<RunEvent> {
-  const { tell } = context.teller(signal);
+  const { notify } = context.reporter(signal);
   let marks: StatusMarks = new Map();
   let last: readonly StorageBlocker[] = [];
   // This adds up the pauses instead of using the clock, so that a suspended computer does not time out.
   let stalledMs = 0;
-  tell('checking the storage');
+  notify('checking the storage');
   while (stalledMs < stallMinutes * 60_000 && !signal.aborted) {
-    const told = await readRunStorage(context, signal);
+    const storage = await readRunStorage(context, signal);
     if (signal.aborted) break;
-    const { awaited, marks: next } = awaitedFor(context.state(), told, marks);
+    const { awaited, marks: next } = awaitedFor(context.state(), storage, marks);
     if (awaited.length === 0) return { type: 'storage whole', ticket };
-    tell(summarizeStorageBlockers(awaited));
+    notify(summarizeStorageBlockers(awaited));
     if (keysOf(awaited) !== keysOf(last)) context.answer({ type: 'storage awaited', ticket, awaited });
     stalledMs = JSON.stringify(awaited) === JSON.stringify(last) ? stalledMs + betweenReadsMs : 0;
     [marks, last] = [next, awaited];

@@ -1,6 +1,6 @@
 import type { RunCheck } from '../../domain/run/recheck-power.ts';
 import type { Observation, RunEffect, RunEvent, RunNode, RunState } from '../../domain/run/types.ts';
-import type { Tell } from './hands.ts';
+import type { StatusReporter } from './hands.ts';
 import type { RunTools } from './run-tools.ts';
 import type { StepHand } from './step-hand.ts';
 
@@ -67,7 +67,7 @@ export interface EffectContext {
   /** Returns true while events cannot be recorded. */
   readonly isStuck: () => boolean;
   /** Creates a reporter whose status is shown until the signal is aborted or `done` is called. */
-  readonly teller: (signal: AbortSignal) => { readonly tell: Tell; readonly done: () => void };
+  readonly reporter: (signal: AbortSignal) => { readonly notify: StatusReporter; readonly done: () => void };
   /** Shows a message until the run advances. */
   readonly say: (words: string) => void;
   readonly onChecks: (checks: readonly RunCheck[]) => void;

@@ -7,7 +7,7 @@ import { awaitStorage } from './await-storage.ts';
 import { type EffectContext, isAtWork, nodeOf, type Of } from './effect-context.ts';
 import { runFinalCheck } from './final-check.ts';
 import { createOutageGuard, createQuestionAge, type OutageGuard } from './guards.ts';
-import type { CheckResult, Tell } from './hands.ts';
+import type { CheckResult, StatusReporter } from './hands.ts';
 import { createOwnDrain, hasOwnDrain, type OwnDrain } from './own-drain.ts';
 import { createWatching } from './watching.ts';
 
@@ -101,7 +101,7 @@ export function createEffects(context: EffectContext): Effects {
 async function answerTo(
   { tools, state, onChecks }: EffectContext,
   effect: Of<'prepare' | 'check' | 'gate'>,
-  tell: Tell,
+  tell: StatusReporter,
   signal: AbortSignal,
 ): Promise<RunEvent> {
   const [{ hands }, run, { ticket }] = [tools, state(), effect];
@@ -134,8 +134,8 @@ async function answerTo(
 function ask(context: EffectContext, effect: Of<'prepare' | 'check' | 'gate'>, phase: RunState['phase']): void {
   const isWanted = (now: RunState): boolean => now.phase === phase && now.ticket === effect.ticket;
   context.tasks.begin('question', isWanted, async (signal) => {
-    const { tell, done } = context.teller(signal);
-    const answer = await answerTo(context, effect, tell, signal);
+    const { notify, done } = context.reporter(signal);
+    const answer = await answerTo(context, effect, notify, signal);
     done();
     if (!signal.aborted) context.answer(answer);
   });

@@ -19,13 +19,13 @@ async function readRound(context: EffectContext, last: FinalRound | null, signal
 export function runFinalCheck(context: EffectContext, { ticket }: Of<'final check'>): void {
   const isWanted = (now: RunState): boolean => now.phase === 'between' && now.ticket === ticket;
   context.tasks.begin('question', isWanted, async (signal) => {
-    const { tell, done } = context.teller(signal);
+    const { notify, done } = context.reporter(signal);
     for (let last: FinalRound | null = null; !signal.aborted; await pause(betweenReadsMs, signal)) {
       const round: FinalRound = await readRound(context, last, signal);
       if (signal.aborted) return;
       const { problems, keys, isFinal } = round;
       if (isFinal) done();
-      else tell(problemSummary(problems));
+      else notify(problemSummary(problems));
       if (isFinal || keys.join() !== last?.keys.join()) {
         context.answer({ type: 'cluster checked', ticket, problems, isFinal });
       }

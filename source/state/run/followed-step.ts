@@ -1,5 +1,5 @@
 import { hideSecrets } from '../../domain/logs/secrets.ts';
-import { followedCommandOf, type ToldProgress } from '../../domain/run/progress.ts';
+import { followedCommandOf, type ReportedProgress } from '../../domain/run/progress.ts';
 import type { Step } from '../../domain/run/types.ts';
 import type { StepState } from '../../run-step/step-state.ts';
 import { createUpgradeProgress } from '../../talosctl/parse/upgrade-progress.ts';
@@ -53,7 +53,7 @@ export interface FollowedStepOptions {
   readonly now: () => number;
   readonly onChange: () => void;
   /** This is called with `ended` or `not started` once talosctl is gone. The progress is then complete. */
-  readonly onExit: (state: StepState, told: ToldProgress) => void;
+  readonly onExit: (state: StepState, told: ReportedProgress) => void;
 }
 
 export interface Following {
@@ -70,7 +70,7 @@ export function stepFolder(journal: string, ticket: number): string {
 const freshMs = 2000;
 
 /** Removes the timestamps that were taken while catching up on old output, because they are meaningless. */
-function withoutTimesUntil(told: ToldProgress, caughtUpAt: number): ToldProgress {
+function withoutTimesUntil(told: ReportedProgress, caughtUpAt: number): ReportedProgress {
   const known = (at: number | null): number | null => (at !== null && at > caughtUpAt ? at : null);
   const steps = told.steps.map((step) => ({
     ...step,
@@ -87,7 +87,7 @@ export function followOutput(options: FollowedStepOptions): Following {
   const output = createOutputLines();
   const beganAt = now();
   const caughtUpAt = beganAt - startedAt > freshMs ? beganAt + freshMs : null;
-  const told = (): ToldProgress => {
+  const told = (): ReportedProgress => {
     const all = progress.progress();
     return caughtUpAt === null ? all : withoutTimesUntil(all, caughtUpAt);
   };

@@ -11,7 +11,7 @@ import { explainError } from '../../text/file-words.ts';
 import { pause } from '../pause.ts';
 import { readRunStorage } from './await-storage.ts';
 import { type EffectContext, isAtWork } from './effect-context.ts';
-import type { Tell } from './hands.ts';
+import type { StatusReporter } from './hands.ts';
 import type { StepOf } from './step-hand.ts';
 
 /** Tracks the age of the checks behind a question, because old checks must not confirm anything. */
@@ -128,7 +128,7 @@ function strongest({ cluster, data }: Awaited<ReturnType<typeof objectionsTo>>):
 }
 
 export function createOutageGuard(context: EffectContext): OutageGuard {
-  const { tools, state, hand, answer, say, teller } = context;
+  const { tools, state, hand, answer, say, reporter } = context;
   const { limits } = tools;
   let asking: AbortController | null = null;
 
@@ -149,7 +149,12 @@ export function createOutageGuard(context: EffectContext): OutageGuard {
     if (problem !== null && !signal.aborted) say(problem);
   }
 
-  async function judge(of: StepOf, isDrained: boolean, tell: Tell, signal: AbortSignal): Promise<string | null> {
+  async function judge(
+    of: StepOf,
+    isDrained: boolean,
+    tell: StatusReporter,
+    signal: AbortSignal,
+  ): Promise<string | null> {
     for (let waitedMs = 0; ; waitedMs += limits.members) {
       const { cluster, data } = await objectionsTo(context, of, isDrained, signal);
       const maySettle = isDrained && data?.certainty === 'likely' && waitedMs < settleMs;
@@ -163,9 +168,9 @@ export function createOutageGuard(context: EffectContext): OutageGuard {
     async mayStart(of, isDrained, signal) {
       const question = new AbortController();
       asking = question;
-      const { tell, done } = teller(signal);
-      tell('checking the cluster once more before the start');
-      const reason = await judge(of, isDrained, tell, AbortSignal.any([signal, question.signal]));
+      const { notify, done } = reporter(signal);
+      notify('checking the cluster once more before the start');
+      const reason = await judge(of, isDrained, notify, AbortSignal.any([signal, question.signal]));
       done();
       asking = null;
       if (question.signal.aborted) return 'you stopped it before talosctl was started';

@@ -28,10 +28,10 @@ import type { ClusterStore } from '../store.ts';
 import type { ControlPlanesOptions } from '../upgrade-k8s/control-planes.ts';
 
 /** Shows the current activity on one line. `until` is its deadline, in ms since the epoch. */
-export type Tell = (text: string, until?: number) => void;
+export type StatusReporter = (text: string, until?: number) => void;
 
 export interface DrainProgress {
-  readonly tell: Tell;
+  readonly notify: StatusReporter;
   /** Reports a problem that does not stop the step. */
   readonly warn: (problem: string) => void;
   /** Checks the cluster again after a wait. Returns the reason the drain must not start, or null. */
@@ -62,11 +62,17 @@ export interface Hands {
   /** Takes the etcd snapshot and pulls the images, skipping whatever is already done. */
   prepare(
     state: RunState,
-    tell: Tell,
+    report: StatusReporter,
     signal: AbortSignal,
   ): Promise<{ readonly problems: readonly string[]; readonly snapshot: RunSnapshot | null }>;
   /** Runs the preflight checks for one node and action, using only values read after the call started. */
-  check(state: RunState, node: RunNode, action: Action, tell: Tell, signal: AbortSignal): Promise<CheckResult>;
+  check(
+    state: RunState,
+    node: RunNode,
+    action: Action,
+    report: StatusReporter,
+    signal: AbortSignal,
+  ): Promise<CheckResult>;
   /** Checks with the other etcd members, using a short timeout, whether this node may go down. */
   askMembers(state: RunState, node: RunNode, signal: AbortSignal): Promise<MembersAnswer>;
   /** Checks which machine would receive the command. Returns a reason if it is not this node, or null. */
@@ -101,7 +107,7 @@ export interface Hands {
   /** Returns the reason the Kubernetes API refused the change, or null on success. */
   setCordon(node: RunNode, cordoned: boolean, signal: AbortSignal): Promise<string | null>;
   /** Waits for the soak time, then runs the gate command until it exits 0. Returns the failure, or null. */
-  gate(plan: RunPlan, next: RunNode, tell: Tell, signal: AbortSignal): Promise<string | null>;
+  gate(plan: RunPlan, next: RunNode, report: StatusReporter, signal: AbortSignal): Promise<string | null>;
   /** Returns true if Kubernetes had a storage system when it was last read for a check. */
   hasStorage(): boolean;
   /** Reads the storage systems now, before this node goes down. */

@@ -29,7 +29,7 @@ interface Refusal {
 }
 
 export function createOwnDrain(
-  { tools: { hands }, tasks, hand, state, teller, say }: EffectContext,
+  { tools: { hands }, tasks, hand, state, reporter, say }: EffectContext,
   guard: OutageGuard,
 ): OwnDrain {
   let draining: AbortController | null = null;
@@ -48,7 +48,7 @@ export function createOwnDrain(
     const found: { objection: string | null } = { objection: null };
     draining = stop;
     tasks.begin('drain', isWanted, async (wanted) => {
-      const { tell, done } = teller(wanted);
+      const { notify, done } = reporter(wanted);
       const over = new AbortController();
       const signal = AbortSignal.any([wanted, stop.signal, over.signal]);
       const watching = guard.watchDrain(signal).then((reason) => {
@@ -61,7 +61,7 @@ export function createOwnDrain(
         return reason;
       };
       const problem = await hands
-        .drain(state(), of.node, { tell, warn, blocker: findBlocker }, signal)
+        .drain(state(), of.node, { notify, warn, blocker: findBlocker }, signal)
         .catch(explainError);
       over.abort();
       await watching;

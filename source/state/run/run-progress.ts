@@ -6,7 +6,7 @@ import { trialEndOf } from '../../domain/run/trial.ts';
 import { turnOf } from '../../domain/run/turn.ts';
 import type { NodeState, Observation, RunPlan, RunState } from '../../domain/run/types.ts';
 import { sinceOf } from '../../domain/run/while-away.ts';
-import type { Tell } from './hands.ts';
+import type { StatusReporter } from './hands.ts';
 import type { JournalEntry, RunRecord } from './journal.ts';
 import type { Activity, FollowedStep, RunProgress, Sightings, TurnTimes } from './run-view.ts';
 
@@ -186,7 +186,7 @@ export function progressOf(live: Live, step: FollowedStep | null, trouble: strin
  * Summarises what happened while no talos-tui was running, once the step's state is known and the node has been
  * observed. `isRunning` returns true if the talosctl of a ticket was found to be running.
  */
-export function tellMeanwhile(live: Live, isRunning: (ticket: number) => boolean): void {
+export function updateResumeSummary(live: Live, isRunning: (ticket: number) => boolean): void {
   const [{ state }, { before }] = [live.track, live];
   if (before === null) return;
   const { step, phase } = state;
@@ -200,15 +200,15 @@ export function tellMeanwhile(live: Live, isRunning: (ticket: number) => boolean
 }
 
 /** Reports the progress of a background task until the task is done or aborted. */
-export function tellerOf(
+export function createActivityReporter(
   live: Live,
   signal: AbortSignal,
   now: () => number,
   onChange: () => void,
-): { readonly tell: Tell; readonly done: () => void } {
+): { readonly notify: StatusReporter; readonly done: () => void } {
   let own: Activity | null = null;
   return {
-    tell(text, until) {
+    notify(text, until) {
       if (signal.aborted) return;
       const since = own?.words === text ? own.since : now();
       own = { words: text, since, until: until ?? null };

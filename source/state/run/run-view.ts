@@ -1,5 +1,5 @@
 import type { NodeMilestoneTimes } from '../../domain/run/node-steps.ts';
-import type { ToldProgress } from '../../domain/run/progress.ts';
+import type { ReportedProgress } from '../../domain/run/progress.ts';
 import type { RunCheck } from '../../domain/run/recheck-power.ts';
 import type { RunReport } from '../../domain/run/report.ts';
 import type { RunState } from '../../domain/run/types.ts';
@@ -24,7 +24,7 @@ export interface Activity {
 export interface FollowedStep {
   readonly ticket: number;
   readonly address: string;
-  readonly told: ToldProgress;
+  readonly told: ReportedProgress;
   /** These are the last lines of talosctl's output, sanitised, oldest first. */
   readonly output: readonly string[];
   /** This is when the step was started, or when it was found if an earlier talos-tui started it, in ms. */

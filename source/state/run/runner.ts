@@ -96,7 +96,7 @@ export function createRunner(options: RunnerOptions): RunDriver {
   const ours = (): Session | null => (held.kind === 'ours' ? held.session : null);
 
   /** Dispatches an event for the current node. Returns false if there is no such node. */
-  function sayOf(event: (address: string) => RunEvent): boolean {
+  function dispatchForNode(event: (address: string) => RunEvent): boolean {
     const session = ours();
     const address = session ? turnOf(session.state())?.node.address : undefined;
     return session !== null && address !== undefined && session.say(event(address));
@@ -124,9 +124,9 @@ export function createRunner(options: RunnerOptions): RunDriver {
     confirm(ticket, typed) {
       const state = ours()?.state();
       if (state?.phase !== 'confirming' || state.ticket !== ticket) return false;
-      return sayOf((address) => ({ type: 'confirmed', ticket, address, typed }));
+      return dispatchForNode((address) => ({ type: 'confirmed', ticket, address, typed }));
     },
-    choose: (choice) => void sayOf((address) => ({ type: 'chosen', address, choice })),
+    choose: (choice) => void dispatchForNode((address) => ({ type: 'chosen', address, choice })),
     pause: () => void ours()?.say({ type: 'paused' }),
     resume: () => void ours()?.say({ type: 'continued' }),
     async collectSupport() {

@@ -11,13 +11,13 @@ import { createEffects, type Effects } from './effects.ts';
 import type { Journal, JournalEntry } from './journal.ts';
 import { reportRun } from './report-files.ts';
 import {
+  createActivityReporter,
   type Live,
   liveOf,
   type ProgressTrack,
   progressOf,
-  tellerOf,
-  tellMeanwhile,
   trackAfter,
+  updateResumeSummary,
   withObservation,
 } from './run-progress.ts';
 import type { RunTools } from './run-tools.ts';
@@ -129,7 +129,7 @@ function createSession(options: SessionOptions, entries: readonly JournalEntry[]
     onChange,
     onTrouble(message) {
       live.trouble = message;
-      tellMeanwhile(live, hand.isRunning);
+      updateResumeSummary(live, hand.isRunning);
       onChange();
     },
   });
@@ -141,7 +141,7 @@ function createSession(options: SessionOptions, entries: readonly JournalEntry[]
     state,
     answer: dispatcher.answer,
     isStuck: dispatcher.isStuck,
-    teller: (signal) => tellerOf(live, signal, tools.now, onChange),
+    reporter: (signal) => createActivityReporter(live, signal, tools.now, onChange),
     say(message) {
       live.activity = { words: message, since: tools.now(), until: null };
       onChange();
@@ -170,7 +170,7 @@ function createSession(options: SessionOptions, entries: readonly JournalEntry[]
     tasks.sweep(next.state);
     followTrial(live.track);
     if (next.state.phase === 'ended') endWatch();
-    tellMeanwhile(live, hand.isRunning);
+    updateResumeSummary(live, hand.isRunning);
     const confirmed = coveredAnswer(next.state, isPresent);
     if (confirmed) dispatcher.answer(confirmed);
     else {
@@ -209,8 +209,8 @@ async function reportIt(
   finish: () => void,
   signal: AbortSignal,
 ): Promise<void> {
-  const { tell, done } = tellerOf(live, signal, tools.now, onChange);
-  tell('writing the report');
+  const { notify, done } = createActivityReporter(live, signal, tools.now, onChange);
+  notify('writing the report');
   await reportRun(live, tools.hands, signal);
   done();
   if (signal.aborted) return;

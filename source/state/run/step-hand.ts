@@ -1,7 +1,7 @@
 import path from 'node:path';
 import { outcomes } from '../../domain/history.ts';
 import { summaryOfChange } from '../../domain/run/change-summary.ts';
-import { installedOf, isLostInDrain, type ToldProgress } from '../../domain/run/progress.ts';
+import { installedOf, isLostInDrain, type ReportedProgress } from '../../domain/run/progress.ts';
 import type { RunEvent, RunNode, RunPlan, Step, StepEnd } from '../../domain/run/types.ts';
 import type { StepState } from '../../run-step/step-state.ts';
 import { openPrivateInput } from '../../talosctl/private-file.ts';
@@ -84,9 +84,9 @@ export interface StepHandOptions {
 const lateExitThresholdMs = 2000;
 
 /** Reports 'sequence done' once per step, because talosctl may wait on for a node that will never return. */
-function createSequenceTeller(answer: StepHandOptions['answer']) {
+function createSequenceReporter(answer: StepHandOptions['answer']) {
   let told: number | null = null;
-  return ({ step: { ticket }, node: { address } }: StepOf, { isSequenceDone }: ToldProgress): void => {
+  return ({ step: { ticket }, node: { address } }: StepOf, { isSequenceDone }: ReportedProgress): void => {
     if (!isSequenceDone || told === ticket) return;
     told = ticket;
     answer({ type: 'sequence done', address, ticket });
@@ -96,12 +96,12 @@ function createSequenceTeller(answer: StepHandOptions['answer']) {
 /** Follows the output of one step at a time. */
 function createFollower(
   { tools, journal, onChange }: StepHandOptions,
-  tellSequence: ReturnType<typeof createSequenceTeller>,
+  reportSequence: ReturnType<typeof createSequenceReporter>,
 ) {
   const { steps, now } = tools;
   let following: Following | null = null;
   return {
-    follow(of: StepOf, onExit: (state: StepState, told: ToldProgress) => void): void {
+    follow(of: StepOf, onExit: (state: StepState, told: ReportedProgress) => void): void {
       following?.stop();
       const { step, node } = of;
       following = followOutput({
@@ -113,7 +113,7 @@ function createFollower(
         now,
         onChange() {
           const told = following?.step().told;
-          if (told) tellSequence(of, told);
+          if (told) reportSequence(of, told);
           onChange();
         },
         onExit,
@@ -158,8 +158,8 @@ export function createStepHand(options: StepHandOptions): StepHand {
   const { steps, limits } = tools;
   const notes = createStepNotes(tools, plan);
   let running: number | null = null;
-  const tellSequence = createSequenceTeller(answer);
-  const output = createFollower(options, tellSequence);
+  const reportSequence = createSequenceReporter(answer);
+  const output = createFollower(options, reportSequence);
   let isClosed = false;
 
   const folderOf = ({ step }: StepOf): string => stepFolder(journal, step.ticket);
@@ -174,8 +174,8 @@ export function createStepHand(options: StepHandOptions): StepHand {
     answer({ type: 'not started', ...about, reason, ...(isDrainFailed && { isDrainFailed }) });
   }
 
-  function ended(of: StepOf, end: StepEnd, told: ToldProgress): void {
-    tellSequence(of, told);
+  function ended(of: StepOf, end: StepEnd, told: ReportedProgress): void {
+    reportSequence(of, told);
     notes.after(of, describeStepEnd(end));
     const { ticket, action, command } = of.step;
     const isLost = isLostInDrain(told, end) && !tools.stepCommandOf(command).isElsewhere;

@@ -60,7 +60,7 @@ interface BundleJob {
   readonly isPlain: boolean;
   readonly signal: AbortSignal;
   /** Reports the latest progress text. */
-  readonly tell: (text: string) => void;
+  readonly notify: (text: string) => void;
 }
 
 interface Bundle {
@@ -86,7 +86,7 @@ function parseProgressLine(line: string): string | null {
 }
 
 /** Reports talosctl's progress bars, where each update replaces the last. */
-function follow(tell: (text: string) => void): (piece: string) => void {
+function follow(report: (text: string) => void): (piece: string) => void {
   let open = '';
   let last = '';
   return (piece) => {
@@ -95,7 +95,7 @@ function follow(tell: (text: string) => void): (piece: string) => void {
     const text = lines.map(parseProgressLine).findLast((line) => line !== null);
     if (text === undefined || text === null || text === last) return;
     last = text;
-    tell(text);
+    report(text);
   };
 }
 
@@ -137,7 +137,7 @@ function reasonsOf(problems: readonly SupportProblem[]): readonly string[] {
 
 async function collect({ client, channel }: BundleOptions, job: BundleJob): Promise<Collected> {
   const { address, file, isPlain, signal } = job;
-  const onOutput = follow(job.tell);
+  const onOutput = follow(job.notify);
   const { values, errors } = await channel.askAll(
     [address],
     async (_, via) => {
@@ -148,17 +148,17 @@ async function collect({ client, channel }: BundleOptions, job: BundleJob): Prom
     { signal, timeoutMs: timeLimitMs },
   );
   const bytes = await secured(file);
-  const said = values.get(address);
-  const lacking = reasonsOf(said?.problems ?? []).join('; ');
+  const reported = values.get(address);
+  const lacking = reasonsOf(reported?.problems ?? []).join('; ');
   const problem = errors.get(address)?.message ?? (lacking || 'talosctl wrote no file');
   const entries = bytes > 0 ? await zipEntries(file) : null;
   const isBundle =
     entries === null
-      ? bytes > 0 && said !== undefined && (await mayHoldFiles(file, said.hasFailed))
+      ? bytes > 0 && reported !== undefined && (await mayHoldFiles(file, reported.hasFailed))
       : entries.length > 0;
   if (isBundle && !signal.aborted) {
     return {
-      bundle: { file, bytes, entries, problems: said?.problems ?? [{ source: address, message: problem }] },
+      bundle: { file, bytes, entries, problems: reported?.problems ?? [{ source: address, message: problem }] },
     };
   }
   // Incomplete or empty bundles are useless.
@@ -247,8 +247,8 @@ export function createSupportFiles(options: SupportOptions): SupportFiles {
     if (!part || own !== ending) return;
     change(own, at, { state: 'collecting' });
     const { address, file } = part;
-    const tell = (progress: string): void => change(own, at, { progress });
-    const work = collectBundle(options, { address, file, isPlain, signal, tell });
+    const report = (progress: string): void => change(own, at, { progress });
+    const work = collectBundle(options, { address, file, isPlain, signal, notify: report });
     underWay = work;
     const collected = await work;
     change(own, at, { state: 'bundle' in collected ? 'done' : 'failed', collected, progress: null });

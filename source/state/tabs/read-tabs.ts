@@ -75,10 +75,10 @@ export async function readTabs(
   before: ReadonlyMap<string, TabsState> = new Map(),
 ): Promise<ReadonlyMap<string, TabsState>> {
   const limit = pLimit(callsAtOnce);
-  const told = new Map(nodes.map(({ address }) => [address, before.get(address) ?? { ...noReadings, address }]));
+  const states = new Map(nodes.map(({ address }) => [address, before.get(address) ?? { ...noReadings, address }]));
   const take = (address: string, part: WantedPart, result: PartResult): void => {
-    const state = told.get(address) ?? noReadings;
-    told.set(address, withPart(state, address, partKey(part), result, now()));
+    const state = states.get(address) ?? noReadings;
+    states.set(address, withPart(state, address, partKey(part), result, now()));
   };
 
   async function readGroup(group: readonly string[], part: WantedPart): Promise<Late> {
@@ -114,5 +114,5 @@ export async function readTabs(
   }
 
   await Promise.all(wanted.map(readPart));
-  return told;
+  return states;
 }

@@ -25,15 +25,15 @@ import {
 } from './tab-store.ts';
 
 /** Items are reported in batches to save redraws. */
-const toldAtOnce = 8;
+const itemBatchSize = 8;
 
-type Told = { readonly value: unknown } | { readonly problem: NodeFailure };
+type ReadResult = { readonly value: unknown } | { readonly problem: NodeFailure };
 
 interface EachOptions {
   /** Returns the state with the items read so far. */
   readonly state: () => TabsState;
   /** Reads one item. Returns null if the read was cancelled. */
-  readonly read: (word: string) => Promise<Told | null>;
+  readonly read: (word: string) => Promise<ReadResult | null>;
   readonly take: (result: { readonly value: unknown } | { readonly problem: Failure }) => void;
 }
 
@@ -53,13 +53,13 @@ async function readEach(name: string, part: EachPart<unknown>, { state, read, ta
   const begun = part.begin(lastOf(name, state()) ?? part.initial, items);
   let { value } = begun;
   take({ value });
-  for (let at = 0; at < begun.missing.length; at += toldAtOnce) {
-    const words = begun.missing.slice(at, at + toldAtOnce);
-    const told = await Promise.all(words.map(read));
-    const failed = told.find((one) => one === null || ('problem' in one && isForAll(one.problem)));
+  for (let at = 0; at < begun.missing.length; at += itemBatchSize) {
+    const words = begun.missing.slice(at, at + itemBatchSize);
+    const result = await Promise.all(words.map(read));
+    const failed = result.find((one) => one === null || ('problem' in one && isForAll(one.problem)));
     if (failed === null) return;
     if (failed && 'problem' in failed) return take({ problem: failed.problem });
-    for (const [index, one] of told.entries()) {
+    for (const [index, one] of result.entries()) {
       value = part.put(value, words[index] ?? '', one && 'value' in one ? one.value : null);
     }
     take({ value });
@@ -176,10 +176,10 @@ export function createTabReader({ cluster, client, channel, now }: TabReaderOpti
 
   /** Returns true if the node responded. */
   async function readOne(address: string, part: WantedPart, signal: AbortSignal): Promise<boolean> {
-    const told = await ask(address, part, signal);
-    if (told === null) return false;
-    take(address, part, told);
-    return !('problem' in told) || told.problem.answered;
+    const result = await ask(address, part, signal);
+    if (result === null) return false;
+    take(address, part, result);
+    return !('problem' in result) || result.problem.answered;
   }
 
   /** Reads the details of another part's items, after that part. */
@@ -197,9 +197,9 @@ export function createTabReader({ cluster, client, channel, now }: TabReaderOpti
   async function readAll({ address, parts }: WantedTab, isAgain: boolean, signal: AbortSignal) {
     const read = parts.filter((one) => partOf(one.part).kind === 'read' && isKnown(address, one));
     const due = isAgain ? read : dueParts(read, store.getState(), now());
-    const told = await Promise.all(due.map((part) => readOne(address, part, signal)));
+    const result = await Promise.all(due.map((part) => readOne(address, part, signal)));
     if (!signal.aborted) await Promise.all(parts.map((part) => readItems(address, part, signal)));
-    return due.length === 0 || told.some(Boolean);
+    return due.length === 0 || result.some(Boolean);
   }
 
   /** With `isRefresh`, the first round also reads the parts whose values are still fresh. */
@@ -217,10 +217,10 @@ export function createTabReader({ cluster, client, channel, now }: TabReaderOpti
     const part = partOf(wanted.part);
     if (part.kind !== 'stream' || !isKnown(address, wanted)) return;
     const { words } = wanted;
-    const tell = (result: PartResult): void => {
+    const report = (result: PartResult): void => {
       if (!signal.aborted) take(address, wanted, result);
     };
-    void followPart(part, { address, words, follow: channel.follow, signal, take: tell });
+    void followPart(part, { address, words, follow: channel.follow, signal, take: report });
   }
 
   function begin(wanted: WantedTab, isAgain = false): void {

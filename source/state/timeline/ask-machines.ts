@@ -67,9 +67,9 @@ async function read<K extends PartName>(
   round: Round,
 ) {
   const nodes = asked.map(({ node }) => node);
-  const told = await readTabs(nodes, [{ part, words }], round);
+  const states = await readTabs(nodes, [{ part, words }], round);
   return (round.signal.aborted ? [] : asked).map((one) => {
-    const { loaded } = readingOf(told.get(one.node.address) ?? noReadings, part, words);
+    const { loaded } = readingOf(states.get(one.node.address) ?? noReadings, part, words);
     return { one, value: lastValue(loaded), error: errorOf(loaded) };
   });
 }

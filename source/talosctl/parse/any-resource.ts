@@ -146,7 +146,7 @@ const maxFields = 500;
 const maxFieldLength = 2000;
 const deepest = 20;
 
-const told = z.object({
+const watchEventSchema = z.object({
   event: z.enum(['created', 'updated', 'destroyed']),
   metadata: z.object({
     id: z.union([text, z.number().transform(String)]),
@@ -189,7 +189,7 @@ function fieldsOf(spec: unknown): readonly ResourceField[] {
 }
 
 function eventOf(object: unknown): WatchEvent | null {
-  const parsed = told.safeParse(object);
+  const parsed = watchEventSchema.safeParse(object);
   if (!parsed.success) return null;
   const { event, metadata, spec } = parsed.data;
   const { updated, annotations, ...resource } = metadata;

@@ -139,7 +139,7 @@ interface DiskRow {
   readonly isSystem: boolean;
 }
 
-function told(cell: string | undefined): string | null {
+function parseOptionalCell(cell: string | undefined): string | null {
   const word = sanitizeLine(cell ?? '');
   return word === '' || word === '-' ? null : word;
 }
@@ -155,15 +155,15 @@ export interface DiskTable {
 export function readDiskRow(row: Row): DiskRow | null {
   const path = sanitizeLine(row.DEV ?? '');
   if (!path.startsWith('/dev/')) return null;
-  const type = told(row.TYPE)?.toLowerCase() ?? null;
+  const type = parseOptionalCell(row.TYPE)?.toLowerCase() ?? null;
   return {
     disk: {
       id: path.slice('/dev/'.length),
       path,
-      model: told(row.MODEL),
-      serial: told(row.SERIAL),
-      wwid: told(row.WWID),
-      busPath: told(row.BUS_PATH),
+      model: parseOptionalCell(row.MODEL),
+      serial: parseOptionalCell(row.SERIAL),
+      wwid: parseOptionalCell(row.WWID),
+      busPath: parseOptionalCell(row.BUS_PATH),
       bytes: readSize(row.SIZE ?? ''),
       transport: type === 'unknown' ? null : type,
       rotational: null,

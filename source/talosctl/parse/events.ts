@@ -83,8 +83,8 @@ export function readEvents({ events, rest, notUnderstood }: EventsRead, piece: s
   const open = lines.pop() ?? '';
   // The first line of an event is held back until its second line arrives.
   const begun = /^\S/.test(lines.at(-1) ?? '') ? `${lines.at(-1)}\n` : '';
-  const told = createEventReader().push(lines);
-  const more = told.map(
+  const parsed = createEventReader().push(lines);
+  const more = parsed.map(
     ({ id, kind, subject, message }): MachineEvent => ({ id, at: eventTime(id), kind, subject, message }),
   );
   const left = begun + open;

@@ -121,23 +121,23 @@ function readEntry(line: string, header: string, now: number): Piece<FileEntry> 
 }
 
 /** Parses `list -l PATH`. For a folder, the first row is the folder itself, named ".". */
-export const parseFolder: Parser<Folder> = (...told) => {
-  const [stdout, , , now] = told;
+export const parseFolder: Parser<Folder> = (...args) => {
+  const [stdout, , , now] = args;
   const [header = '', ...lines] = tableIn(stdout, /^NODE +MODE .*NAME$/) ?? [];
   const pieces = readRows(
     lines,
     (line) => readEntry(line, header, now),
     (entry, rest) => ({ ...entry, name: sanitizeLine(`${entry.name} ${rest}`), isWhole: false }),
   );
-  return byNode(header === '' ? null : pieces, told, (entries, mayLack) => {
+  return byNode(header === '' ? null : pieces, args, (entries, mayLack) => {
     const isFolder = entries[0]?.name === '.';
     return { isFolder, entries: isFolder ? entries.slice(1) : entries, mayLack };
   });
 };
 
 /** Parses `usage -d N PATH`, which lists subfolders by relative path, and the folder itself last as ".". */
-export const parseUsage: Parser<Usage> = (...told) => {
-  const [header = '', ...lines] = tableIn(told[0], /^(NODE +)?SIZE +NAME$/) ?? [];
+export const parseUsage: Parser<Usage> = (...args) => {
+  const [header = '', ...lines] = tableIn(args[0], /^(NODE +)?SIZE +NAME$/) ?? [];
   const row = header.startsWith('NODE') ? /^(\S+) {3,}(\d+) {3,}(.*)$/ : /^()(\d+) {3,}(.*)$/;
   const pieces = readRows(
     lines,
@@ -147,7 +147,7 @@ export const parseUsage: Parser<Usage> = (...told) => {
     },
     ({ name, bytes }, rest) => ({ name: `${name}\n${rest}`, bytes }),
   );
-  return byNode(header === '' ? null : pieces, told, (rows, mayLack) => ({
+  return byNode(header === '' ? null : pieces, args, (rows, mayLack) => ({
     folders: rows.map(({ name, bytes }) => ({ name: readName(name).name, bytes })),
     mayLack,
   }));

@@ -19,7 +19,7 @@ import type { Row } from './table.ts';
  */
 
 /** A missing value, or a firmware placeholder such as "Not Specified", becomes null. */
-const told = text
+const firmwareTextSchema = text
   .nullish()
   .transform((one) =>
     one && !/^(not specified|to be filled.*|default string|none|unknown|0+)$/i.test(one) ? one : null,
@@ -29,7 +29,12 @@ const count = z
   .nullish()
   .transform((one) => one || null);
 
-const systemSpec = z.object({ manufacturer: told, productName: told, version: told, serialnumber: told });
+const systemSpec = z.object({
+  manufacturer: firmwareTextSchema,
+  productName: firmwareTextSchema,
+  version: firmwareTextSchema,
+  serialnumber: firmwareTextSchema,
+});
 
 export const readSystemInformation: ResourceReader<SystemInformation | null> = ([resource]) => {
   if (!resource) return null;
@@ -39,7 +44,7 @@ export const readSystemInformation: ResourceReader<SystemInformation | null> = (
 
 const processorSpec = z.object({
   socket: text.nullish(),
-  productName: told,
+  productName: firmwareTextSchema,
   coreCount: count,
   threadCount: count,
   maxSpeedMhz: count,
@@ -60,8 +65,8 @@ export const readProcessors: ResourceReader<readonly Processor[]> = (resources) 
 const moduleSpec = z.object({
   deviceLocator: text.nullish(),
   sizeMiB: count,
-  productName: told,
-  manufacturer: told,
+  productName: firmwareTextSchema,
+  manufacturer: firmwareTextSchema,
   speed: count,
 });
 

@@ -32,7 +32,7 @@ export function createHealthProgress(): HealthProgress {
   let current: string | null = null;
   let messageLines: readonly string[] = [];
 
-  function tell(name: string, text: string): void {
+  function updateStep(name: string, text: string): void {
     if (steps.size >= maxSteps && !steps.has(name)) return;
     current = name;
     messageLines = text === '...' || text === 'OK' || text === 'SKIP' || countLine.test(text) ? [] : [text];
@@ -49,7 +49,7 @@ export function createHealthProgress(): HealthProgress {
 
   function read(line: string): void {
     const step = stepLine.exec(line);
-    if (step) tell(sanitizeLine(step[1] ?? ''), sanitizeMessage(step[2] ?? '').trim());
+    if (step) updateStep(sanitizeLine(step[1] ?? ''), sanitizeMessage(step[2] ?? '').trim());
     else if (endLine.test(line)) current = null;
     else if (line.trim() !== '') {
       const text = line.replace(/^\s*\* /, '');

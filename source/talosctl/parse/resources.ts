@@ -207,8 +207,8 @@ const spec = z.object({
 });
 
 export const readDiagnostics: ResourceReader<readonly Diagnostic[]> = (resources) =>
-  resources.map(({ metadata, spec: told }) => ({
+  resources.map(({ metadata, spec: rawSpec }) => ({
     id: sanitizeLine(String(metadata.id)),
     since: momentOf(metadata.created),
-    ...spec.parse(told),
+    ...spec.parse(rawSpec),
   }));

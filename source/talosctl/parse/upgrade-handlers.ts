@@ -1,6 +1,6 @@
 import type { StepName } from '../../domain/run/progress.ts';
 import { isInstallerFailure } from './upgrade-problems.ts';
-import { addProblem, beginWith, type Handlers, say, type ToldOutput } from './upgrade-steps.ts';
+import { addProblem, beginWith, type Handlers, setRunningStepText, type UpgradeParserState } from './upgrade-steps.ts';
 
 type ClientKind =
   | 'pulled'
@@ -13,62 +13,62 @@ type ClientKind =
   | 'uncordon';
 
 /** While the installer runs, even lines that look like talosctl's count as its output. Returns true if so. */
-function isOfInstaller(told: ToldOutput, words: string): boolean {
-  if (told.steps.running() !== 'install' || told.generation === 'legacy') return false;
-  told.steps.say('install', words);
+function isOfInstaller(state: UpgradeParserState, words: string): boolean {
+  if (state.steps.running() !== 'install' || state.generation === 'legacy') return false;
+  state.steps.say('install', words);
   return true;
 }
 
 /** Handles the work that talosctl does itself, from 1.13 on. */
-export function clientHandlers(told: ToldOutput): Handlers<ClientKind> {
+export function clientHandlers(state: UpgradeParserState): Handlers<ClientKind> {
   return {
     pulled({ words }, at) {
-      if (told.generation === 'legacy' || told.command.action === 'reboot') return;
-      told.steps.say('pull', words);
-      told.steps.begin('install', at);
+      if (state.generation === 'legacy' || state.command.action === 'reboot') return;
+      state.steps.say('pull', words);
+      state.steps.begin('install', at);
     },
     installer({ words }) {
-      isOfInstaller(told, words);
+      isOfInstaller(state, words);
     },
     'installer ended'({ code }, at) {
-      if (told.steps.running() !== 'install' || told.generation === 'legacy') return;
+      if (state.steps.running() !== 'install' || state.generation === 'legacy') return;
       if (code === 0) {
-        told.steps.finish('install', at);
-        told.steps.begin(told.command.isDrained ? 'drain' : 'reboot', at);
+        state.steps.finish('install', at);
+        state.steps.begin(state.command.isDrained ? 'drain' : 'reboot', at);
       } else {
-        const words = told.steps.wordsOf('install') ?? `the installer exited with code ${code}`;
-        told.problems.add('install', words, true);
-        told.steps.fail('install', at);
+        const words = state.steps.wordsOf('install') ?? `the installer exited with code ${code}`;
+        state.problems.add('install', words, true);
+        state.steps.fail('install', at);
       }
     },
     cordon({ words }, at) {
-      if (!isOfInstaller(told, words)) beginWith(told, 'drain', words, at);
+      if (!isOfInstaller(state, words)) beginWith(state, 'drain', words, at);
     },
     pod({ namespace, name, fate, reason, words }, at) {
-      if (isOfInstaller(told, words) || told.steps.hasEnded('drain')) return;
-      beginWith(told, 'drain', words, at);
-      if (fate === 'gone') told.evictions.remove(namespace, name);
-      else if (fate === 'asked') told.evictions.ask(namespace, name, at);
-      else told.evictions.refuse(namespace, name, reason ?? '', at);
+      if (isOfInstaller(state, words) || state.steps.hasEnded('drain')) return;
+      beginWith(state, 'drain', words, at);
+      if (fate === 'gone') state.evictions.remove(namespace, name);
+      else if (fate === 'asked') state.evictions.ask(namespace, name, at);
+      else state.evictions.refuse(namespace, name, reason ?? '', at);
     },
     drained({ words }, at) {
-      if (isOfInstaller(told, words) || told.steps.hasEnded('drain')) return;
-      told.steps.say('drain', words);
-      told.steps.finish('drain', at);
-      told.steps.begin('reboot', at);
-      told.evictions.clear();
+      if (isOfInstaller(state, words) || state.steps.hasEnded('drain')) return;
+      state.steps.say('drain', words);
+      state.steps.finish('drain', at);
+      state.steps.begin('reboot', at);
+      state.evictions.clear();
     },
     'awaits ready'({ words }, at) {
-      if (isOfInstaller(told, words)) return;
-      if (!told.isPostCheckPassed) {
-        told.problems.add('given up', 'talosctl no longer waits for the node to come back', true);
+      if (isOfInstaller(state, words)) return;
+      if (!state.isPostCheckPassed) {
+        state.problems.add('given up', 'talosctl no longer waits for the node to come back', true);
       }
-      beginWith(told, 'uncordon', words, at);
+      beginWith(state, 'uncordon', words, at);
     },
     uncordon({ isDone, words }, at) {
-      if (isOfInstaller(told, words)) return;
-      beginWith(told, 'uncordon', words, at);
-      if (isDone) told.steps.finish('uncordon', at);
+      if (isOfInstaller(state, words)) return;
+      beginWith(state, 'uncordon', words, at);
+      if (isDone) state.steps.finish('uncordon', at);
     },
   };
 }
@@ -104,99 +104,99 @@ const phasesOfEnd: Readonly<Record<string, StepName>> = {
   reset: 'wipe',
 };
 
-const isEnd = ({ command }: ToldOutput): boolean => command.action === 'shutdown' || command.action === 'reset';
+const isEnd = ({ command }: UpgradeParserState): boolean => command.action === 'shutdown' || command.action === 'reset';
 
-function stepOfEnd(told: ToldOutput, phase: string): StepName {
+function stepOfEnd(state: UpgradeParserState, phase: string): StepName {
   const step = Object.hasOwn(phasesOfEnd, phase) ? (phasesOfEnd[phase] ?? 'stop') : 'stop';
-  if (phase === 'stopEverything' && told.command.action === 'reset') return 'wipe';
-  return step === 'drain' && !told.command.isDrained ? 'stop' : step;
+  if (phase === 'stopEverything' && state.command.action === 'reset') return 'wipe';
+  return step === 'drain' && !state.command.isDrained ? 'stop' : step;
 }
 
 /** Returns the step that a phase belongs to, before the node has gone down. */
-function stepOfPhase(told: ToldOutput, phase: string): StepName {
-  const { command, generation } = told;
-  if (isEnd(told)) return stepOfEnd(told, phase);
+function stepOfPhase(state: UpgradeParserState, phase: string): StepName {
+  const { command, generation } = state;
+  if (isEnd(state)) return stepOfEnd(state, phase);
   if (generation === 'client-driven' || command.action === 'reboot') return 'reboot';
   return Object.hasOwn(phaseSteps, phase) ? (phaseSteps[phase] ?? 'stop') : 'stop';
 }
 
-function phaseBeforeDown(told: ToldOutput, phase: string, action: string, at: number): void {
-  const step = stepOfPhase(told, phase);
-  const isLast = step === 'install' || step === 'leave' || (step === 'drain' && !isEnd(told));
-  if (action !== 'STOP') told.steps.begin(step, at);
-  else if (isLast) told.steps.finish(step, at);
+function phaseBeforeDown(state: UpgradeParserState, phase: string, action: string, at: number): void {
+  const step = stepOfPhase(state, phase);
+  const isLast = step === 'install' || step === 'leave' || (step === 'drain' && !isEnd(state));
+  if (action !== 'STOP') state.steps.begin(step, at);
+  else if (isLast) state.steps.finish(step, at);
   // The phase after the installation has a different name in each version.
-  if (action === 'STOP' && step === 'install') told.steps.begin('reboot', at);
+  if (action === 'STOP' && step === 'install') state.steps.begin('reboot', at);
 }
 
-function bootEvent(told: ToldOutput, name: string, action: string, at: number): void {
-  if (action === 'START') told.steps.begin(name === 'startEverything' ? 'services' : 'boot', at);
+function bootEvent(state: UpgradeParserState, name: string, action: string, at: number): void {
+  if (action === 'START') state.steps.begin(name === 'startEverything' ? 'services' : 'boot', at);
 }
 
 /**
  * "unavailable" means that the node is going down only if it was told to, and before that it is a network problem.
  * Afterwards talosctl receives all events again, including those of the previous boot.
  */
-function goDown(told: ToldOutput, words: string, at: number): void {
-  const isGoing = told.steps.hasBegun('reboot') || told.isSequenceDone;
-  if (told.isAccepted && isGoing) told.steps.begin('down', at);
-  say(told, words);
+function goDown(state: UpgradeParserState, words: string, at: number): void {
+  const isGoing = state.steps.hasBegun('reboot') || state.isSequenceDone;
+  if (state.isAccepted && isGoing) state.steps.begin('down', at);
+  setRunningStepText(state, words);
 }
 
 /** Handles the node's own events as talosctl follows them, in both legacy and client-driven upgrades. */
-export function nodeHandlers(told: ToldOutput): Handlers<NodeKind> {
+export function nodeHandlers(state: UpgradeParserState): Handlers<NodeKind> {
   return {
     request({ isAccepted, words }, at) {
-      told.isAccepted ||= isAccepted;
-      if (told.generation === 'client-driven') beginWith(told, 'reboot', words, at);
-      else if (isAccepted && !isEnd(told)) told.steps.finish('pull', at);
+      state.isAccepted ||= isAccepted;
+      if (state.generation === 'client-driven') beginWith(state, 'reboot', words, at);
+      else if (isAccepted && !isEnd(state)) state.steps.finish('pull', at);
     },
     phase({ name, action, words }, at) {
-      if (told.wasLost) bootEvent(told, name, action, at);
-      else phaseBeforeDown(told, name, action, at);
-      say(told, words);
+      if (state.wasLost) bootEvent(state, name, action, at);
+      else phaseBeforeDown(state, name, action, at);
+      setRunningStepText(state, words);
     },
     sequence({ name, action, error, words }, at) {
-      say(told, words);
+      setRunningStepText(state, words);
       if (error === null) {
-        if (told.wasLost) bootEvent(told, name, action, at);
+        if (state.wasLost) bootEvent(state, name, action, at);
         return;
       }
-      addProblem(told, error);
+      addProblem(state, error);
       // The node ends the phase before it reports the failure, and then boots its previous system.
-      if (told.generation === 'legacy' && isInstallerFailure(error)) {
-        told.steps.refute('install', at);
+      if (state.generation === 'legacy' && isInstallerFailure(error)) {
+        state.steps.refute('install', at);
         return;
       }
-      const running = told.steps.running();
-      if (running) told.steps.fail(running, at);
+      const running = state.steps.running();
+      if (running) state.steps.fail(running, at);
     },
     stage({ stage, words }, at) {
-      if (stage === 'BOOTING' && told.wasLost) told.steps.begin('boot', at);
-      say(told, words);
+      if (stage === 'BOOTING' && state.wasLost) state.steps.begin('boot', at);
+      setRunningStepText(state, words);
     },
     detail({ words }) {
-      say(told, words);
+      setRunningStepText(state, words);
     },
     unavailable({ words }, at) {
-      goDown(told, words, at);
-      told.wasLost = told.steps.hasBegun('down');
+      goDown(state, words, at);
+      state.wasLost = state.steps.hasBegun('down');
     },
     'going down'({ words }, at) {
-      goDown(told, words, at);
+      goDown(state, words, at);
     },
     ready({ words }, at) {
-      if (isEnd(told)) {
-        told.isSequenceDone = true;
-        goDown(told, words, at);
+      if (isEnd(state)) {
+        state.isSequenceDone = true;
+        goDown(state, words, at);
         return;
       }
-      if (!told.wasLost) return;
-      say(told, words);
-      told.steps.finish('services', at);
+      if (!state.wasLost) return;
+      setRunningStepText(state, words);
+      state.steps.finish('services', at);
     },
     'post check'() {
-      told.isPostCheckPassed = true;
+      state.isPostCheckPassed = true;
     },
   };
 }

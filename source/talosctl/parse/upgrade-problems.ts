@@ -1,5 +1,5 @@
 import { kubectlLine, talosctlLine } from '../../domain/command-line.ts';
-import type { Eviction, ToldProblem, ToldProblemKind } from '../../domain/run/progress.ts';
+import type { Eviction, ReportedProblem, ReportedProblemKind } from '../../domain/run/progress.ts';
 import { classify, essence } from '../failures.ts';
 
 /** Further problems would say nothing new. */
@@ -7,23 +7,23 @@ const maxProblems = 20;
 const maxErrorTextLength = 4096;
 const maxMessageLength = 300;
 
-interface Told {
+interface RawProblem {
   readonly text: string;
-  readonly kind: ToldProblemKind;
+  readonly kind: ReportedProblemKind;
   readonly wasBegun: boolean;
 }
 
 /** Collects the errors that talosctl reports. */
 export interface UpgradeProblems {
   /** `wasBegun` is false if the node has not been touched yet. */
-  add(kind: ToldProblemKind, text: string, wasBegun: boolean): void;
+  add(kind: ReportedProblemKind, text: string, wasBegun: boolean): void;
   /** Appends a continuation line to the error that was added last. */
   goOn(text: string): void;
-  all(): readonly ToldProblem[];
+  all(): readonly ReportedProblem[];
 }
 
 /** The first match wins. The patterns are loose, because server messages differ between versions. */
-const kinds: readonly (readonly [pattern: RegExp, kind: ToldProblemKind])[] = [
+const kinds: readonly (readonly [pattern: RegExp, kind: ReportedProblemKind])[] = [
   [/code = PermissionDenied|not authorized/, 'permission'],
   [/pull(ing)? (upgrade )?image|installer image|resolve reference|manifest unknown/, 'image'],
   [/^error (draining|cordoning) node|for drain: |error when evicting pod|when waiting for pod/, 'drain'],
@@ -37,7 +37,7 @@ const failedInstaller = /task "upgrade" failed: (?:task "upgrade" failed: )?(.*)
 
 export const isInstallerFailure = (text: string): boolean => failedInstaller.test(text);
 
-export function problemKindOf(text: string): ToldProblemKind {
+export function problemKindOf(text: string): ReportedProblemKind {
   if (isInstallerFailure(text)) return 'install';
   const found = kinds.find(([pattern]) => pattern.test(text));
   if (found) return found[1];
@@ -51,7 +51,7 @@ const spaceHint = (): string =>
 /** talosctl reports only the installer's exit code. */
 const kernelLogHint = "the installer's output is in the node's kernel log until it reboots";
 
-const hints = (): Readonly<Record<ToldProblemKind, string | null>> => ({
+const hints = (): Readonly<Record<ReportedProblemKind, string | null>> => ({
   etcd: `see \`${talosctlLine('etcd', 'status')}\` and \`${talosctlLine('etcd', 'members')}\`: every member must be started and healthy`,
   image: `the tag, the name or the registry is wrong, or the node cannot reach it; try \`${talosctlLine('image', 'pull', 'IMAGE', '-n', 'NODE')}\``,
   permission: `an upgrade needs the role os:admin, a reboot os:operator; see \`${talosctlLine('config', 'info')}\``,
@@ -87,42 +87,42 @@ function imageMessage(text: string): string {
 }
 
 /** If talosctl was killed during the drain, the error says nothing about the pods. */
-const isInterrupted = ({ kind, text }: Told): boolean => kind === 'drain' && text.includes('context canceled');
+const isInterrupted = ({ kind, text }: RawProblem): boolean => kind === 'drain' && text.includes('context canceled');
 
-function messageOf(told: Told): string {
-  const { kind, text } = told;
-  if (isInterrupted(told)) return 'it was killed while draining the node';
+function messageOf(recorded: RawProblem): string {
+  const { kind, text } = recorded;
+  if (isInterrupted(recorded)) return 'it was killed while draining the node';
   const installer = failedInstaller.exec(text)?.[1];
   if (installer !== undefined) return `the installer failed: ${installer}`.slice(0, maxMessageLength);
   const message = kind === 'image' ? imageMessage(text) : unwrapped(text);
   return message.slice(0, maxMessageLength);
 }
 
-function hintOf(told: Told): string | null {
-  const { kind, text } = told;
-  if (isInterrupted(told)) return hints().aborted;
+function hintOf(recorded: RawProblem): string | null {
+  const { kind, text } = recorded;
+  if (isInterrupted(recorded)) return hints().aborted;
   if (/no space left on device/.test(text)) return spaceHint();
   if (isInstallerFailure(text)) return kernelLogHint;
   return kind === 'connection' ? classify(text).hint : hints()[kind];
 }
 
-const refusals: readonly ToldProblemKind[] = ['etcd', 'image', 'permission', 'other'];
+const refusals: readonly ReportedProblemKind[] = ['etcd', 'image', 'permission', 'other'];
 
 export function createUpgradeProblems(): UpgradeProblems {
-  const told: Told[] = [];
+  const recorded: RawProblem[] = [];
   return {
-    add(kind, said, wasBegun) {
-      const text = said.slice(0, maxErrorTextLength);
-      if (told.length < maxProblems && !told.some((known) => known.text === text)) {
-        told.push({ kind, text, wasBegun });
+    add(kind, errorText, wasBegun) {
+      const text = errorText.slice(0, maxErrorTextLength);
+      if (recorded.length < maxProblems && !recorded.some((known) => known.text === text)) {
+        recorded.push({ kind, text, wasBegun });
       }
     },
     goOn(text) {
-      const last = told.at(-1);
-      if (last) told[told.length - 1] = { ...last, text: `${last.text} ${text}`.slice(0, maxErrorTextLength) };
+      const last = recorded.at(-1);
+      if (last) recorded[recorded.length - 1] = { ...last, text: `${last.text} ${text}`.slice(0, maxErrorTextLength) };
     },
     all: () =>
-      told.map((problem) => ({
+      recorded.map((problem) => ({
         kind: problem.kind,
         message: messageOf(problem),
         hint: hintOf(problem),

@@ -1,9 +1,9 @@
-import type { FollowedCommand, ToldProgress } from '../../domain/run/progress.ts';
+import type { FollowedCommand, ReportedProgress } from '../../domain/run/progress.ts';
 import { sanitizeMessage } from '../../text/sanitize.ts';
 import { clientHandlers, nodeHandlers } from './upgrade-handlers.ts';
 import { readInstallerLine, readUpgradeLine, type UpgradeLine } from './upgrade-lines.ts';
 import { createEvictions, createUpgradeProblems, problemKindOf } from './upgrade-problems.ts';
-import { addProblem, createUpgradeSteps, type Handlers, isTouched, type ToldOutput } from './upgrade-steps.ts';
+import { addProblem, createUpgradeSteps, type Handlers, isTouched, type UpgradeParserState } from './upgrade-steps.ts';
 
 /** Assembles talosctl's lines into steps. */
 interface UpgradeReading {
@@ -12,42 +12,42 @@ interface UpgradeReading {
   goOn(text: string): void;
   /** `unfinished` holds talosctl's incomplete last lines. */
   end(unfinished: readonly string[], at: number): void;
-  progress(): ToldProgress;
+  progress(): ReportedProgress;
 }
 
 /** Fails the step that an error points to. Most other errors leave open what happened to the node. */
-function failBy(told: ToldOutput, text: string, at: number): void {
+function failBy(state: UpgradeParserState, text: string, at: number): void {
   const kind = problemKindOf(text);
-  if (kind === 'image' || /^error pulling upgrade image: /.test(text)) told.steps.fail('pull', at);
-  else if (kind === 'drain') told.steps.fail('drain', at);
-  else if (kind === 'uncordon') told.steps.fail('uncordon', at);
-  else if (/^error during upgrade: /.test(text) && told.steps.running() === 'install') {
-    told.steps.fail('install', at);
+  if (kind === 'image' || /^error pulling upgrade image: /.test(text)) state.steps.fail('pull', at);
+  else if (kind === 'drain') state.steps.fail('drain', at);
+  else if (kind === 'uncordon') state.steps.fail('uncordon', at);
+  else if (/^error during upgrade: /.test(text) && state.steps.running() === 'install') {
+    state.steps.fail('install', at);
   }
-  if (kind === 'drain') told.evictions.readError(text, at);
+  if (kind === 'drain') state.evictions.readError(text, at);
 }
 
-function ownHandlers(told: ToldOutput, startedAt: number): Handlers<'legacy' | 'aborted' | 'error'> {
+function ownHandlers(state: UpgradeParserState, startedAt: number): Handlers<'legacy' | 'aborted' | 'error'> {
   return {
     legacy() {
       // talosctl prints this before anything else happens, so a later line like it is not talosctl's own.
-      if (isTouched(told) || told.generation === 'legacy') return;
-      told.generation = 'legacy';
-      told.steps = createUpgradeSteps({ ...told.command, generation: 'legacy' }, startedAt);
+      if (isTouched(state) || state.generation === 'legacy') return;
+      state.generation = 'legacy';
+      state.steps = createUpgradeSteps({ ...state.command, generation: 'legacy' }, startedAt);
     },
     aborted() {
-      told.problems.add('aborted', 'talosctl was stopped by a signal', isTouched(told));
+      state.problems.add('aborted', 'talosctl was stopped by a signal', isTouched(state));
     },
     error({ text }, at) {
-      const isRepeated = /upgrade failed with exit code/.test(text) && told.steps.hasEnded('install');
-      if (!isRepeated) addProblem(told, text);
-      failBy(told, text, at);
+      const isRepeated = /upgrade failed with exit code/.test(text) && state.steps.hasEnded('install');
+      if (!isRepeated) addProblem(state, text);
+      failBy(state, text, at);
     },
   };
 }
 
 function createUpgradeReading(command: FollowedCommand, startedAt: number): UpgradeReading {
-  const told: ToldOutput = {
+  const state: UpgradeParserState = {
     command,
     evictions: createEvictions(),
     problems: createUpgradeProblems(),
@@ -60,22 +60,22 @@ function createUpgradeReading(command: FollowedCommand, startedAt: number): Upgr
     isErrorOpen: false,
   };
   const handlers: Handlers<UpgradeLine['kind']> = {
-    ...ownHandlers(told, startedAt),
-    ...clientHandlers(told),
-    ...nodeHandlers(told),
+    ...ownHandlers(state, startedAt),
+    ...clientHandlers(state),
+    ...nodeHandlers(state),
   };
   const handle = (line: UpgradeLine, at: number) =>
     (handlers[line.kind] as (line: UpgradeLine, at: number) => void)(line, at);
 
   return {
     read(line, at) {
-      if (line.trim() !== '') told.isErrorOpen = false;
-      const isOfInstaller = told.generation === 'client-driven' && told.steps.running() === 'install';
+      if (line.trim() !== '') state.isErrorOpen = false;
+      const isOfInstaller = state.generation === 'client-driven' && state.steps.running() === 'install';
       const read = readUpgradeLine(line) ?? (isOfInstaller ? readInstallerLine(line) : null);
       if (read) handle(read, at);
     },
     goOn(text) {
-      if (told.isErrorOpen && text !== '') told.problems.goOn(text);
+      if (state.isErrorOpen && text !== '') state.problems.goOn(text);
     },
     end(unfinished, at) {
       for (const line of unfinished) {
@@ -83,15 +83,15 @@ function createUpgradeReading(command: FollowedCommand, startedAt: number): Upgr
         const read = readUpgradeLine(line);
         if (read?.kind === 'error') handle(read, at);
       }
-      told.steps.close(at);
+      state.steps.close(at);
     },
     progress: () => ({
-      generation: told.generation,
-      steps: told.steps.all(),
-      evictions: told.evictions.left(),
-      problems: told.problems.all(),
-      isPostCheckPassed: told.isPostCheckPassed,
-      isSequenceDone: told.isSequenceDone,
+      generation: state.generation,
+      steps: state.steps.all(),
+      evictions: state.evictions.left(),
+      problems: state.problems.all(),
+      isPostCheckPassed: state.isPostCheckPassed,
+      isSequenceDone: state.isSequenceDone,
     }),
   };
 }
@@ -105,7 +105,7 @@ interface UpgradeProgress {
   push(stream: 'stdout' | 'stderr', text: string, at: number): void;
   /** Call this when talosctl has exited. It flushes the incomplete lines and ends any running step. */
   end(at: number): void;
-  progress(): ToldProgress;
+  progress(): ReportedProgress;
 }
 
 /** `at` is the time at which talosctl was started, in ms. */

@@ -96,7 +96,7 @@ export type Handlers<Kinds extends UpgradeLine['kind']> = {
 };
 
 /** The line handlers accumulate their results in this mutable state. */
-export interface ToldOutput {
+export interface UpgradeParserState {
   readonly command: FollowedCommand;
   readonly evictions: Evictions;
   readonly problems: UpgradeProblems;
@@ -113,22 +113,22 @@ export interface ToldOutput {
 }
 
 /** The first step runs from the start, so only a later one counts. An error before that is a refusal. */
-export function isTouched({ isAccepted, steps }: ToldOutput): boolean {
+export function isTouched({ isAccepted, steps }: UpgradeParserState): boolean {
   const [, ...later] = steps.all();
   return isAccepted || later.some(({ state }) => state !== 'waiting');
 }
 
-export function say(told: ToldOutput, words: string): void {
-  const running = told.steps.running();
-  if (running) told.steps.say(running, words);
+export function setRunningStepText(state: UpgradeParserState, words: string): void {
+  const running = state.steps.running();
+  if (running) state.steps.say(running, words);
 }
 
-export function beginWith(told: ToldOutput, name: StepName, words: string, at: number): void {
-  told.steps.begin(name, at);
-  if (!told.steps.hasEnded(name)) told.steps.say(name, words);
+export function beginWith(state: UpgradeParserState, name: StepName, words: string, at: number): void {
+  state.steps.begin(name, at);
+  if (!state.steps.hasEnded(name)) state.steps.say(name, words);
 }
 
-export function addProblem(told: ToldOutput, text: string): void {
-  told.problems.add(problemKindOf(text), text, isTouched(told));
-  told.isErrorOpen = true;
+export function addProblem(state: UpgradeParserState, text: string): void {
+  state.problems.add(problemKindOf(text), text, isTouched(state));
+  state.isErrorOpen = true;
 }

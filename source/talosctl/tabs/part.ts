@@ -41,7 +41,7 @@ export interface EachPart<T> extends Versions {
   begin(value: T, items: unknown): { readonly value: T; readonly missing: readonly string[] };
   readonly reader: (args: readonly string[]) => Reader<unknown>;
   /** @param result - null if the item could not be read because it is gone or hidden */
-  put(value: T, itemId: string, told: unknown): T;
+  put(value: T, itemId: string, result: unknown): T;
 }
 
 export type Part<T> = ReadPart<T> | StreamPart<T> | EachPart<T>;

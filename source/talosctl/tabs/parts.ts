@@ -65,23 +65,23 @@ const diagnosticParts = {
 } as const;
 
 /** Since this version, disks and their contents are available as resources. */
-const toldSince = '1.8';
+const minDiskResourceVersion = '1.8';
 /** Disks rarely change, unlike the usage of the file systems on them. */
 const diskHoldsMs = 5 * 60_000;
-const ofDisks = { since: toldSince, holdsMs: diskHoldsMs } as const;
+const ofDisks = { since: minDiskResourceVersion, holdsMs: diskHoldsMs } as const;
 
 export const diskParts = {
   mounts: readPart(proxied(['mounts'], parseMounts)),
   disks: readPart(resource('disks', readDisks, 'null-when-none'), ofDisks),
   systemDisk: readPart(resource('systemdisk', readSystemDisk, 'null-when-none'), ofDisks),
   partitions: readPart(resource('discoveredvolumes', readPartitions, 'null-when-none'), ofDisks),
-  volumes: readPart(resource('volumestatus', readVolumes, 'null-when-none'), { since: toldSince }),
+  volumes: readPart(resource('volumestatus', readVolumes, 'null-when-none'), { since: minDiskResourceVersion }),
   diskHealth: readPart(resource('smartstatuses', readDiskHealth, 'null-when-none'), {
     since: '1.15',
     holdsMs: diskHoldsMs,
   }),
   /** talosctl 1.9 and newer refuse this command with an error message of their own. */
-  diskTable: readPart(proxied(['disks'], parseDisks), { before: toldSince, holdsMs: diskHoldsMs }),
+  diskTable: readPart(proxied(['disks'], parseDisks), { before: minDiskResourceVersion, holdsMs: diskHoldsMs }),
 } as const;
 
 const events: StreamPart<EventsRead> = {
@@ -232,12 +232,12 @@ const parseServiceEvents: Parser<readonly ServiceEvent[]> = (stdout, asked, answ
   const [node] = asked;
   const events = readServiceEvents(stdout, now);
   const isUnderstood = /^EVENTS\b/m.test(stdout) ? events.length > 0 : /^ID\b/m.test(stdout);
-  const isTold = node !== undefined && answered(node) && isUnderstood;
+  const hasResponse = node !== undefined && answered(node) && isUnderstood;
   return {
-    values: isTold ? new Map([[node, events]]) : new Map(),
+    values: hasResponse ? new Map([[node, events]]) : new Map(),
     unreadable: new Map(),
     unnamed: false,
-    garbage: !isTold && stdout.trim() !== '',
+    garbage: !hasResponse && stdout.trim() !== '',
   };
 };
 

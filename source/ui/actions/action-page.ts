@@ -71,10 +71,10 @@ function refusedLines(input: DetailsInput): readonly Line[] {
   const { at, columns } = input;
   // The machine's message may only repeat the blockers.
   const own = at.progress.words;
-  const isTold = own === null || at.step.blocked.includes(own) || own === at.step.blocked.join('; ');
+  const isDuplicate = own === null || at.step.blocked.includes(own) || own === at.step.blocked.join('; ');
   return [
     ...items(at.step.blocked, statusGlyphs.blocked, columns, 'blocked'),
-    ...(isTold ? [] : progressMessageLines(input, '•', 'plain')),
+    ...(isDuplicate ? [] : progressMessageLines(input, '•', 'plain')),
     ...choiceLines(input),
   ];
 }

@@ -26,7 +26,7 @@ export function beginAction(screen: Screen, request: ActionRequest): void {
   if (actions.getState() !== null && openRequest(screen) === null) actions.close();
   const problem = actions.begin(request);
   if (problem === null) openPage(screen, 'action');
-  else screen.tell(problem);
+  else screen.showNote(problem);
 }
 
 /** Shows the list of actions, or the request that is still open. */
@@ -98,7 +98,7 @@ export const skipStep = toTurn('skip', (_screen, state) => {
 export const copyCommand = planned((screen) => {
   const { command, instead } = stepAtCursor(screen)?.step ?? {};
   const text = command ? screen.upgrade.shown(command) : instead;
-  return text ? async () => screen.tell(await screen.takeAway.copy(`${text}\n`)) : 'no command to copy';
+  return text ? async () => screen.showNote(await screen.takeAway.copy(`${text}\n`)) : 'no command to copy';
 });
 
 /** This shows the selected step's log and leaves the request unchanged. */
@@ -119,12 +119,12 @@ export function leaveAction(screen: Screen): void {
   if (!state) return;
   const turn = stepAtTurn(state);
   if (turn && isUnderWay(state)) {
-    screen.tell(`${state.plan.title} continues; press ${userKey('actions', 'a')} to see it`);
+    screen.showNote(`${state.plan.title} continues; press ${userKey('actions', 'a')} to see it`);
     return;
   }
   const left = turn ? stepsOf(state).length - turn.index - Number(turn.progress.state === 'failed') : 0;
   actions.close();
-  if (left > 0) screen.tell(`${state.plan.title}: canceled, ${left} of ${stepsOf(state).length} not started`);
+  if (left > 0) screen.showNote(`${state.plan.title}: canceled, ${left} of ${stepsOf(state).length} not started`);
 }
 
 /** Returns the marked services, or else the selected one. */

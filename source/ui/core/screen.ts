@@ -237,7 +237,7 @@ export interface Screen {
   /** Call this after closing a page, because some pages then stop reading data. */
   pageClosed(page: PageName): void;
   /** Shows the result of a key in the footer until the next key press. */
-  tell(note: string): void;
+  showNote(note: string): void;
   cluster(): ClusterState;
   readonly upgrade: UpgradeSource;
   readonly everyday: EverydaySources;

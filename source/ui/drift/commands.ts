@@ -75,20 +75,20 @@ export const copyPatch = planned((screen) => {
   const { text, command, each } = patch;
   return async () => {
     const copied = await screen.takeAway.copy(`# Apply it${each}: ${command}\n${text}`);
-    screen.tell(`${copied}; apply it${each}: ${command}`);
+    screen.showNote(`${copied}; apply it${each}: ${command}`);
   };
 });
 
 async function copyOf(screen: Screen, addresses: readonly string[], one: Difference): Promise<void> {
   const patch = await screen.everyday.drift.forFolder(addresses, one);
   if ('problem' in patch) {
-    screen.tell(patch.problem);
+    screen.showNote(patch.problem);
     return;
   }
   const place = sanitizeLine(`${patch.file}${patch.where === null ? ', a new file' : `, ${patch.where}`}`);
   const copied = await screen.takeAway.copy(`# ${place}\n${patch.text}`);
   const others = patch.others === 0 ? '' : `, and the same for ${counted(patch.others, 'more node')}`;
-  screen.tell(`${copied}; it belongs in ${place}${others}`);
+  screen.showNote(`${copied}; it belongs in ${place}${others}`);
 }
 
 /** This copies the nodes' value in the folder's style, with its location in the folder as a comment. */
@@ -146,12 +146,12 @@ export const openFile = planned((screen) => {
 async function editFile(screen: Screen): Promise<void> {
   const place = await placeOfRow(screen);
   if (place === null) {
-    screen.tell('no file: the place of this value in the folder is unknown');
+    screen.showNote('no file: the place of this value in the folder is unknown');
     return;
   }
   const problem = await screen.takeAway.edit(place.file, place.line);
   if (problem === null) screen.everyday.drift.refresh();
-  else screen.tell(problem);
+  else screen.showNote(problem);
 }
 
 /** Installer images and disks differ per node, so no shared value can be written for them. */

@@ -37,7 +37,7 @@ const question = (word: string, purpose: string, does: (screen: Screen, kind: st
   confirmField('drift', {
     ask: () => ({ word, purpose }),
     hint: () => 'Esc cancels',
-    confirmed: (screen, { kind }) => void does(screen, kind).then(screen.tell),
+    confirmed: (screen, { kind }) => void does(screen, kind).then(screen.showNote),
   });
 
 const trustField = question('allow', 'run it', async (screen, command) =>
@@ -59,7 +59,7 @@ const patchesField: FieldDefinition = {
     const { drift } = screen.everyday;
     if (field.state.text === 'yes') {
       closePageField(screen, 'drift');
-      void drift.patches.save().then(screen.tell);
+      void drift.patches.save().then(screen.showNote);
       return;
     }
     const names = Object.keys(drift.getState().nodes).map((address) => {
@@ -99,9 +99,9 @@ export const findConversionBlocker = (screen: Screen): string | null =>
 
 /** Plans the conversion, and asks whether to write the files. */
 export async function openConversionPage(screen: Screen): Promise<void> {
-  screen.tell('checking what can move to the documents of Talos 1.14 …');
+  screen.showNote('checking what can move to the documents of Talos 1.14 …');
   const blocker = await screen.everyday.conversion.find();
-  screen.tell(blocker ?? '');
+  screen.showNote(blocker ?? '');
   if (blocker === null) openPageField(screen, 'drift', 'conversion', '', scrolls);
 }
 
@@ -118,19 +118,19 @@ export const findWriteVersionsBlocker = (screen: Screen): string | null =>
 export async function openVersions(screen: Screen): Promise<void> {
   const blocker = await screen.everyday.drift.findVersions();
   if (blocker === null) openPageField(screen, 'drift', 'versions', '', scrolls);
-  else screen.tell(blocker);
+  else screen.showNote(blocker);
 }
 
 /** Shows each line before and after the change. */
 function versionDetails({ edits }: DriftState): readonly Detail[] {
-  const say = (text: string, tone: Detail['tone'] = 'plain'): Detail => ({ label: null, text, tone });
+  const toDetail = (text: string, tone: Detail['tone'] = 'plain'): Detail => ({ label: null, text, tone });
   return [
-    say('These lines get what the nodes run. Nothing else in the files changes.'),
+    toDetail('These lines get what the nodes run. Nothing else in the files changes.'),
     ...(edits?.edits ?? []).flatMap(({ file, line, before, after }) => [
-      say(''),
-      say(`${sanitizeLine(file)}:${line}`, 'bold'),
-      say(`  - ${sanitizeLine(before)}`, 'bad'),
-      say(`  + ${sanitizeLine(after)}`, 'good'),
+      toDetail(''),
+      toDetail(`${sanitizeLine(file)}:${line}`, 'bold'),
+      toDetail(`  - ${sanitizeLine(before)}`, 'bad'),
+      toDetail(`  + ${sanitizeLine(after)}`, 'good'),
     ]),
   ];
 }

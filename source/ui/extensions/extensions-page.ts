@@ -110,7 +110,7 @@ async function review(screen: Screen): Promise<void> {
   const proposal = await screen.everyday.extensions.propose(nodesOf(screen));
   if (proposal === null) return;
   if (changedSchematics(proposal).length > 0) openPageField(screen, page, 'send', '', scrolls);
-  else screen.tell(proposal.problems[0] ?? 'the nodes already have this; nothing to change');
+  else screen.showNote(proposal.problems[0] ?? 'the nodes already have this; nothing to change');
 }
 
 function questionDetails(screen: Screen): readonly Detail[] | null {

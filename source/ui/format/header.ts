@@ -141,11 +141,11 @@ function healthParts(state: ClusterState, health: Health): HeaderPart[] {
   }
   const count = (kind: Health): string =>
     kind !== 'healthy' && counts.has(kind) ? `${glyphs[kind]} ${counts.get(kind)}` : glyphs[kind];
-  const say = (kind: Health): string => `${count(kind)} ${kind}`;
+  const describe = (kind: Health): string => `${count(kind)} ${kind}`;
   const others = (['unhealthy', 'degraded', 'unknown'] as const).filter((kind) => kind !== health && counts.has(kind));
   return [
-    ...part('health', 'right', say(health)),
-    ...part('other health', 'right', others.map(say).join('  ') || null, others.map(count).join('  ')),
+    ...part('health', 'right', describe(health)),
+    ...part('other health', 'right', others.map(describe).join('  ') || null, others.map(count).join('  ')),
   ];
 }
 

@@ -10,7 +10,7 @@ import { applyTask } from '../power/tasks.ts';
 function afterEdit(screen: Screen, address: string, file: string): void {
   const reason = findPowerPageBlocker(screen, 'apply');
   if (reason === null) openPowerFor(screen, { ...applyTask, source: 'edit' }, [address]);
-  else tellWhole(screen, reason, sanitizeLine(file));
+  else reportEditProblem(screen, reason, sanitizeLine(file));
 }
 
 const isKept = '; your edit is kept';
@@ -21,15 +21,15 @@ export function fitting(reason: string, keptIn: string, columns: number): string
   return displayWidth(whole) <= columns ? whole : clip(reason, columns - displayWidth(isKept)) + isKept;
 }
 
-const tellWhole = (screen: Screen, reason: string, keptIn: string | undefined): void =>
-  screen.tell(keptIn === undefined ? reason : fitting(reason, keptIn, screen.layout().needs.columns - 2));
+const reportEditProblem = (screen: Screen, reason: string, keptIn: string | undefined): void =>
+  screen.showNote(keptIn === undefined ? reason : fitting(reason, keptIn, screen.layout().needs.columns - 2));
 
 async function editOf(screen: Screen, address: string): Promise<void> {
   const name = screen.nodeName(address);
-  screen.tell(`reading the configuration of ${name} …`);
+  screen.showNote(`reading the configuration of ${name} …`);
   const result = await screen.everyday.editConfiguration.edit(address, name, screen.takeAway.edit);
   if (result.kind === 'changed') afterEdit(screen, address, result.file);
-  else tellWhole(screen, result.sentence, result.keptIn);
+  else reportEditProblem(screen, result.sentence, result.keptIn);
 }
 
 const editNode = planned((screen) => {

@@ -71,7 +71,7 @@ const maxPreviewWidth = 40;
 
 async function copy(screen: Screen, text: string): Promise<void> {
   const what = text.includes('\n') ? undefined : clip(text, maxPreviewWidth);
-  screen.tell(await screen.takeAway.copy(text, what));
+  screen.showNote(await screen.takeAway.copy(text, what));
 }
 
 /** @param getText - returns the text under the cursor, or an empty string if there is none */

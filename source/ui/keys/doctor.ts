@@ -91,9 +91,9 @@ const fixAtCursor = planned((screen) => {
 async function saveMuted(screen: Screen, id: string | null, done: string): Promise<void> {
   try {
     await screen.everyday.doctor.mute(id);
-    screen.tell(done);
+    screen.showNote(done);
   } catch (error) {
-    screen.tell(`not saved: ${sanitizeLine(error instanceof Error ? error.message : String(error))}`);
+    screen.showNote(`not saved: ${sanitizeLine(error instanceof Error ? error.message : String(error))}`);
   }
 }
 
@@ -145,7 +145,7 @@ export const doctorBindings: readonly Binding[] = [
       if (!finding) return;
       const commands = commandsOf(finding);
       const text = commands.length > 0 ? commands.join('\n') : `${finding.text}. ${finding.next}`;
-      screen.tell(await screen.takeAway.copy(text));
+      screen.showNote(await screen.takeAway.copy(text));
     },
   },
   {

@@ -29,7 +29,7 @@ async function openPager(screen: Screen): Promise<void> {
     `${name} machine configuration`,
     () => 1,
   );
-  if (problem !== null) screen.tell(problem);
+  if (problem !== null) screen.showNote(problem);
 }
 
 /** A pager needs a file, and secrets must never be written to one. */

@@ -257,7 +257,7 @@ const ownBindings: readonly Binding[] = [
     focus: ['commands'],
     footer: null,
     description: 'show which key starts the run',
-    run: (screen) => screen.tell(`Enter starts nothing; press ${userKey('start-run', 'R')} to start the run`),
+    run: (screen) => screen.showNote(`Enter starts nothing; press ${userKey('start-run', 'R')} to start the run`),
   },
   {
     name: 'copy',

@@ -139,7 +139,7 @@ export async function writeKubeconfigNow(screen: Screen): Promise<void> {
   const isOpen = screen.view.getState().pages.includes('kubeconfig');
   if ('problem' in result) {
     if (isOpen) changeKubeconfigView(screen, { problem: result.problem });
-    else screen.tell(sanitizeLine(result.problem));
+    else screen.showNote(sanitizeLine(result.problem));
     return;
   }
   const written = offered ? describeWrittenFile(result, offered) : [];
@@ -147,7 +147,7 @@ export async function writeKubeconfigNow(screen: Screen): Promise<void> {
     // The permission to replace entries is only valid once.
     const { wishes } = screen.view.getState().kubeconfig;
     changeKubeconfigView(screen, { written, wishes: { ...wishes, overwrites: false } });
-  } else screen.tell(sanitizeLine(written[0] ?? ''));
+  } else screen.showNote(sanitizeLine(written[0] ?? ''));
 }
 
 /** Asks for confirmation only if an entry would be replaced. */

@@ -42,7 +42,7 @@ export function goToHit(screen: Screen, direction: 1 | -1): void {
     goTo(screen, hit);
     return;
   }
-  screen.tell(explainNoMatch(screen, way));
+  screen.showNote(explainNoMatch(screen, way));
 }
 
 export function explainNoMatch(screen: Screen, way: 1 | -1): string {
@@ -61,7 +61,7 @@ const nextLevels: Readonly<Record<Level, Level>> = { 0: 2, 1: 2, 2: 3, 3: 4, 4: 
 export function cycleLevel(screen: Screen): void {
   const level = nextLevels[logOf(screen).level];
   changeLog(screen, { level });
-  screen.tell(
+  screen.showNote(
     level === 0 ? 'lines of every level' : `${describeLevelFilter(level)} only, including their continuation lines`,
   );
 }
@@ -72,7 +72,7 @@ const timeModeLabels = { local: 'local times', utc: 'times in UTC', relative: 't
 export function cycleTimes(screen: Screen): void {
   const times = nextTimes[logOf(screen).times];
   changeLog(screen, { times });
-  screen.tell(timeModeLabels[times]);
+  screen.showNote(timeModeLabels[times]);
 }
 
 export function toggleWrap(screen: Screen): void {
@@ -196,18 +196,18 @@ export async function copyLines(screen: Screen): Promise<void> {
   const texts: string[] = [];
   for (const text of textsOf(screen, takenPlaces(screen.reader, log))) {
     if (texts.push(text) <= maxCopiedLines) continue;
-    screen.tell(
+    screen.showNote(
       `more than ${maxCopiedLines.toLocaleString('en-US')} lines; select fewer, or press ${userKey('save', 's')} to save them`,
     );
     return;
   }
   changeLog(screen, { rangeFrom: null });
-  screen.tell(await screen.takeAway.copy(texts.map((text) => `${text}\n`).join('')));
+  screen.showNote(await screen.takeAway.copy(texts.map((text) => `${text}\n`).join('')));
 }
 
 export async function copyCursorLine(screen: Screen): Promise<void> {
   const cursor = screen.reader.cursor(logOf(screen));
-  if (cursor) screen.tell(await screen.takeAway.copy(`${createTaker(screen)(cursor)}\n`));
+  if (cursor) screen.showNote(await screen.takeAway.copy(`${createTaker(screen)(cursor)}\n`));
 }
 
 /** Shows the next or previous line on the line details page. */
@@ -218,7 +218,7 @@ export function stepLine(screen: Screen, direction: 1 | -1): void {
   const order = screen.reader.lines(log);
   const [next] = direction === 1 ? order.after(cursor, 1) : order.before(cursor, 1);
   if (!next) {
-    screen.tell(direction === 1 ? 'this is the newest line' : 'this is the oldest line');
+    screen.showNote(direction === 1 ? 'this is the newest line' : 'this is the oldest line');
     return;
   }
   goTo(screen, next);
@@ -251,5 +251,5 @@ export async function openLines(screen: Screen, program: 'pager' | 'editor'): Pr
     }
   }
   const problem = await screen.takeAway.open(program, lines(), takenTitle(screen), () => at);
-  if (problem !== null) screen.tell(problem);
+  if (problem !== null) screen.showNote(problem);
 }

@@ -53,7 +53,7 @@ export function seekTyped(screen: Screen): void {
   // The search stays pending while the field is open, because a new line may still match.
   else if (field === null && screen.reader.hits(log)?.progress === 1) {
     changeLog(screen, { seeking: null });
-    screen.tell(explainNoMatch(screen, -1));
+    screen.showNote(explainNoMatch(screen, -1));
   }
 }
 
@@ -61,7 +61,7 @@ export function seekTyped(screen: Screen): void {
 async function save(screen: Screen, path: string, everything: boolean): Promise<string | null> {
   const result = await screen.takeAway.save(path, linesToTake(screen, everything));
   if ('problem' in result) return result.problem;
-  screen.tell(result.sentence);
+  screen.showNote(result.sentence);
   return null;
 }
 
@@ -82,7 +82,7 @@ export function goToMoment(screen: Screen, time: number): string | null {
   goTo(screen, place);
   const begins = place.ring.time(place.line);
   const isFirst = screen.reader.lines(screen.view.getState().log).before(place, 1).length === 0;
-  screen.tell(
+  screen.showNote(
     isFirst && begins > time
       ? `the first line is from ${momentText(begins)}, after ${momentText(time)}`
       : `first line at or after ${momentText(time)}`,

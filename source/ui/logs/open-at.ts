@@ -45,7 +45,7 @@ function seek(screen: Screen, source: LogSource, at: number, attempts = 0): void
     const status = screen.log().sources[0]?.status;
     if (status !== 'ended' && attempts < maxSeekAttempts)
       seek(screen, source, at, attempts + Number(status === 'following'));
-    else if (screen.reader.archive.rings.some(({ next }) => next > 0)) screen.tell(problem);
+    else if (screen.reader.archive.rings.some(({ next }) => next > 0)) screen.showNote(problem);
   });
 }
 

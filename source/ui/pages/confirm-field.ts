@@ -54,7 +54,7 @@ export function confirmField(page: PageName, { ask, confirmed, ...rest }: Confir
       }
       // The field is closed first because confirming ends the prompt.
       closePageField(screen, page);
-      const problem = asked ? confirmed(screen, field) : screen.tell(over);
+      const problem = asked ? confirmed(screen, field) : screen.showNote(over);
       if (typeof problem === 'string') refuseField(screen, page, field, problem);
     },
     confirms: () => true,

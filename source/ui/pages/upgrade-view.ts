@@ -109,5 +109,5 @@ export function showReleases(screen: Screen, outcome: string | null): void {
   if (outcome === null) return;
   // The plan does not subscribe to the release table. A new object with the same choices makes it update.
   changeChoices(screen, {});
-  screen.tell(outcome);
+  screen.showNote(outcome);
 }

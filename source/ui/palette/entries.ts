@@ -74,7 +74,7 @@ function tabEntries(screen: Screen, below: Focus): readonly PaletteEntry[] {
 
 /** These actions have no key because few people need them often. */
 function keylessEntries(screen: Screen, below: Focus): readonly PaletteEntry[] {
-  const { view, tell, nextTheme } = screen;
+  const { view, showNote, nextTheme } = screen;
   const { hasMouse } = view.getState();
   const entry = (names: EntryNames, description: string, run: () => void, place = below): PaletteEntry => ({
     id: names[0],
@@ -93,19 +93,19 @@ function keylessEntries(screen: Screen, below: Focus): readonly PaletteEntry[] {
   return [
     entry(['mouse'], hasMouse ? 'turn the mouse off' : 'turn the mouse on: click, scroll and drag', () => {
       view.setState({ hasMouse: !hasMouse });
-      tell(hasMouse ? 'mouse off' : 'mouse on; hold Shift to select text');
+      showNote(hasMouse ? 'mouse off' : 'mouse on; hold Shift to select text');
     }),
     entry(['theme', 'colours', 'colors', 'skin'], 'change the theme: auto, dark, light or high contrast', () =>
-      tell(`theme: ${nextTheme()}; "theme" in config.json keeps it`),
+      showNote(`theme: ${nextTheme()}; "theme" in config.json keeps it`),
     ),
     entry(['settings', 'preferences'], 'show where the settings are', () =>
-      tell('settings are in config.json; `talos-tui docs configuration` lists them'),
+      showNote('settings are in config.json; `talos-tui docs configuration` lists them'),
     ),
     ...(screen.deploy ? [] : [entry(['nodes', 'node', 'no'], 'go to the list of nodes', () => {}, 'table')]),
     ...shellCommands.map(({ names, description, words, isOfCluster }) => {
       const all = [names[0], ...words];
       const line = isOfCluster ? talosTuiLine(...all) : ['talos-tui', ...all].join(' ');
-      return { ...entry(names, description, async () => tell(await screen.takeAway.copy(line, line))), line };
+      return { ...entry(names, description, async () => showNote(await screen.takeAway.copy(line, line))), line };
     }),
   ];
 }
@@ -160,7 +160,7 @@ function nearEntries(screen: Screen, below: Focus, actions: readonly Binding[]):
         ...(leads ? { there: thereOf(binding, place) } : {}),
         run() {
           goTo(screen, binding.isOfRow && isSame ? below : place);
-          if (leads) screen.tell(hintOf(screen, binding, place));
+          if (leads) screen.showNote(hintOf(screen, binding, place));
           else binding.run(screen);
         },
       });
@@ -199,7 +199,7 @@ function farEntry(screen: Screen, below: Focus, binding: Binding): PaletteEntry 
         showTab(screen, tab);
       }
       if (binding.isPage) binding.run(screen);
-      else screen.tell(hintOf(screen, binding, place));
+      else screen.showNote(hintOf(screen, binding, place));
     },
   };
 }

@@ -83,7 +83,7 @@ const needsOthers = (before: PowerTask, wanted: PowerTask): boolean =>
 export function wantTask(screen: Screen, wanted: PowerTask, isDrainChosen = false): void {
   const { power } = screen.view.getState();
   if (!power) return;
-  if (power.request.overrides.length > 0) screen.tell('the override is undone; the check blocks again');
+  if (power.request.overrides.length > 0) screen.showNote('the override is undone; the check blocks again');
   const request = { ...power.request, task: wanted, overrides: [] };
   if (needsOthers(power.request.task, wanted)) screen.everyday.power.prepare(request);
   screen.view.setState({ power: { request, isDrainChosen: power.isDrainChosen || isDrainChosen } });
@@ -121,7 +121,7 @@ export function beginPower(screen: Screen): void {
   if (!now) return;
   const problem = screen.everyday.power.begin(now.request);
   if (problem !== null) {
-    screen.tell(`${userKey('start-run', 'R')}: ${problem}`);
+    screen.showNote(`${userKey('start-run', 'R')}: ${problem}`);
     return;
   }
   showRun(screen);
@@ -147,7 +147,7 @@ export function findPowerCopyBlocker(screen: Screen): string | null {
 
 export async function copyPower(screen: Screen): Promise<void> {
   const lines = commandTexts(screen).map((text) => `${text}\n`);
-  screen.tell(await screen.takeAway.copy(lines.join('')));
+  screen.showNote(await screen.takeAway.copy(lines.join('')));
 }
 
 /**

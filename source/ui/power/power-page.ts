@@ -40,8 +40,8 @@ function findingWithHint(screen: Screen, check: PowerCheck, one: Finding, name: 
 
 function checkLines(screen: Screen, check: PowerCheck, columns: number): readonly Line[] {
   const { status, summary, findings } = check;
-  const isTold = findings.some(({ reason }) => reason === summary);
-  const own = isTold ? [] : hanging(` ${statusGlyphs[status]} `, summary, columns, status);
+  const isSummaryRepeated = findings.some(({ reason }) => reason === summary);
+  const own = isSummaryRepeated ? [] : hanging(` ${statusGlyphs[status]} `, summary, columns, status);
   return [
     ...own,
     ...findings.flatMap((one) => {

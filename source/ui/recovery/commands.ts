@@ -37,7 +37,7 @@ export function getRestoreNotice(session: RecoverySession | null): string | null
 export function beginRecovery(screen: Screen, request: RecoveryRequest): void {
   const problem = screen.everyday.recovery.begin(request);
   if (problem !== null) {
-    screen.tell(problem);
+    screen.showNote(problem);
     return;
   }
   if (topPage(screen) === 'recovery-plan') closePage(screen);
@@ -81,11 +81,11 @@ export function leaveRecovery(screen: Screen): void {
   if (session) {
     const { task } = session.request;
     if (session.isHalfDone || (task === 'backup' && session.question === null)) {
-      screen.tell(`the ${recoveryNouns[task]} is not finished; press ${keyOfTask(task)} to return to it`);
+      screen.showNote(`the ${recoveryNouns[task]} is not finished; press ${keyOfTask(task)} to return to it`);
       return;
     }
     stopRecovery(screen);
-    screen.tell(`${recoveryNouns[task]} canceled; this attempt changed nothing`);
+    screen.showNote(`${recoveryNouns[task]} canceled; this attempt changed nothing`);
   }
   screen.everyday.recovery.dismiss();
 }

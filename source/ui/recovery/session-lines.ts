@@ -1,4 +1,4 @@
-import type { SaidLine } from '../../domain/lines.ts';
+import type { MessageLine } from '../../domain/lines.ts';
 import { userKey } from '../../domain/own-keys.ts';
 import type { RecoveryChange, RecoveryNoteKind, RecoveryResult } from '../../domain/recovery/guide.ts';
 import { type RecoveryNote, type RecoverySession, recoveryNouns } from '../../domain/recovery/session.ts';
@@ -18,32 +18,32 @@ const statuses = {
   refused: 'blocked',
 } as const satisfies Record<RecoveryNoteKind, Tone | null>;
 
-const saidLines = (line: SaidLine, columns: number, before = ' ', tone: Tone = 'plain'): readonly Line[] =>
+const messageLines = (line: MessageLine, columns: number, before = ' ', tone: Tone = 'plain'): readonly Line[] =>
   typeof line === 'string'
     ? hanging(before, sanitizeLine(line), columns, tone)
     : exactCommandLines(sanitizeLine(line.command), columns);
 
 function noteLines({ kind, lines }: RecoveryNote, columns: number): readonly Line[] {
   const status = statuses[kind];
-  if (status === null) return lines.flatMap((line) => saidLines(line, columns));
+  if (status === null) return lines.flatMap((line) => messageLines(line, columns));
   // Only the glyph is coloured, because whole paragraphs in yellow are hard to read.
   if (kind === 'loss') {
     const sign = piece(` ${statusGlyphs.warning} `, status);
     return lines.flatMap((line) =>
-      saidLines(line, columns, '   ').map((row, at) => (at === 0 ? [sign, piece(textOf(row).trimStart())] : row)),
+      messageLines(line, columns, '   ').map((row, at) => (at === 0 ? [sign, piece(textOf(row).trimStart())] : row)),
     );
   }
   return lines.flatMap((line, at) =>
-    at === 0 ? saidLines(line, columns, ` ${statusGlyphs[status]} `, status) : saidLines(line, columns, '   '),
+    at === 0 ? messageLines(line, columns, ` ${statusGlyphs[status]} `, status) : messageLines(line, columns, '   '),
   );
 }
 
 /** The command comes last, right above the field that confirms it. */
 const changeLines = ({ title, does, warnings, command }: RecoveryChange, columns: number): readonly Line[] => [
-  ...saidLines(capital(title), columns, ' ', 'bold'),
-  ...does.flatMap((text) => saidLines(text, columns)),
+  ...messageLines(capital(title), columns, ' ', 'bold'),
+  ...does.flatMap((text) => messageLines(text, columns)),
   ...warnings.flatMap((text) => noteLines({ kind: 'warning', lines: [text] }, columns)),
-  ...(command === null ? [] : [blank, ...saidLines({ command }, columns)]),
+  ...(command === null ? [] : [blank, ...messageLines({ command }, columns)]),
 ];
 
 function endedLines(
@@ -77,7 +77,7 @@ function endedLines(
   return paragraphs([
     verdict,
     shown.flatMap((note) => noteLines(note, columns)),
-    ...(hasVerdict ? rest : lines).map((line) => saidLines(line, columns)),
+    ...(hasVerdict ? rest : lines).map((line) => messageLines(line, columns)),
     keys,
   ]);
 }

@@ -24,7 +24,7 @@ const stateOf = (screen: Screen) => runOf(screen.upgrade.run.getState())?.state 
 export function startPlannedRun(screen: Screen): void {
   const problem = screen.upgrade.run.begin(upgradeViewOf(screen).choices);
   if (problem === null) goToPage(screen, 'run');
-  else screen.tell(`${userKey('start-run', 'R')}: ${problem}`);
+  else screen.showNote(`${userKey('start-run', 'R')}: ${problem}`);
 }
 
 export function findRunControlBlocker(screen: Screen): string | null {
@@ -125,7 +125,7 @@ export function findReportBlocker(screen: Screen): string | null {
 
 export async function copyReport(screen: Screen): Promise<void> {
   const report = runOf(screen.upgrade.run.getState())?.report;
-  if (report) screen.tell(await screen.takeAway.copy(report));
+  if (report) screen.showNote(await screen.takeAway.copy(report));
 }
 
 /** Returns true if the run is paused, or will pause after the node in progress. */
@@ -155,8 +155,8 @@ export function findRunSupportBlocker(screen: Screen): string | null {
 
 export async function collectSupport(screen: Screen): Promise<void> {
   const node = nodeAtTurn(screen.upgrade.run.getState());
-  screen.tell(`collecting a support bundle of ${node?.name ?? 'the node'}: this takes a while`);
-  screen.tell(await screen.upgrade.run.collectSupport());
+  screen.showNote(`collecting a support bundle of ${node?.name ?? 'the node'}: this takes a while`);
+  screen.showNote(await screen.upgrade.run.collectSupport());
 }
 
 /** Shows the next log, or hides the log after the last one. */

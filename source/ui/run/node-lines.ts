@@ -198,8 +198,8 @@ export function windowOfNodes(rows: readonly Line[], at: number, room: number): 
   const from = Math.min(Math.max(0, at - Math.floor(room / 2)), rows.length - room);
   const below = rows.length - from - room;
   // A count replaces the first or last row, so that row counts as hidden too.
-  const told = (hidden: number, where: string): readonly Line[] =>
+  const hiddenCountLines = (hidden: number, where: string): readonly Line[] =>
     hidden === 0 ? [] : [lineOf(`   … ${hidden + 1} more ${where}`, 'dim')];
-  const [first, last] = [told(from, 'above'), told(below, 'below')];
+  const [first, last] = [hiddenCountLines(from, 'above'), hiddenCountLines(below, 'below')];
   return [...first, ...rows.slice(from + first.length, from + room - last.length), ...last];
 }

@@ -151,8 +151,8 @@ function failed(input: BodyInput): readonly Line[] {
   const turn = turnOf(state);
   if (!turn) return [];
   const ended = step?.ticket === state.step?.ticket ? step : null;
-  const isToldDone = ended?.told.isPostCheckPassed === true;
-  const { heading, explanation } = conditionOf(state, state.at, isToldDone);
+  const isReportedDone = ended?.told.isPostCheckPassed === true;
+  const { heading, explanation } = conditionOf(state, state.at, isReportedDone);
   const choices = choiceLines(input);
   return [
     ...hanging(' ✖ ', heading, columns, 'blocked'),

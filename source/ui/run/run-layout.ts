@@ -106,8 +106,8 @@ function choiceLinesOf(screen: Screen, columns: number): Body | null {
   const run = runOf(screen.upgrade.run.getState());
   if (!field || !isTyped(field.kind) || !run) return null;
   const { state, step } = run;
-  const told = step?.ticket === state.step?.ticket ? (step?.told ?? null) : null;
-  const { label, does } = describeRunChoice(field.kind, state, told);
+  const reported = step?.ticket === state.step?.ticket ? (step?.told ?? null) : null;
+  const { label, does } = describeRunChoice(field.kind, state, reported);
   // The description of the choice already has some of these sentences.
   const left = leftRunningOf(state).filter((text) => !does.includes(text));
   return {

@@ -48,14 +48,14 @@ function itemsOf(
   standing: (binding: Binding) => FooterStanding,
   all: readonly Binding[],
 ): readonly Item[] {
-  const said = new Set<string | null>();
+  const usedLabels = new Set<string | null>();
   const items = all.flatMap((binding) => {
     const { keys, footer, footerNow, focus: owners } = binding;
     // Keys of other pages are skipped early, because checking their availability can be slow or impossible.
-    if ((footer === null && !footerNow) || !owners.includes(focus) || said.has(footer)) return [];
+    if ((footer === null && !footerNow) || !owners.includes(focus) || usedLabels.has(footer)) return [];
     const { canAct, isUrgent, footer: now = footer } = standing(binding);
-    if (!canAct || now === null || said.has(now)) return [];
-    said.add(footer ?? now).add(now);
+    if (!canAct || now === null || usedLabels.has(now)) return [];
+    usedLabels.add(footer ?? now).add(now);
     const [key = ''] = keys;
     return { label: keyLabel(key), word: now, key, rank: rankOf(binding, isUrgent), isUrgent };
   });

@@ -92,7 +92,7 @@ function start(screen: Screen): void {
 function leave(screen: Screen): void {
   const { support } = screen.everyday.files;
   if (support.getState().isRunning) {
-    screen.tell('stopped; the unfinished bundle is deleted, finished ones are kept');
+    screen.showNote('stopped; the unfinished bundle is deleted, finished ones are kept');
   }
   support.close();
 }

@@ -83,8 +83,8 @@ export async function copyTabCommands(screen: Screen): Promise<void> {
     const planned = screen.everyday.tabs.command(command, address);
     return planned === null ? [] : [screen.upgrade.shown(planned)];
   });
-  if (lines.length === 0) screen.tell('no command to copy, because no endpoint is known');
-  else screen.tell(await screen.takeAway.copy(lines.join('\n')));
+  if (lines.length === 0) screen.showNote('no command to copy, because no endpoint is known');
+  else screen.showNote(await screen.takeAway.copy(lines.join('\n')));
 }
 
 /** Refreshes the tab and the live view. */

@@ -30,8 +30,8 @@ export function chooseFiles(screen: Screen, change: Partial<Choice>): void {
 function measuredAbove(screen: Screen, path: string): string | null {
   const { path: shown, measured } = chosenFiles(screen);
   const last = measured ?? shown;
-  const isTold = lastValue(readingOf(screen.everyday.tabs.getState(), 'usage', [last]).loaded) !== null;
-  return isTold && last !== path && isMeasured(last, path) ? last : null;
+  const hasUsage = lastValue(readingOf(screen.everyday.tabs.getState(), 'usage', [last]).loaded) !== null;
+  return hasUsage && last !== path && isMeasured(last, path) ? last : null;
 }
 
 /** Shows another directory, with the cursor on the first row or the given one. */
@@ -79,16 +79,16 @@ export const pathAtCursor = (screen: Screen): string | null => entryAtCursor(scr
 async function openFile(screen: Screen, path: string): Promise<void> {
   const { address } = screen.view.getState().node;
   if (address === null) return;
-  screen.tell(`reading ${path}`);
+  screen.showNote(`reading ${path}`);
   const file = await screen.everyday.tabs.readFile(address, path);
   const isElsewhere = shownTab(screen) !== 'files' || screen.view.getState().node.address !== address;
   if (file === null || isElsewhere) return;
   if ('problem' in file) {
-    screen.tell(file.problem);
+    screen.showNote(file.problem);
     return;
   }
   const problem = await screen.takeAway.open('pager', file.lines, `${screen.nodeName(address)} ${path}`, () => 1);
-  screen.tell(problem ?? `closed ${path}`);
+  screen.showNote(problem ?? `closed ${path}`);
 }
 
 function open(screen: Screen, { entry, path }: EntryAtCursor): void {

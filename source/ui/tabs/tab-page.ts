@@ -128,18 +128,18 @@ function rowsOf(screen: Screen, tab: TabName, { sections }: Sheet, columns: numb
     const hasTitles = section.columns.some(({ title }) => title !== '');
     const count = hasTitles && isCounted(section, readings, isFiltered) ? ` · ${items.length}` : '';
     const heading = section.title ? `${section.title}${count}` : '';
-    const said = (what: string, line: Line): Row => ({
+    const textRow = (what: string, line: Line): Row => ({
       key: headingKey(section, what),
       line,
       row: null,
       section,
     });
     return [
-      ...(index > 0 && isRoomy ? [said('gap', blank)] : []),
-      ...(isOne ? [] : [said('title', lineOf(heading, 'bold'))]),
-      ...(isOne || !hasTitles || rows.length === 0 ? [] : [said('columns', titles)]),
+      ...(index > 0 && isRoomy ? [textRow('gap', blank)] : []),
+      ...(isOne ? [] : [textRow('title', lineOf(heading, 'bold'))]),
+      ...(isOne || !hasTitles || rows.length === 0 ? [] : [textRow('columns', titles)]),
       ...section.rows.map((row, at): Row => ({ key: row.key, line: rows[at] ?? [], row, section })),
-      ...(rows.length === 0 ? [said('none', emptyLine(section, readings, isFiltered, isAway))] : []),
+      ...(rows.length === 0 ? [textRow('none', emptyLine(section, readings, isFiltered, isAway))] : []),
     ];
   });
 }
@@ -208,7 +208,7 @@ function contentOf(screen: Screen, tab: TabName, columns: number): PageContent {
   const initial = rows.find(({ row }) => row !== null) ?? rows[0];
   const at = rows.find(({ key }) => key === cursor) ?? initial;
   const title = at?.row?.title ?? rowTitle(at?.row ?? null);
-  const told = withoutTitle(at?.row?.details?.() ?? [], title, columns);
+  const rowDetails = withoutTitle(at?.row?.details?.() ?? [], title, columns);
   return {
     head: [bar, ...headOf(screen, tab, sheet, columns)],
     rows: rows.map(({ line }) => line),
@@ -217,9 +217,9 @@ function contentOf(screen: Screen, tab: TabName, columns: number): PageContent {
     // Full-page details hide the tab bar, so the title must name the node.
     title: isWhole ? [name, title].filter(Boolean).join(' · ') : title,
     details:
-      told.length === 0
+      rowDetails.length === 0
         ? [...emptyReasonLines(screen, tab, at, columns), ...commandDetails(screen, tab, columns)]
-        : allDetailLines(told, columns),
+        : allDetailLines(rowDetails, columns),
   };
 }
 

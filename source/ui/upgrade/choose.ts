@@ -85,7 +85,7 @@ export function switchOrder(screen: Screen): void {
     order: order === 'workers-first' ? 'controlplanes-first' : 'workers-first',
     sequence: [],
   });
-  if (sequence.length > 0) screen.tell('your manual order was reset');
+  if (sequence.length > 0) screen.showNote('your manual order was reset');
 }
 
 export function findCheckOverrideBlocker(screen: Screen): string | null {

@@ -110,7 +110,7 @@ export function commandTexts(screen: Screen): readonly string[] {
 }
 
 export async function copyCommands(screen: Screen): Promise<void> {
-  screen.tell(
+  screen.showNote(
     await screen.takeAway.copy(
       commandTexts(screen)
         .map((text) => `${text}\n`)

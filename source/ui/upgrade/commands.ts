@@ -27,7 +27,7 @@ export function findReleaseUpdateBlocker(screen: Screen): string | null {
 export async function updateReleases(screen: Screen): Promise<void> {
   const { releaseList } = screen.upgrade;
   if (releaseList === null) return;
-  screen.tell('getting the latest releases, now and every six hours from now on');
+  screen.showNote('getting the latest releases, now and every six hours from now on');
   showReleases(screen, await releaseList.update());
 }
 
@@ -53,7 +53,7 @@ export function openAsked(screen: Screen, asked: () => Promise<Choices>): void {
     ({ message }: Error) => {
       const remedy = `${message}; start talos-tui again with other nodes`;
       changeUpgrade(screen, { unknownNodes: { verdict: 'blocked', reason: remedy } });
-      screen.tell(message);
+      screen.showNote(message);
     },
   );
 }
@@ -70,8 +70,8 @@ export function leaveWizard(screen: Screen): void {
   const isPulling = Object.values(pulls).some(({ pull }) => pull.state === 'pulling');
   screen.upgrade.stop();
   const view = screen.upgrade.run.getState();
-  if (isRunUnderWay(view)) screen.tell(`the run continues; press ${userKey('upgrade', 'u')} to return to it`);
-  else if (isPulling) screen.tell('stopped pulling the images');
+  if (isRunUnderWay(view)) screen.showNote(`the run continues; press ${userKey('upgrade', 'u')} to return to it`);
+  else if (isPulling) screen.showNote('stopped pulling the images');
 }
 
 export function stepPage(screen: Screen, direction: 1 | -1): void {

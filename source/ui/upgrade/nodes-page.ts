@@ -41,8 +41,8 @@ function imageLines(choice: ImageChoice, columns: number): readonly Line[] {
 }
 
 /** Shows only the refusals that no check reports, so that no reason appears twice. */
-function refusalLines({ image }: NodePlan, told: readonly string[], columns: number): readonly Line[] {
-  const untold = (image?.refusals ?? []).filter(({ reason }) => !told.some((one) => one.includes(reason)));
+function refusalLines({ image }: NodePlan, reportedReasons: readonly string[], columns: number): readonly Line[] {
+  const untold = (image?.refusals ?? []).filter(({ reason }) => !reportedReasons.some((one) => one.includes(reason)));
   return untold.flatMap(({ reason, remedy }) => [
     ...hanging(` ${statusGlyphs.blocked} `, `refused: ${reason}`, columns, 'blocked'),
     ...hanging('   → ', remedy, columns),
@@ -51,11 +51,11 @@ function refusalLines({ image }: NodePlan, told: readonly string[], columns: num
 
 function nodeDetails(screen: Screen, node: NodePlan, columns: number): readonly Line[] {
   const findings = findingsAtNode(screen.plan(), node.address);
-  const told = findings.map(({ reason }) => reason);
+  const reportedReasons = findings.map(({ reason }) => reason);
   const asked = node.confirmation === 'name' ? 'type the node’s name' : 'type y';
   const problems = [
     ...findings.flatMap((one) => findingLines(one, null, columns)),
-    ...refusalLines(node, told, columns),
+    ...refusalLines(node, reportedReasons, columns),
   ];
   const facts = [
     ...(node.image ? imageLines(node.image, columns) : []),

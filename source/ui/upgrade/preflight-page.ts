@@ -64,8 +64,8 @@ function pullSummary(plan: Plan, survey: Survey): string | null {
     [count('pulling'), 'pulling'],
     [count('failed'), 'failed'],
   ] as const;
-  const told = parts.filter(([number]) => number > 0).map(([number, word]) => `${number} ${word}`);
-  return told.length === 0 ? null : `images: ${told.join(', ')}, of ${states.length}`;
+  const items = parts.filter(([number]) => number > 0).map(([number, word]) => `${number} ${word}`);
+  return items.length === 0 ? null : `images: ${items.join(', ')}, of ${states.length}`;
 }
 
 function describePull(pull: Pull): { readonly text: string; readonly tone: Tone } {
@@ -199,14 +199,14 @@ function detailsOf(screen: Screen, check: AnyCheck, columns: number): readonly L
   const remedies = findings.map(({ fix, remedy }) => fix ?? remedy);
   const remedyAt = (index: number): string | null =>
     remedies[index] === remedies[index - 1] ? null : (remedies[index] ?? null);
-  const told = findings.flatMap((one, index) => [
+  const items = findings.flatMap((one, index) => [
     ...findingLines({ ...one, remedy: remedyAt(index), canOverride: false }, nameOf(screen, one), columns),
     ...(words.length > 0 && one === next[0] ? hanging('     ', hint, columns, 'dim') : []),
   ]);
-  const isTold = findings.some(({ reason }) => reason === summary);
-  const own = isTold ? [] : hanging(` ${statusGlyphs[status]} `, summary, columns, status);
+  const isSummaryRepeated = findings.some(({ reason }) => reason === summary);
+  const own = isSummaryRepeated ? [] : hanging(` ${statusGlyphs[status]} `, summary, columns, status);
   const pulls = check.id === 'image-pulled' ? pullLines(screen, columns) : [];
-  return [...own, ...told, ...pulls];
+  return [...own, ...items, ...pulls];
 }
 
 export function preflightContent(screen: Screen, columns: number): PageContent {

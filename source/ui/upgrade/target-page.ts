@@ -43,9 +43,9 @@ function versionsOf(screen: Screen): readonly (string | null)[] {
 export function isReadingVersions(screen: Screen): boolean {
   const nodes = selectNodes(screen.cluster().nodes);
   const isKnown = versionsOf(screen).some((version) => version !== null);
-  const mayTell = ({ facts, contact }: NodeRecord) =>
+  const mayStillRespond = ({ facts, contact }: NodeRecord) =>
     facts.version.status === 'loading' && contact.failures < triesUntilUnhealthy;
-  return !isKnown && nodes.some(mayTell);
+  return !isKnown && nodes.some(mayStillRespond);
 }
 
 /** Lists Talos suggestions, the chosen target if not among them, Kubernetes versions, and the input rows. */

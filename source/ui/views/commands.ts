@@ -44,7 +44,7 @@ export function beginViewAction(screen: Screen, name: ViewName, action: ViewActi
   const { request, why: reason } = outlookOf(screen, name, action);
   const refused = request === null ? (reason ?? 'nothing to do') : screen.everyday.actions.begin(request);
   if (refused === null) openPage(screen, 'action');
-  else screen.tell(refused);
+  else screen.showNote(refused);
 }
 
 export function findViewLogBlocker(screen: Screen, name: ViewName): string | null {
@@ -63,5 +63,5 @@ export async function copyRow(screen: Screen, name: ViewName): Promise<void> {
   const view = viewOf(name);
   const row = viewRowAtCursor(screen, name);
   const shown = tableOf(screen, name).rows.find(({ key }) => row !== undefined && key === view.keyOf(row));
-  if (shown) screen.tell(await screen.takeAway.copy([shown.key, ...shown.cells].join('  ')));
+  if (shown) screen.showNote(await screen.takeAway.copy([shown.key, ...shown.cells].join('  ')));
 }

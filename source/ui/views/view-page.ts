@@ -117,11 +117,11 @@ function contentOf(screen: Screen, name: ViewName, extras: Extras, columns: numb
   const { titles, rows } = sectionLines(table, tableWidth(columns));
   const key = view.keyOf(row);
   const selected = table.rows.find((one) => one.key === key);
-  const told = selected?.details?.() ?? [];
+  const rowDetails = selected?.details?.() ?? [];
   const maxLines = pageView(screen, name).isWhole ? Number.POSITIVE_INFINITY : maxLinesPerDetail;
   const title = selected?.title ?? view.titleOf(row);
   // Both the row and the divider truncate a long title, so the details repeat it in full.
-  const isCut = displayWidth(title) > columns - 4 && told.every(({ text }) => !text.includes(title));
+  const isCut = displayWidth(title) > columns - 4 && rowDetails.every(({ text }) => !text.includes(title));
   const content = {
     head: [...head, [rowIndent, ...titles]],
     gapAfter: head.length,
@@ -132,7 +132,7 @@ function contentOf(screen: Screen, name: ViewName, extras: Extras, columns: numb
     details: [
       ...progress,
       ...(isCut ? hanging(' ', title, columns) : []),
-      ...labelledOnce(told).flatMap((detail) => detailLines(detail, columns, undefined, maxLines)),
+      ...labelledOnce(rowDetails).flatMap((detail) => detailLines(detail, columns, undefined, maxLines)),
       ...(extras.outlook?.(screen, columns) ?? []),
       ...(view.actions.length === 0 ? [] : [blank, ...actionLines(screen, name, columns)]),
     ],

@@ -164,7 +164,7 @@ function findingsOf(comparison: NodeComparison | undefined): readonly DriftFindi
 }
 
 /** A missing part may already be reported on another line, as a program to allow, an error or a note. */
-const isSaid = (
+const isAlreadyReported = (
   { asks, mistakes, notes = [] }: Extract<FolderView, { readonly kind: 'read' }>,
   finding: DriftFinding,
 ): boolean =>
@@ -203,7 +203,7 @@ export function driftRows(state: DriftState, addresses: readonly string[]): read
   if (folder.kind !== 'read') return [];
   return [
     ...folder.mistakes.map((mistake) => rowOf({ kind: 'mistake', mistake })),
-    ...nodeRows(nodes, addresses).filter(({ finding }) => !isSaid(folder, finding)),
+    ...nodeRows(nodes, addresses).filter(({ finding }) => !isAlreadyReported(folder, finding)),
     ...sharedDifferences(nodes, addresses).map(
       ({ key, difference, addresses: own }): DriftRow => ({
         key,

@@ -37,7 +37,7 @@ import {
 
 type DriftInput = ViewInput<DriftState>;
 
-const say = (text: string, tone: SheetTone = 'plain'): Detail => ({
+const textDetail = (text: string, tone: SheetTone = 'plain'): Detail => ({
   label: null,
   text: sanitizeLine(text),
   tone,
@@ -58,37 +58,40 @@ export function programDetails(folder: FolderView): readonly Detail[] {
   const command = untrustedCommand(folder) ?? '';
   const path = 'path' in folder ? folder.path : '';
   return [
-    say(`A program is needed to read the configurations in ${path}. talos-tui would run:`),
-    say(''),
+    textDetail(`A program is needed to read the configurations in ${path}. talos-tui would run:`),
+    textDetail(''),
     { label: null, text: command, kind: 'command' },
-    ...(command.includes('{node}') ? [say('{node} stands for the name of each node.')] : []),
+    ...(command.includes('{node}') ? [textDetail('{node} stands for the name of each node.')] : []),
     ...(command.includes('{output}')
-      ? [say('{output} stands for a private folder, which is deleted right after it is read.')]
+      ? [textDetail('{output} stands for a private folder, which is deleted right after it is read.')]
       : []),
-    say(''),
-    say('▲ This runs code from that folder, with your permissions. Allow it only if you trust the folder.', 'warning'),
+    textDetail(''),
+    textDetail(
+      '▲ This runs code from that folder, with your permissions. Allow it only if you trust the folder.',
+      'warning',
+    ),
   ];
 }
 
 function explainMissingFolder(folder: Exclude<FolderView, { readonly kind: 'read' }>): readonly Detail[] {
   switch (folder.kind) {
     case 'reading':
-      return [say('… Looking for a folder with machine configurations.', 'dim')];
+      return [textDetail('… Looking for a folder with machine configurations.', 'dim')];
     case 'none':
       return [
-        say('No folder with machine configurations found.'),
-        say('Set it in config.json, or when you start talos-tui:'),
+        textDetail('No folder with machine configurations found.'),
+        textDetail('Set it in config.json, or when you start talos-tui:'),
         { label: null, text: '"configDirectory": "PATH"', kind: 'command' },
         { label: null, text: 'talos-tui --folder PATH', kind: 'command' },
-        say('Otherwise, talos-tui searches from the working directory up to the top of its git repository.'),
+        textDetail('Otherwise, talos-tui searches from the working directory up to the top of its git repository.'),
       ];
     case 'failed':
       return [
-        say(`✖ ${folder.path}: ${folder.error.message}`, 'bad'),
+        textDetail(`✖ ${folder.path}: ${folder.error.message}`, 'bad'),
         ...(folder.error.hint === null ? [] : [{ label: null, text: `  → ${sanitizeLine(folder.error.hint)}` }]),
       ];
     case 'untrusted':
-      return [...programDetails(folder), say(`Press ${userKey('allow', 't')} to allow it.`)];
+      return [...programDetails(folder), textDetail(`Press ${userKey('allow', 't')} to allow it.`)];
   }
 }
 
@@ -97,7 +100,7 @@ function waiting({ own, nodes: addresses, cluster }: DriftInput): readonly Detai
   if (folder.kind !== 'read') return explainMissingFolder(folder);
   if (isOtherCluster(own)) {
     return [
-      say(
+      textDetail(
         `▲ ${folder.path} has the configuration of another cluster, so it is not compared. Set the right one with --folder PATH or configDirectory in config.json.`,
         'warning',
       ),
@@ -106,15 +109,15 @@ function waiting({ own, nodes: addresses, cluster }: DriftInput): readonly Detai
   const done = addresses.filter((address) => (nodes[address]?.kind ?? 'reading') !== 'reading');
   const count = counted(addresses.length, 'node');
   if (done.length < addresses.length) {
-    return [say(`… comparing: ${done.length} of ${count} done, no difference so far`, 'dim')];
+    return [textDetail(`… comparing: ${done.length} of ${count} done, no difference so far`, 'dim')];
   }
   if (addresses.some((address) => getDriftStatus(nodes[address]) === 'in part')) {
     const text = '▲ No difference in what can be compared without the folder’s program.';
-    return [say(text, 'warning')];
+    return [textDetail(text, 'warning')];
   }
   const [only = ''] = addresses;
   const who = addresses.length === 1 ? `${selectNodeNames(cluster)(only)} is` : `All ${addresses.length} nodes are`;
-  return [say(`✔ ${who} in sync with the folder.`, 'good')];
+  return [textDetail(`✔ ${who} in sync with the folder.`, 'good')];
 }
 
 /** Reports how many files a cluster on Talos 1.14 still has to convert. */
@@ -136,19 +139,26 @@ function remarks({ own }: DriftInput): readonly Detail[] {
   const when = comparedAt === null ? 'comparing' : `compared at ${clockTime(comparedAt)}${isPart ? ' in part' : ''}`;
   const oldForm = oldFormText(own);
   return [
-    say(`folder ${path} · ${when}`, 'dim'),
-    ...(oldForm === null ? [] : [say(oldForm)]),
-    ...(own.proofs ?? []).map(({ text, isSame }) => (isSame ? say(`✔ ${text}`, 'good') : say(`▲ ${text}`, 'warning'))),
-    ...(given.length === 0 ? [] : [say(`not in the folder, taken from the nodes: ${given.join(', ')}`)]),
+    textDetail(`folder ${path} · ${when}`, 'dim'),
+    ...(oldForm === null ? [] : [textDetail(oldForm)]),
+    ...(own.proofs ?? []).map(({ text, isSame }) =>
+      isSame ? textDetail(`✔ ${text}`, 'good') : textDetail(`▲ ${text}`, 'warning'),
+    ),
+    ...(given.length === 0 ? [] : [textDetail(`not in the folder, taken from the nodes: ${given.join(', ')}`)]),
     ...(folder.assignments?.isConfirmed === false
-      ? [say(`▲ press ${userKey('assign-patches', 'P')} to confirm which nodes get which patch`, 'warning')]
+      ? [textDetail(`▲ press ${userKey('assign-patches', 'P')} to confirm which nodes get which patch`, 'warning')]
       : []),
     ...(asks
-      ? [say(`▲ only partly compared: press ${userKey('allow', 't')} to allow ${asks[0]} for the rest`, 'warning')]
+      ? [
+          textDetail(
+            `▲ only partly compared: press ${userKey('allow', 't')} to allow ${asks[0]} for the rest`,
+            'warning',
+          ),
+        ]
       : []),
     ...(mistakes.length === 0
       ? []
-      : [say(`✖ ${counted(mistakes.length, 'mistake')} in its files, listed first`, 'bad')]),
+      : [textDetail(`✖ ${counted(mistakes.length, 'mistake')} in its files, listed first`, 'bad')]),
   ];
 }
 
@@ -206,7 +216,7 @@ function detailsOf(input: DriftInput, { finding, addresses }: DriftRow): readonl
     ...(finding.kind === 'difference'
       ? differenceDetails(input, addresses, finding.difference, filesOf(input.own, addresses))
       : adviceOf(finding, roles === null || roles.includes('os:admin')).map((text, at) => ({
-          ...say(text),
+          ...textDetail(text),
           label: at === 0 ? 'why' : 'what to do',
         }))),
     // The names are listed here only if the table does not show them all.

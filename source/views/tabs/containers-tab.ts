@@ -199,9 +199,9 @@ export const containersTab: TabDefinition = {
   hasRates: true,
   parts: () => [want('pods'), want('podStats'), want('staticPods'), want('talosContainers'), want('talosStats')],
   sheet({ read, node, cluster, choices }) {
-    const toldPods = lastValue(read('pods').loaded);
-    const toldOwn = lastValue(read('talosContainers').loaded);
-    const [pods, own] = [toldPods ?? [], toldOwn ?? []];
+    const reportedPods = lastValue(read('pods').loaded);
+    const reportedTalos = lastValue(read('talosContainers').loaded);
+    const [pods, own] = [reportedPods ?? [], reportedTalos ?? []];
     const staticPods = lastValue(read('staticPods').loaded) ?? [];
     const [uses, ownUses] = [usesOf(read('podStats')), usesOf(read('talosStats'))];
     const { podReports = loading } = cluster;
@@ -209,7 +209,7 @@ export const containersTab: TabDefinition = {
     const hasReports = lastValue(podReports) !== null;
     const hasImages = own.some(({ image }) => image !== '');
     const { sort } = choices.containers;
-    const all = toldPods ? nodePods(pods, podUses([...uses.byId.values()], uses.shares), reports, sort) : [];
+    const all = reportedPods ? nodePods(pods, podUses([...uses.byId.values()], uses.shares), reports, sort) : [];
     const sections: readonly Section[] = [
       {
         key: 'pods',
@@ -239,6 +239,6 @@ export const containersTab: TabDefinition = {
     const failure = errorOf(podReports);
     const text = `Restarts, limits and pending pods are ${hasReports ? 'outdated' : 'missing'}: ${failure?.message}`;
     const notes = failure ? [{ label: null, text, tone: 'dim' as const }] : [];
-    return { summary: summaryOf(toldPods && all, toldOwn, sort), sections, notes };
+    return { summary: summaryOf(reportedPods && all, reportedTalos, sort), sections, notes };
   },
 };

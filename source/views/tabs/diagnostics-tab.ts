@@ -40,7 +40,7 @@ const commandText = (command = ''): string =>
   command === '' || command.startsWith('kubectl') ? command : `talosctl ${command}`;
 
 /** A condition is hidden if the finding that it maps to, which describes it better, is also present. */
-const saidBetter: Readonly<Record<string, string>> = {
+const supersedingKeyByKey: Readonly<Record<string, string>> = {
   'condition:time': 'clock:sync',
   'condition:nodeReady': 'kubernetes',
 };
@@ -49,7 +49,7 @@ const saidBetter: Readonly<Record<string, string>> = {
 function problemsOf(checks: readonly DoctorCheck[]): readonly DoctorFinding[] {
   const all = findingsOf(checks);
   const keys = new Set(all.map(({ key }) => key));
-  return all.filter(({ key }) => !keys.has(saidBetter[key] ?? '')).toSorted(byGravity);
+  return all.filter(({ key }) => !keys.has(supersedingKeyByKey[key] ?? '')).toSorted(byGravity);
 }
 
 /** Returns e.g. "kubelet log" or "disks". */

@@ -66,7 +66,8 @@ function typeText({ transport, rotational, isCdrom, isSystem, readOnly, madeOf }
   return labels.join(', ') || unknown;
 }
 
-const told = (label: string, text: string | null): readonly Detail[] => (text === null ? [] : [{ label, text }]);
+const optionalDetail = (label: string, text: string | null): readonly Detail[] =>
+  text === null ? [] : [{ label, text }];
 
 /** Less unpartitioned space is not reported, because aligning partitions leaves small gaps. */
 const worthTelling = 1e9;
@@ -87,23 +88,23 @@ function diskDetails(disk: DiskView, noVolumesReason: string): readonly Detail[]
   const free = unpartitioned(disk);
   return [
     { label: 'disk', text: `${path}, ${sizeText(bytes)}, ${typeText(disk)}` },
-    ...told('health', disk.health ? healthText(disk.health) : null),
-    ...told('model', model),
-    ...told('serial', serial),
-    ...told('WWID', wwid),
-    ...told('bus', busPath),
-    ...told('made of', disk.madeOf.join(', ') || null),
+    ...optionalDetail('health', disk.health ? healthText(disk.health) : null),
+    ...optionalDetail('model', model),
+    ...optionalDetail('serial', serial),
+    ...optionalDetail('WWID', wwid),
+    ...optionalDetail('bus', busPath),
+    ...optionalDetail('made of', disk.madeOf.join(', ') || null),
     ...(free === null || free < worthTelling ? [] : [{ label: 'left', text: `${sizeText(free)} not partitioned` }]),
-    ...told('on it', volumes === null ? noVolumesReason : null),
+    ...optionalDetail('on it', volumes === null ? noVolumesReason : null),
   ];
 }
 
 function volumeDetails({ path, name, phase, content, bytes, fileSystem }: DiskVolume): readonly Detail[] {
   return [
     { label: 'partition', text: `${path}, ${sizeText(bytes)}` },
-    ...told('label', name),
-    ...told('holds', content),
-    ...told('volume', phase === null ? null : `${phase}, as reported by Talos`),
+    ...optionalDetail('label', name),
+    ...optionalDetail('holds', content),
+    ...optionalDetail('volume', phase === null ? null : `${phase}, as reported by Talos`),
     ...(fileSystem === null
       ? [{ label: 'mounted', text: 'no' }]
       : [

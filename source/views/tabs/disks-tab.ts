@@ -58,14 +58,14 @@ function rowOf(fileSystem: FileSystem): SheetRow {
 
 const mountRows = (fileSystems: readonly FileSystem[]): readonly SheetRow[] => fileSystems.map(rowOf);
 
-interface Told {
+interface StorageData {
   /** Each list is null if the node has not reported it. */
   readonly disks: readonly DiskView[] | null;
   readonly volumes: readonly VolumeStatus[] | null;
   readonly fileSystems: readonly FileSystem[] | null;
 }
 
-function toldOf({ read, node }: TabInput): Told {
+function getStorageData({ read, node }: TabInput): StorageData {
   const mounts = lastValue(read('mounts').loaded);
   const table = lastValue(read('diskTable').loaded);
   const disks = lastValue(read('disks').loaded) ?? table?.disks ?? null;
@@ -95,7 +95,7 @@ function diskParts(node: NodeRecord | null): readonly WantedPart[] {
 }
 
 /** Returns e.g. "1 disk, 1 TB · /var 50 % used, 500 GB of 998 GB free". */
-function summaryOf({ disks, fileSystems }: Told): string {
+function summaryOf({ disks, fileSystems }: StorageData): string {
   // Skip composed devices, which have no space of their own, and drives without a medium.
   const real = disks?.filter(({ madeOf, bytes }) => madeOf.length === 0 && bytes !== 0) ?? [];
   const total = real.reduce((sum, { bytes }) => sum + (bytes ?? 0), 0);
@@ -133,7 +133,7 @@ function troubleNote(volume: VolumeStatus): Detail {
 }
 
 /** Warns about failing disks, file systems that are filling up, and volumes that are not ready. */
-function notesOf({ disks, fileSystems, volumes }: Told): readonly Detail[] {
+function notesOf({ disks, fileSystems, volumes }: StorageData): readonly Detail[] {
   const failing = (disks ?? []).filter(({ health }) => health?.isHealthy === false).map(failingNote);
   const filling = (fileSystems ?? []).flatMap(fillingNote);
   const troubled = (volumes ?? []).filter(isTroubled).map(troubleNote);
@@ -153,7 +153,7 @@ const volumeSection = (volumes: readonly VolumeStatus[]): Section => ({
   none: 'no volumes',
 });
 
-function sectionsOf({ disks, volumes, fileSystems }: Told, { node, read }: TabInput): readonly Section[] {
+function sectionsOf({ disks, volumes, fileSystems }: StorageData, { node, read }: TabInput): readonly Section[] {
   const parts = diskParts(node);
   const noVolumesReason =
     parts === asTable
@@ -185,11 +185,11 @@ export const disksTab: TabDefinition = {
   everyMs: 30_000,
   parts: (_, node) => [want('mounts'), ...diskParts(node)],
   sheet(input) {
-    const told = toldOf(input);
-    return { summary: summaryOf(told), sections: sectionsOf(told, input), notes: notesOf(told) };
+    const storage = getStorageData(input);
+    return { summary: summaryOf(storage), sections: sectionsOf(storage, input), notes: notesOf(storage) };
   },
   json(input) {
-    const { disks, volumes, fileSystems } = toldOf(input);
+    const { disks, volumes, fileSystems } = getStorageData(input);
     return { disks, troubledVolumes: volumes?.filter(isTroubled) ?? null, volumes, mounts: fileSystems };
   },
 };

@@ -36,20 +36,20 @@ export const eventsTab: TabDefinition = {
   parts: () => [want('events')],
   sheet({ read, now }) {
     const { loaded } = read('events');
-    const told = lastValue(loaded);
-    const events = told?.events ?? [];
+    const reported = lastValue(loaded);
+    const events = reported?.events ?? [];
     // Without permission there is no retry, and the empty table already says why.
     const isBroken = errorOf(loaded) !== null && !isNotAllowed(loaded);
     return {
-      summary: `${told === null ? '' : `${events.length} `}events, newest first`,
+      summary: `${reported === null ? '' : `${events.length} `}events, newest first`,
       sections: [
         {
           key: 'events',
           columns,
           rows: events.map((event) => rowOf(event, now)).toReversed(),
           from: [wantedKey('events')],
-          none: told?.notUnderstood
-            ? `talosctl printed unreadable output: ${told.notUnderstood}`
+          none: reported?.notUnderstood
+            ? `talosctl printed unreadable output: ${reported.notUnderstood}`
             : 'no events since boot',
         },
       ],
@@ -65,7 +65,7 @@ export const eventsTab: TabDefinition = {
     };
   },
   json({ read }) {
-    const told = lastValue(read('events').loaded);
-    return { events: told && !told.notUnderstood ? told.events : null };
+    const reported = lastValue(read('events').loaded);
+    return { events: reported && !reported.notUnderstood ? reported.events : null };
   },
 };

@@ -34,10 +34,10 @@ function filesJson(input: TabInput): unknown {
   const { choices, read } = input;
   const { path, mode } = choices.files;
   const isRead = lastValue(read('list', [path]).loaded) !== null;
-  const told = { path, entries: isRead ? sizedEntries(input).map(entryJson) : null };
-  if (mode === 'list') return told;
+  const listing = { path, entries: isRead ? sizedEntries(input).map(entryJson) : null };
+  if (mode === 'list') return listing;
   const disk = mountOf(path, lastValue(read('mounts').loaded) ?? []);
-  return { ...told, totalBytes: shownUsage(input)?.totalBytes ?? null, disk };
+  return { ...listing, totalBytes: shownUsage(input)?.totalBytes ?? null, disk };
 }
 
 const folderColumns: readonly SheetColumn[] = [

@@ -49,7 +49,7 @@ function rowOf(image: Image): SheetRow {
   };
 }
 
-function toldOf({ read, choices }: TabInput): readonly Image[] | null {
+function getSortedImages({ read, choices }: TabInput): readonly Image[] | null {
   const { namespace, sort } = choices.images;
   const listed = lastValue(read('images', [namespace]).loaded);
   const containers = lastValue(read(namespaces[namespace].containers).loaded) ?? [];
@@ -69,20 +69,20 @@ export const imagesTab: TabDefinition = {
   parts: ({ images: { namespace } }) => [want('images', namespace), want(namespaces[namespace].containers)],
   sheet(input) {
     const { images: chosen } = input.choices;
-    const told = toldOf(input);
+    const sortedImages = getSortedImages(input);
     const section = {
       key: 'images',
       columns,
-      rows: (told ?? []).map(rowOf),
+      rows: (sortedImages ?? []).map(rowOf),
       from: [wantedKey('images', chosen.namespace)],
       none: 'no images',
     };
-    return { summary: summaryOf(told, chosen), sections: [section], notes: [] };
+    return { summary: summaryOf(sortedImages, chosen), sections: [section], notes: [] };
   },
   json: (input) => ({
     namespace: input.choices.images.namespace,
     images:
-      toldOf(input)?.map(({ createdAt, ...rest }) => ({
+      getSortedImages(input)?.map(({ createdAt, ...rest }) => ({
         ...rest,
         createdAt: createdAt === null ? null : new Date(createdAt).toISOString(),
       })) ?? null,

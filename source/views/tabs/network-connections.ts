@@ -197,8 +197,8 @@ export const connectionParts = (choice: Choice): readonly WantedPart[] => [
 
 /** Returns the connections without their programs until the programs are known. */
 export function connectionsOf({ read, choices }: TabInput): readonly Connection[] {
-  const told = lastValue(read('connections', getNetstatArgs(choices.network)).loaded);
-  return told ?? lastValue(read('connections').loaded) ?? [];
+  const items = lastValue(read('connections', getNetstatArgs(choices.network)).loaded);
+  return items ?? lastValue(read('connections').loaded) ?? [];
 }
 
 /** This column comes last, because it is dropped unless programs were requested. */

@@ -17,7 +17,7 @@ import { selectMeters } from '../../state/meters/select-meters.ts';
 import type { PartReading } from '../../state/tabs/tab-store.ts';
 import { blockColumn } from '../../text/blocks.ts';
 import type { Section, SheetRow, SheetTone } from '../sheet.ts';
-import { explainMissingValue, factRow, labelColumn, pairs, type TonedText, toldOf } from '../words.ts';
+import { describeLoadedValue, explainMissingValue, factRow, labelColumn, pairs, type TonedText } from '../words.ts';
 import type { TabInput } from './tab.ts';
 import { wantedKey } from './wanted.ts';
 
@@ -87,18 +87,18 @@ function loadRow({ read, node }: TabInput): SheetRow {
   const { loaded } = read('loadAverage');
   const processors = lastValue(read('processors').loaded) ?? [];
   const threads = processors.reduce((sum, one) => sum + (one.threads ?? one.cores ?? 0), 0);
-  const isTold = lastValue(loaded) !== null;
-  const { text, tone } = toldOf(loaded, node, (value) => ({ text: averages(value) }));
+  const hasValue = lastValue(loaded) !== null;
+  const { text, tone } = describeLoadedValue(loaded, node, (value) => ({ text: averages(value) }));
   const span = '1, 5, 15 min';
   const capacity = threads === 0 ? '' : `on ${counted(threads, 'thread')}`;
   return {
     key: 'load:average',
-    cells: isTold ? ['load', text, span, capacity] : ['load', text, '', ''],
+    cells: hasValue ? ['load', text, span, capacity] : ['load', text, '', ''],
     ...(tone === undefined ? {} : { tone }),
     details: () => [
       {
         label: 'load',
-        text: isTold ? `${text} over ${span} ${capacity}`.trim() : text,
+        text: hasValue ? `${text} over ${span} ${capacity}`.trim() : text,
         ...(tone === undefined ? {} : { tone }),
       },
     ],
@@ -121,7 +121,7 @@ export function loadSection(input: TabInput): Section {
   };
 }
 
-function machineTold({ manufacturer, product, version, serial }: SystemInformation): TonedText {
+function describeMachine({ manufacturer, product, version, serial }: SystemInformation): TonedText {
   const name = [manufacturer, product, version].filter(Boolean).join(' ');
   return { text: [name, serial === null ? '' : `serial ${serial}`].filter(Boolean).join(' · ') };
 }
@@ -165,12 +165,12 @@ function sameRows<T>(
   );
 }
 
-function syncTold({ synced, syncDisabled }: TimeStatus): TonedText {
+function describeTimeSync({ synced, syncDisabled }: TimeStatus): TonedText {
   if (syncDisabled) return { text: '– disabled in the machine configuration', tone: 'dim' };
   return synced ? { text: '✔ synchronised' } : { text: '▲ not synchronised', tone: 'warning' };
 }
 
-function clockTold(check: TimeCheck): TonedText {
+function describeClockCheck(check: TimeCheck): TonedText {
   const text = timeCheckText(check);
   return isClockOff(check) ? { text: `▲ ${text}`, tone: 'warning' } : { text };
 }
@@ -189,7 +189,7 @@ export function hardwareSection({ read, node }: TabInput): Section {
     title: 'Hardware and time',
     columns: pairs,
     rows: [
-      factRow('machine', toldOf(read('systemInformation').loaded, node, machineTold)),
+      factRow('machine', describeLoadedValue(read('systemInformation').loaded, node, describeMachine)),
       ...sameRows(node, 'processor', read('processors'), (one) => ({
         place: one.socket,
         text: processorText(one),
@@ -198,8 +198,8 @@ export function hardwareSection({ read, node }: TabInput): Section {
         place: one.slot,
         text: moduleText(one),
       })),
-      factRow('time', toldOf(read('timeStatus').loaded, node, syncTold)),
-      ...(clock === null ? [] : [factRow('clock', toldOf(clock, node, clockTold))]),
+      factRow('time', describeLoadedValue(read('timeStatus').loaded, node, describeTimeSync)),
+      ...(clock === null ? [] : [factRow('clock', describeLoadedValue(clock, node, describeClockCheck))]),
     ],
     from: [
       wantedKey('systemInformation'),

@@ -90,12 +90,12 @@ function factOf<K extends FactName>(
     if (isNotAllowed(loaded)) return { text: '– not allowed', tone: 'dim' };
     return { text: loaded.status === 'ok' || loaded.status === 'stale' ? none : unknown };
   }
-  const told = words(value);
-  return typeof told === 'string' ? { text: told } : told;
+  const described = words(value);
+  return typeof described === 'string' ? { text: described } : described;
 }
 
 /** Returns e.g. "11 of 11 up" or "▲ 10 of 11 up: kubelet Failed". */
-function servicesTold(services: readonly Service[]): TonedText {
+function describeServices(services: readonly Service[]): TonedText {
   const counted = services.filter(({ state }) => state !== 'Finished' && state !== 'Skipped');
   const down = counted.filter(isDown);
   const up = `${counted.length - down.length} of ${counted.length} up`;
@@ -104,7 +104,7 @@ function servicesTold(services: readonly Service[]): TonedText {
 }
 
 /** Returns e.g. "leader · database 59 MB · ID 00000000000000a1". */
-function etcdTold({ facts }: NodeRecord, id: string): TonedText {
+function describeEtcdMember({ facts }: NodeRecord, id: string): TonedText {
   const status = lastValue(facts.etcdStatus);
   if (status === null) return { text: `member ${id}` };
   const alarms = status.alarms.filter(({ memberId }) => memberId === id).map(({ alarm }) => alarm);
@@ -170,7 +170,7 @@ function factRows(node: NodeRecord, { answeredAt, clock }: ClusterState): readon
       factOf(facts, 'machineStatus', ({ bootMarker }) => uptimeText(bootMarker, clock)),
     ),
     factRow('Talos', talos),
-    factRow('services', factOf(facts, 'services', servicesTold)),
+    factRow('services', factOf(facts, 'services', describeServices)),
     factRow(
       'kubelet',
       factOf(facts, 'kubernetesVersion', (version) => version),
@@ -186,7 +186,7 @@ function factRows(node: NodeRecord, { answeredAt, clock }: ClusterState): readon
     ),
     factRow(
       'etcd',
-      factOf(facts, 'etcdMemberId', (id) => etcdTold(node, id), 'no member on this node'),
+      factOf(facts, 'etcdMemberId', (id) => describeEtcdMember(node, id), 'no member on this node'),
     ),
     factRow(
       'schematic',

@@ -131,8 +131,8 @@ export const processesTab: TabDefinition = {
   sheet(input) {
     const { read, choices, node } = input;
     const reading = read('processes');
-    const told = lastValue(reading.loaded);
-    const processes = told ?? [];
+    const reported = lastValue(reading.loaded);
+    const processes = reported ?? [];
     const { sort, isTree } = choices.processes;
     const shares = sharesOf(reading);
     const rest: Rest = {
@@ -148,7 +148,7 @@ export const processesTab: TabDefinition = {
       none: 'no processes',
     };
     const phrases = [
-      told === null ? 'processes' : `${told.length} process${told.length === 1 ? '' : 'es'}`,
+      reported === null ? 'processes' : `${reported.length} process${reported.length === 1 ? '' : 'es'}`,
       sortLabels[sort],
       ...(isTree ? [treeStatusText(input)] : []),
     ];

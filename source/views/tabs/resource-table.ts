@@ -26,9 +26,11 @@ export function shownType({ read, choices }: TabInput): ResourceType | null {
 }
 
 /** A sensitive type's values stay hidden until the user reveals them. `reported` is the type in the YAML. */
-export function isSensitive(input: TabInput, told: string | null = null): boolean {
+export function isSensitive(input: TabInput, reported: string | null = null): boolean {
   const { type } = input.choices.resources;
-  return shownType(input)?.isSensitive === true || [type, told].some((name) => name !== null && isSensitiveName(name));
+  return (
+    shownType(input)?.isSensitive === true || [type, reported].some((name) => name !== null && isSensitiveName(name))
+  );
 }
 
 /** Every type has these columns. They are of little use, so they are dropped first if space is short. */
@@ -108,13 +110,13 @@ function detailsOf(columns: readonly string[], cells: readonly string[]): readon
 
 /** Shows the output of `get TYPE` with talosctl's own columns. */
 export function resourceTableSheet(input: TabInput, type: string): Sheet {
-  const told = lastValue(input.read('resourceTable', [type]).loaded);
-  const { columns, rows, hasSecrets } = shownTable(input, told ?? { columns: [], rows: [] });
+  const reported = lastValue(input.read('resourceTable', [type]).loaded);
+  const { columns, rows, hasSecrets } = shownTable(input, reported ?? { columns: [], rows: [] });
   const id = columns.indexOf('ID');
   const keys = rowKeys(rows.map((cells) => cells[id] ?? ''));
   const note = input.choices.resources.showsSecrets ? secretsShown : secretsHidden;
   return {
-    summary: told === null ? type : `${type}: ${rows.length}`,
+    summary: reported === null ? type : `${type}: ${rows.length}`,
     sections: [
       {
         key: 'resources',

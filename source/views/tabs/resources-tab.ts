@@ -61,8 +61,8 @@ function typeRow({ name, title, aliases, namespace, isSensitive, columns: own }:
 }
 
 function resourceTypesSheet({ read }: TabInput): Sheet {
-  const told = lastValue(read('resourceTypes').loaded);
-  const byName = new Map((told ?? []).map((type) => [type.name, type]));
+  const types = lastValue(read('resourceTypes').loaded);
+  const byName = new Map((types ?? []).map((type) => [type.name, type]));
   const first = often.flatMap((name) => byName.get(name) ?? []);
   const others = [...byName.values()]
     .filter(({ name }) => !often.includes(name))
@@ -76,7 +76,7 @@ function resourceTypesSheet({ read }: TabInput): Sheet {
     none: 'no types',
   });
   return {
-    summary: `${told === null ? '' : `${byName.size} `}resource types`,
+    summary: `${types === null ? '' : `${byName.size} `}resource types`,
     sections: [
       ...(first.length === 0 ? [] : [section('often', 'Common types', first)]),
       section('types', first.length === 0 ? 'All types' : 'All other types', others),

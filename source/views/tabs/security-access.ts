@@ -19,9 +19,9 @@ import {
   lineColumns,
   lineRow,
   means,
-  notTold,
   type SecurityLine,
   todo,
+  unknownStatusText,
   warningText,
 } from './security-machine.ts';
 import type { TabInput } from './tab.ts';
@@ -33,13 +33,13 @@ const controlPlane = ({ nodes }: ClusterState): string =>
   selectNodes(nodes).find((node) => roleOfNode(node) === 'controlplane')?.address ?? 'CONTROL-PLANE';
 
 function connectionLine({ roles, context }: ClusterState): SecurityLine {
-  const told =
+  const status =
     roles === null
-      ? notTold('no readable client certificate in the talosconfig')
+      ? unknownStatusText('no readable client certificate in the talosconfig')
       : good('mutual TLS, with a client certificate');
   return {
     what: 'connection',
-    told,
+    told: status,
     from,
     details: [
       means(
@@ -51,8 +51,8 @@ function connectionLine({ roles, context }: ClusterState): SecurityLine {
   };
 }
 
-function rolesTold(roles: readonly string[] | null): TonedText {
-  if (roles === null) return notTold('unknown');
+function describeRoles(roles: readonly string[] | null): TonedText {
+  if (roles === null) return unknownStatusText('unknown');
   return roles.length === 0 ? warningText('none; Talos refuses almost every request') : { text: roles.join(', ') };
 }
 
@@ -60,7 +60,7 @@ function roleLine(cluster: ClusterState): SecurityLine {
   const isAdmin = cluster.roles?.includes('os:admin') === true;
   return {
     what: 'role',
-    told: rolesTold(cluster.roles),
+    told: describeRoles(cluster.roles),
     from,
     details: [
       means('what this talosconfig may do; the table below lists each role’s rights'),
@@ -73,8 +73,8 @@ function roleLine(cluster: ClusterState): SecurityLine {
 
 const dayAndTime = (at: number): string => `${new Date(at).toISOString().slice(0, 16).replace('T', ' ')} UTC`;
 
-function certificateTold(notAfter: number | null, now: number): TonedText {
-  if (notAfter === null) return notTold('expiry unknown');
+function describeCertificate(notAfter: number | null, now: number): TonedText {
+  if (notAfter === null) return unknownStatusText('expiry unknown');
   if (notAfter <= now) return bad(`expired on ${dayAndTime(notAfter)}`);
   const soon = expiryText(notAfter, now);
   const until = `valid until ${dayAndTime(notAfter)}`;
@@ -86,7 +86,7 @@ function certificateLine(cluster: ClusterState, now: number): SecurityLine {
   const isOver = notAfter !== null && notAfter <= now;
   return {
     what: 'client certificate',
-    told: certificateTold(notAfter, now),
+    told: describeCertificate(notAfter, now),
     from,
     details: [
       means('Talos does not renew it; once it expires, no node responds'),
@@ -122,7 +122,7 @@ function machineCertificatesLine(node: NodeRecord): SecurityLine {
   ];
   return {
     what: 'node’s certificates',
-    told: notTold('not read, because the private keys are stored with them'),
+    told: unknownStatusText('not read, because the private keys are stored with them'),
     from: null,
     details: [
       means('Talos renews them, but the kubelet must restart once a year, e.g. with a reboot or upgrade'),

@@ -11,7 +11,7 @@ import {
   withLeftOut,
 } from '../../domain/tabs/security.ts';
 import type { Detail, Section, SheetColumn, SheetRow } from '../sheet.ts';
-import { explainMissingValue, type TonedText, toldOf } from '../words.ts';
+import { describeLoadedValue, explainMissingValue, type TonedText } from '../words.ts';
 import type { TabInput } from './tab.ts';
 import { type WantedPart, want, wantedKey } from './wanted.ts';
 
@@ -53,7 +53,7 @@ export const todo = (text: string): Detail => ({ label: 'what to do', text });
 export const good = (text: string): TonedText => ({ text: `✔ ${text}`, tone: 'good' });
 export const warningText = (text: string): TonedText => ({ text: `▲ ${text}`, tone: 'warning' });
 export const bad = (text: string): TonedText => ({ text: `✖ ${text}`, tone: 'bad' });
-export const notTold = (text: string): TonedText => ({ text: `– ${text}`, tone: 'dim' });
+export const unknownStatusText = (text: string): TonedText => ({ text: `– ${text}`, tone: 'dim' });
 
 const from = 'get securitystate';
 
@@ -71,7 +71,7 @@ export function securityStateOf({ read, node }: TabInput): SecurityState | null 
 const versionOf = ({ facts }: NodeRecord): string | null => lastValue(facts.version)?.talosVersion ?? null;
 
 /** Describes a field that older Talos versions do not report, in which case it is shown as unknown. */
-function fieldTold<K extends keyof typeof cameWith>(
+function describeVersionedField<K extends keyof typeof cameWith>(
   { state, talosVersion }: Stated,
   field: K,
   words: (value: NonNullable<SecurityState[K]>) => TonedText,
@@ -79,7 +79,7 @@ function fieldTold<K extends keyof typeof cameWith>(
   const value = state[field];
   if (value !== null) return words(value);
   const since = cameWith[field];
-  return notTold(
+  return unknownStatusText(
     isFrom(since, talosVersion) === false ? `not reported by Talos ${talosVersion}; new in ${since}` : 'unknown',
   );
 }
@@ -100,7 +100,7 @@ const secureBootLine = ({ state: { secureBoot } }: Stated): SecurityLine => ({
 
 const bootLine = (stated: Stated): SecurityLine => ({
   what: 'booted from',
-  told: fieldTold(stated, 'bootedWithUki', (isUki) => ({
+  told: describeVersionedField(stated, 'bootedWithUki', (isUki) => ({
     text: isUki ? 'a UKI, through systemd-boot' : 'a separate kernel, through GRUB',
   })),
   from,
@@ -109,7 +109,7 @@ const bootLine = (stated: Stated): SecurityLine => ({
 
 const modulesLine = (stated: Stated): SecurityLine => ({
   what: 'kernel modules',
-  told: fieldTold(stated, 'moduleSignatureEnforced', (isEnforced) =>
+  told: describeVersionedField(stated, 'moduleSignatureEnforced', (isEnforced) =>
     isEnforced ? good('only signed ones are loaded') : warningText('unsigned ones can be loaded too'),
   ),
   from,
@@ -122,7 +122,9 @@ const modulesLine = (stated: Stated): SecurityLine => ({
 /** The Talos default is "enabled, permissive" (see "SELinux" in the documentation). */
 const selinuxLine = (stated: Stated): SecurityLine => ({
   what: 'SELinux',
-  told: fieldTold(stated, 'selinux', (state) => (state.includes('enforcing') ? good(state) : { text: state })),
+  told: describeVersionedField(stated, 'selinux', (state) =>
+    state.includes('enforcing') ? good(state) : { text: state },
+  ),
   from,
   details: [
     means('isolates workloads from Talos; in permissive mode it only logs what it would deny'),
@@ -132,7 +134,9 @@ const selinuxLine = (stated: Stated): SecurityLine => ({
 
 const fipsLine = (stated: Stated): SecurityLine => ({
   what: 'FIPS 140-3',
-  told: fieldTold(stated, 'fips', (state) => (state.startsWith('enabled') ? good(state) : { text: state })),
+  told: describeVersionedField(stated, 'fips', (state) =>
+    state.startsWith('enabled') ? good(state) : { text: state },
+  ),
   from,
   details: [means('whether Talos uses only cryptography approved for US authorities; few need this')],
 });
@@ -140,7 +144,7 @@ const fipsLine = (stated: Stated): SecurityLine => ({
 function keyLine(what: string, fingerprint: string | null, meaning: string): SecurityLine {
   return {
     what,
-    told: fingerprint === null ? notTold('none reported') : { text: fingerprint },
+    told: fingerprint === null ? unknownStatusText('none reported') : { text: fingerprint },
     from,
     details: [means(meaning)],
   };
@@ -160,7 +164,7 @@ function stateLines(stated: Stated): readonly SecurityLine[] {
   ];
 }
 
-function kernelTold({ weakening, lockdown }: KernelProtection): TonedText {
+function describeKernelArguments({ weakening, lockdown }: KernelProtection): TonedText {
   const locked = lockdown === null ? '' : `, lockdown=${lockdown}`;
   return weakening.length === 0
     ? good(`none that weaken security${locked}`)
@@ -171,7 +175,7 @@ function kernelLine(loaded: Loaded<KernelProtection>, node: NodeRecord, source: 
   const protection = lastValue(loaded);
   return {
     what: 'kernel arguments',
-    told: toldOf(loaded, node, kernelTold),
+    told: describeLoadedValue(loaded, node, describeKernelArguments),
     from: source,
     details: [
       ...(protection?.weakening ?? []).map(
@@ -219,9 +223,9 @@ const descriptionByKeyKind: Readonly<Record<string, string>> = {
   tpm: 'kept in the machine’s TPM, which releases it only to a trusted boot',
 };
 
-function toldOfVolume({ provider, keys, failedKeys, isReady }: VolumeEncryption): TonedText {
+function describeEncryption({ provider, keys, failedKeys, isReady }: VolumeEncryption): TonedText {
   if (provider === null)
-    return isReady ? { text: 'not encrypted' } : notTold('unknown, because the volume is not ready');
+    return isReady ? { text: 'not encrypted' } : unknownStatusText('unknown, because the volume is not ready');
   const text = `encrypted: ${[provider, ...keys].join(', ')}`;
   return failedKeys.length === 0 ? good(text) : warningText(`${text}; a key could not be added`);
 }
@@ -230,7 +234,7 @@ function volumeLine(volume: VolumeEncryption, from: string): SecurityLine {
   const { name, provider, keys, failedKeys } = volume;
   return {
     what: name,
-    told: toldOfVolume(volume),
+    told: describeEncryption(volume),
     from,
     details: [
       means(contents[name] ?? 'a volume defined in the machine configuration'),

@@ -85,11 +85,11 @@ export const securityTab: TabDefinition = {
   },
   sheet(input) {
     const { kernel, volumes } = partsOf(input.node);
-    const told = [accessSection(input), machineSection(input, kernel), volumesSection(input, volumes)];
+    const statusSections = [accessSection(input), machineSection(input, kernel), volumesSection(input, volumes)];
     return {
       summary: summaryOf(input),
-      sections: [...releasesSections(input), ...told, rolesSection(input.cluster)],
-      notes: notesOf(told),
+      sections: [...releasesSections(input), ...statusSections, rolesSection(input.cluster)],
+      notes: notesOf(statusSections),
     };
   },
   json(input) {

@@ -5,7 +5,7 @@ import { onTestFinished, vi } from 'vitest';
 import { logCommandHint } from '../../../source/commands/actions/action.ts';
 import { restoreEtcd } from '../../../source/commands/recovery/guided-restore.ts';
 import { planRestore } from '../../../source/commands/recovery/restore.ts';
-import type { SaidLine } from '../../../source/domain/lines.ts';
+import type { MessageLine } from '../../../source/domain/lines.ts';
 import { openActions } from '../../../source/program/actions/actions.ts';
 import type { Engine } from '../../../source/program/engine.ts';
 import type { ClusterSetup } from '../../../source/program/find.ts';
@@ -176,10 +176,10 @@ export async function openRestoreLab(
         void stop();
         return new Promise<never>(() => {});
       }
-      const voice = {
-        say: (lines: readonly SaidLine[]) =>
+      const prompter = {
+        say: (lines: readonly MessageLine[]) =>
           tell(lines.map((line) => (typeof line === 'string' ? line : `command: ${line.command}`)).join('\n')),
-        saidAt: () => saidAt,
+        printedAt: () => saidAt,
         setStanding: () => {},
         confirm: (name: string, purpose: string) => tell(`Type ${name} to ${purpose}`),
         async request(wanted: string, without: string) {
@@ -190,7 +190,7 @@ export async function openRestoreLab(
       const snapshot = await openSnapshot(engine, found, { typed, ageIdentity: null }, ending.signal);
       if ('problem' in snapshot) throw new Error(snapshot.problem);
       const actions = openActions(engine, found, () => null, logCommandHint);
-      const job = { engine, found, voice, actions, warnings: [], left: 'it stays', conclude: () => {} };
+      const job = { engine, found, prompter, actions, warnings: [], left: 'it stays', conclude: () => {} };
       void restoreEtcd(job, snapshot, ending.signal).then((code) => {
         session.exitCode = code;
       });

@@ -30,7 +30,7 @@ function step(name: ProgressStep['name'], patch: Partial<ProgressStep> = {}): Pr
   return { name, state: 'waiting', words: null, startedAt: null, endedAt: null, ...patch };
 }
 
-function told(state: RunState, steps: readonly ProgressStep[]): RunView {
+function reported(state: RunState, steps: readonly ProgressStep[]): RunView {
   const progress = followed(state);
   return ours(state, { step: { ...progress, told: { ...progress.told, steps } } });
 }
@@ -71,11 +71,11 @@ describe('what has happened in a run', () => {
   it('tells each step of a node once, with its time', () => {
     const state = working().state();
     const begun = { state: 'running', startedAt: at } as const;
-    const first = told(state, [step('pull', begun), step('install'), step('drain')]);
+    const first = reported(state, [step('pull', begun), step('install'), step('drain')]);
     expect(news(ours(state), first)).toEqual(['m1mac: pull: started']);
     const done = { state: 'done', startedAt: at, endedAt: at + 14 * second } as const;
     const drain = step('drain', { ...begun, words: '2 of 7 pods are gone' });
-    const second_ = told(state, [step('pull', done), step('install', done), drain]);
+    const second_ = reported(state, [step('pull', done), step('install', done), drain]);
     expect(news(first, second_)).toEqual([
       'm1mac: pull: done after 14 s',
       'm1mac: install: done after 14 s',
@@ -83,9 +83,9 @@ describe('what has happened in a run', () => {
     ]);
     // A count that goes up is no news; other words are.
     const more = { ...drain, words: '3 of 7 pods are gone' };
-    expect(news(second_, told(state, [step('pull', done), step('install', done), more]))).toEqual([]);
+    expect(news(second_, reported(state, [step('pull', done), step('install', done), more]))).toEqual([]);
     const failed = { ...drain, state: 'failed', endedAt: at + 300 * second, words: 'timed out' } as const;
-    expect(news(second_, told(state, [step('pull', done), step('install', done), failed]))).toEqual([
+    expect(news(second_, reported(state, [step('pull', done), step('install', done), failed]))).toEqual([
       'm1mac: drain: failed after 5 min: timed out',
     ]);
   });
@@ -185,7 +185,7 @@ describe('where a run stands', () => {
   it('names every node, and what the one at work does', () => {
     const state = working().state();
     const drain = step('drain', { state: 'running', startedAt: at - 14 * second });
-    const view = told(state, [step('pull', { state: 'done' }), drain]);
+    const view = reported(state, [step('pull', { state: 'done' }), drain]);
     const lines = standingLines(view, { at, blocked: [] }).map(plainLine);
     expect(lines.slice(0, 3)).toEqual(['m1mac is being upgraded', 'intel: waiting', 'pi: waiting']);
     expect(lines).toContain('m1mac: drain since 14 s');

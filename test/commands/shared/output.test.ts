@@ -131,8 +131,8 @@ describe('health', () => {
     ['failed', { ...outcome, isAnswered: false }, 2],
     ['warning', { ...outcome, talos: well.map((check) => ({ ...check, state: 'warning' as const })) }, 0],
     ['failed', { ...outcome, talos: well.map((check) => ({ ...check, state: 'reading' as const })) }, 1],
-  ])('that has %s ends so', (verdict, told, exitCode) => {
-    expect(JSON.parse(healthJson(told))).toMatchObject({ schema: 1, cluster: { name: 'homelab' }, verdict });
-    expect(healthExitCode(told)).toBe(exitCode);
+  ])('that has %s ends so', (verdict, reported, exitCode) => {
+    expect(JSON.parse(healthJson(reported))).toMatchObject({ schema: 1, cluster: { name: 'homelab' }, verdict });
+    expect(healthExitCode(reported)).toBe(exitCode);
   });
 });

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import type { TabCommand } from '../../../source/commands/tabs/command.ts';
-import { type ToldNode, tabJson, tabText } from '../../../source/commands/tabs/output.ts';
+import { type NodeTabReadings, tabJson, tabText } from '../../../source/commands/tabs/output.ts';
 import type { Mount } from '../../../source/domain/file-systems.ts';
 import { initialChoices } from '../../../source/views/tabs/tab.ts';
 import { wantedKey } from '../../../source/views/tabs/wanted.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { failingContact, homelabNode, makeNode, readAt } from '../../helpers/nodes.ts';
-import { notTold, type Readings, told } from '../../helpers/tabs.tsx';
+import { notTold, type Readings, reported } from '../../helpers/tabs.tsx';
 
 const command: TabCommand = { tab: 'disks', section: null, choices: initialChoices, nodes: [] };
 const cluster = clusterOf(homelabNodes);
@@ -21,18 +21,18 @@ const ephemeral: Mount = {
 const away = notTold('no-route', 'no route to host');
 const old = notTold('unimplemented', 'Talos v1.13.1 does not have this: it was removed in 1.8');
 
-const of = (node: ToldNode['node'], readings: Readings): ToldNode => ({
+const of = (node: NodeTabReadings['node'], readings: Readings): NodeTabReadings => ({
   node,
   state: { address: node.address, readings },
 });
 const whole = of(makeNode('10.0.0.1', { hostname: '节点一号' }), {
-  [wantedKey('mounts')]: told([ephemeral]),
-  [wantedKey('disks')]: told([]),
-  [wantedKey('volumes')]: told([]),
+  [wantedKey('mounts')]: reported([ephemeral]),
+  [wantedKey('disks')]: reported([]),
+  [wantedKey('volumes')]: reported([]),
   [wantedKey('diskTable')]: old,
 });
 const inPart = of(homelabNode('intel'), {
-  [wantedKey('mounts')]: told([ephemeral]),
+  [wantedKey('mounts')]: reported([ephemeral]),
   [wantedKey('disks')]: notTold('permission', 'not authorized'),
   [wantedKey('volumes')]: notTold('permission', 'not authorized'),
 });
@@ -89,10 +89,10 @@ describe('a tab without the screen', () => {
     const withPrograms = wantedKey('connections', '--programs');
 
     it.each([
-      ['with programs last', { [without]: told([plain]), [withPrograms]: told([named]) }, [named]],
-      ['with programs first', { [withPrograms]: told([named]), [without]: told([plain]) }, [named]],
-      ['programs unknown', { [without]: told([plain]), [withPrograms]: late }, [plain]],
-      ['only programs known', { [withPrograms]: told([named]), [without]: late }, [named]],
+      ['with programs last', { [without]: reported([plain]), [withPrograms]: reported([named]) }, [named]],
+      ['with programs first', { [withPrograms]: reported([named]), [without]: reported([plain]) }, [named]],
+      ['programs unknown', { [without]: reported([plain]), [withPrograms]: late }, [plain]],
+      ['only programs known', { [withPrograms]: reported([named]), [without]: late }, [named]],
       ['nothing known', { [without]: late, [withPrograms]: late }, null],
     ])('is told in most detail, whichever answer came last: %s', (_, readings, connections) => {
       const asked: TabCommand = { ...command, tab: 'network' };
@@ -129,7 +129,7 @@ describe('a tab without the screen', () => {
   });
 
   it('a node that does not answer is a problem: what the live view knows of it is told all the same', () => {
-    const intel = of(homelabNode('intel'), { [wantedKey('mounts')]: told([]) });
+    const intel = of(homelabNode('intel'), { [wantedKey('mounts')]: reported([]) });
     const dead = of(homelabNode('m1mac', {}, { contact: failingContact(3) }), {
       [wantedKey('mounts')]: away,
     });
@@ -142,8 +142,8 @@ describe('a tab without the screen', () => {
   it('names the nodes where nothing is told of each in other words', () => {
     const [intel, ryzen] = [homelabNode('intel'), homelabNode('ryzen')];
     const nodes = [
-      of(intel, { [wantedKey('mounts')]: told([]) }),
-      of(ryzen, { [wantedKey('mounts')]: told([]), [wantedKey('links')]: notTold('timeout', 'late') }),
+      of(intel, { [wantedKey('mounts')]: reported([]) }),
+      of(ryzen, { [wantedKey('mounts')]: reported([]), [wantedKey('links')]: notTold('timeout', 'late') }),
     ];
     const { text } = tabText(nodes, { ...command, tab: 'diagnostics' }, cluster, readAt);
     expect(text).toMatch(/^intel {2}no problems found in the available data; /m);
@@ -152,7 +152,7 @@ describe('a tab without the screen', () => {
 
   it('a configuration that may not be shown is not silence', () => {
     const config: TabCommand = { ...command, tab: 'configuration' };
-    const unreadable = { [wantedKey('machineConfiguration')]: told({ whole: ['a: [b'], hidden: null }) };
+    const unreadable = { [wantedKey('machineConfiguration')]: reported({ whole: ['a: [b'], hidden: null }) };
     const nodes = [of(homelabNode('ryzen'), unreadable)];
     expect(tabText(nodes, config, cluster, readAt).text).toMatch(/^hidden, because its secrets /);
     expect(tabJson(nodes, config, cluster, readAt).text).toContain('"machineConfiguration": null');
@@ -160,7 +160,7 @@ describe('a tab without the screen', () => {
 
   it('configurations of several nodes are a YAML document each', () => {
     const config: TabCommand = { ...command, tab: 'configuration' };
-    const shown = { [wantedKey('machineConfiguration')]: told({ whole: ['a: 1'], hidden: ['a: 1'] }) };
+    const shown = { [wantedKey('machineConfiguration')]: reported({ whole: ['a: 1'], hidden: ['a: 1'] }) };
     const nodes = (['ryzen', 'intel'] as const).map((name) => of(homelabNode(name), shown));
     expect(tabText(nodes, config, cluster, readAt).text).toBe('# ryzen\na: 1\n---\n# intel\na: 1\n');
   });
@@ -181,7 +181,7 @@ describe('a tab without the screen', () => {
   it('what this talosctl does not know is a failure, and never none', () => {
     const readings = {
       [wantedKey('images', 'cri')]: notTold('unimplemented', 'unknown flag: --namespace'),
-      [wantedKey('pods')]: told([]),
+      [wantedKey('pods')]: reported([]),
     };
     const { text, exitCode } = tabText(
       [of(homelabNode('ryzen'), readings)],

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { createStore } from 'zustand/vanilla';
-import { tellWaiting } from '../../../source/commands/upgrade/run.ts';
+import { reportSlowSurvey } from '../../../source/commands/upgrade/run.ts';
 import { initialSurvey, type Survey } from '../../../source/domain/preflight/survey.ts';
 
 beforeEach(() => {
@@ -19,7 +19,7 @@ function waiting(survey: Survey, name: string): Survey {
 function open() {
   const survey = createStore<Survey>()(() => initialSurvey([{ path: 'talosctl', minor: null }]));
   const said: string[] = [];
-  const stop = tellWaiting(survey, (text) => said.push(text));
+  const stop = reportSlowSurvey(survey, (text) => said.push(text));
   return { survey, said, stop };
 }
 

@@ -122,10 +122,10 @@ it('a lost answer is looked after, and said', () => {
 });
 
 it('what is waited for is told; to a question nothing is', () => {
-  const told = { type: 'told', words: 'Preparing: Running pre state' } as const;
-  expect(stateAfter(checked, confirmed, taken, told).progress[0]?.words).toBe(told.words);
-  expect(stateAfter(checked, told).progress[0]?.words).toBeNull();
-  expect(stateAfter(checked, told).progress[1]?.words).toBeNull();
+  const reported = { type: 'told', words: 'Preparing: Running pre state' } as const;
+  expect(stateAfter(checked, confirmed, taken, reported).progress[0]?.words).toBe(reported.words);
+  expect(stateAfter(checked, reported).progress[0]?.words).toBeNull();
+  expect(stateAfter(checked, reported).progress[1]?.words).toBeNull();
 });
 
 it('a question that has grown old is checked again', () => {

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import {
-  asTold,
   beganAt,
   type Followed,
   follow,
   type KeyedObservation,
+  markReported,
   tellableAt,
 } from '../../../source/domain/changes/follow.ts';
 
@@ -15,10 +15,10 @@ const worse: KeyedObservation = { key: 'unhealthy', gravity: 3 };
 
 /** The looks at these times, after `told` was told at 0. */
 function seen(
-  told: KeyedObservation,
+  reported: KeyedObservation,
   ...looks: readonly (readonly [number, KeyedObservation | null])[]
 ): Followed<KeyedObservation> {
-  const start = asTold(follow(undefined, told, 0, steadyMs));
+  const start = markReported(follow(undefined, reported, 0, steadyMs));
   return looks.reduce((followed, [at, look]) => follow(followed, look, at, steadyMs), start);
 }
 
@@ -41,9 +41,9 @@ describe('a change', () => {
   it('is told once if it comes and goes', () => {
     const flapping = seen(well, [100, bad], [105, well], [108, bad]);
     expect(toldFrom(flapping)).toBe(110);
-    const told = follow(asTold(flapping), well, 112, steadyMs);
-    expect(toldFrom(told)).toBe(122);
-    expect(toldFrom(follow(told, bad, 117, steadyMs))).toBeNull();
+    const reported = follow(markReported(flapping), well, 112, steadyMs);
+    expect(toldFrom(reported)).toBe(122);
+    expect(toldFrom(follow(reported, bad, 117, steadyMs))).toBeNull();
   });
 
   it('is a new one after a calm time', () => {

@@ -32,25 +32,25 @@ describe('the next step', () => {
   it('bootstraps a control plane that has stopped waiting, and then names those that no longer join', () => {
     const [a, b] = [machine('a', { etcd: 'timed out' }), machine('b', { etcd: 'timed out' })];
     expect(nextStep([a, b], fresh, now)).toMatchObject({ kind: 'bootstrap', address: 'a', silent: [] });
-    const told = { ...fresh, bootstrap: { address: 'a', at: now } };
-    expect(nextStep([a, b], told, now + 1000)).toMatchObject({ kind: 'wait', isEtcdStarting: true });
+    const reported = { ...fresh, bootstrap: { address: 'a', at: now } };
+    expect(nextStep([a, b], reported, now + 1000)).toMatchObject({ kind: 'wait', isEtcdStarting: true });
     const running = machine('a', { etcd: 'running' });
-    expect(nextStep([running, b], told, now + 1000)).toEqual({ kind: 'stuck', address: 'b' });
+    expect(nextStep([running, b], reported, now + 1000)).toEqual({ kind: 'stuck', address: 'b' });
     expect(nextStep([b], { ...fresh, isAddition: true }, now)).toEqual({ kind: 'stuck', address: 'b' });
   });
 
   it('never orders the bootstrap of a second machine, unless the user has left out the first', () => {
-    const told = { ...fresh, bootstrap: { address: 'a', at: now } };
+    const reported = { ...fresh, bootstrap: { address: 'a', at: now } };
     const later = now + 10 * 60_000;
     const silent = machine('a', { situation: 'late', etcd: null });
-    expect(nextStep([silent, machine('b')], told, later)).toEqual({ kind: 'stuck', address: 'a' });
+    expect(nextStep([silent, machine('b')], reported, later)).toEqual({ kind: 'stuck', address: 'a' });
     const starting = machine('a', { etcd: null });
-    expect(nextStep([starting, machine('b')], told, later)).toEqual({
+    expect(nextStep([starting, machine('b')], reported, later)).toEqual({
       kind: 'wait',
       words: 'Waiting until a can start etcd',
     });
-    expect(nextStep([machine('b'), machine('a')], told, later)).toMatchObject({ address: 'a' });
-    expect(nextStep([{ ...silent, isLeftOut: true }, machine('b')], told, later)).toEqual({
+    expect(nextStep([machine('b'), machine('a')], reported, later)).toMatchObject({ address: 'a' });
+    expect(nextStep([{ ...silent, isLeftOut: true }, machine('b')], reported, later)).toEqual({
       kind: 'bootstrap',
       address: 'b',
       ...{ silent: [], told: ['a'] },
@@ -62,10 +62,10 @@ describe('the next step', () => {
   });
 
   it('orders the bootstrap again only if etcd has not started for two minutes', () => {
-    const told = { ...fresh, bootstrap: { address: 'a', at: now - 60_000 } };
-    expect(nextStep([machine('a')], told, now).kind).toBe('wait');
-    expect(nextStep([machine('a')], told, now + 60_000).kind).toBe('bootstrap');
-    expect(nextStep([machine('a', { etcd: 'running' })], told, now + 60_000).kind).toBe('wait');
+    const reported = { ...fresh, bootstrap: { address: 'a', at: now - 60_000 } };
+    expect(nextStep([machine('a')], reported, now).kind).toBe('wait');
+    expect(nextStep([machine('a')], reported, now + 60_000).kind).toBe('bootstrap');
+    expect(nextStep([machine('a', { etcd: 'running' })], reported, now + 60_000).kind).toBe('wait');
   });
 
   it('never has a machine bootstrap while another one runs etcd, or when it joins a cluster', () => {

@@ -12,7 +12,7 @@ function examine(wanted: Case): Diagnosis {
 }
 
 /** "ryzen: its clock is 2 h behind", and below it what follows. */
-const told = ({ groups }: Diagnosis): readonly string[] =>
+const reported = ({ groups }: Diagnosis): readonly string[] =>
   groups.flatMap(({ cause, nodes, follows }) => [
     `${nodes.join(', ') || 'cluster'}: ${cause.text}`,
     ...follows.map((one) => `  ${one.nodes.join(', ') || 'cluster'}: ${one.finding.text}`),
@@ -21,7 +21,7 @@ const told = ({ groups }: Diagnosis): readonly string[] =>
 describe('the doctor', () => {
   it('finds nothing in a healthy cluster, and says what was looked at', () => {
     const diagnosis = examine({});
-    expect(told(diagnosis)).toEqual([]);
+    expect(reported(diagnosis)).toEqual([]);
     expect(new Set(diagnosis.checks.map(({ name }) => name)).size).toBeGreaterThan(15);
   });
 
@@ -37,7 +37,7 @@ describe('the doctor', () => {
       homelabNode('ryzen', { services: [etcd] }, { clockDifferenceMs: -2 * 3_600_000 }),
       ...homelabNodes.slice(1),
     ]);
-    const [first, ...follow] = told(examine({ cluster }));
+    const [first, ...follow] = reported(examine({ cluster }));
     expect(first).toBe('ryzen: its clock is 2 h behind');
     expect(follow.length).toBeGreaterThan(0);
     expect(follow.every((line) => line.startsWith('  '))).toBe(true);
@@ -52,7 +52,7 @@ describe('the doctor', () => {
       usedPercent: 99,
     };
     const bond = { message: 'host network overlaps pod network', details: [], id: 'address-overlap' };
-    expect(told(examine({ read: { intel: { mounts: [full], diagnostics: [bond] } } }))).toEqual([
+    expect(reported(examine({ read: { intel: { mounts: [full], diagnostics: [bond] } } }))).toEqual([
       'intel: /var is nearly full: 99 % used, 1.0 GB of 100 GB free',
       'intel: host network overlaps pod network',
     ]);
@@ -65,7 +65,7 @@ describe('the doctor', () => {
       homelabNode('m1mac', {}, { contact: failingContact(3) }),
     ]);
     const peer = { name: 'm1mac', state: 'down', handshakeAt: readAt };
-    const lines = told(examine({ cluster, read: { ryzen: { kubeSpanPeers: [peer] } } }));
+    const lines = reported(examine({ cluster, read: { ryzen: { kubeSpanPeers: [peer] } } }));
     expect(lines).toEqual([
       expect.stringMatching(/^m1mac: not responding/),
       '  ryzen: KubeSpan has no connection to m1mac',
@@ -88,7 +88,7 @@ describe('the doctor', () => {
   it('does not call a machine off that only the endpoint does not reach', () => {
     const m1mac = homelabNode('m1mac', {}, { contact: failingContact(3) });
     const cluster = clusterOf([homelabNode('ryzen'), homelabNode('intel'), m1mac]);
-    expect(told(examine({ cluster, strangers: { [addresses.m1mac]: 'configured' } }))).toEqual([
+    expect(reported(examine({ cluster, strangers: { [addresses.m1mac]: 'configured' } }))).toEqual([
       expect.stringMatching(/^m1mac: is on, but does not respond through the endpoint: /),
     ]);
   });
@@ -102,14 +102,14 @@ describe('the doctor', () => {
       changedAt: readAt - 60_000,
     } as const;
     const cluster = clusterOf([homelabNode('ryzen', { services: [etcd] }), ...homelabNodes.slice(1)]);
-    expect(told(examine({ cluster, read: { ryzen: { staticPods: [] } } }))).toEqual([]);
+    expect(reported(examine({ cluster, read: { ryzen: { staticPods: [] } } }))).toEqual([]);
   });
 
   it('does not take an etcd that keeps crashing for one that joins', () => {
     const message = 'Error running Containerd(etcd), going to restart forever: task "etcd" failed: exit code 1';
     const etcd = { id: 'etcd', state: 'Waiting', health: '?', message, changedAt: readAt - 2000 } as const;
     const cluster = clusterOf([homelabNode('ryzen', { services: [etcd] }), ...homelabNodes.slice(1)]);
-    expect(told(examine({ cluster })).join()).toContain('etcd failed: exit code 1');
+    expect(reported(examine({ cluster })).join()).toContain('etcd failed: exit code 1');
   });
 
   it('waits for a learner, but not for ever', () => {
@@ -118,8 +118,8 @@ describe('the doctor', () => {
       const etcdStatus = { ...etcdStatusOf('ryzen'), learner: true };
       return clusterOf([homelabNode('ryzen', { services: [etcd], etcdStatus }), ...homelabNodes.slice(1)]);
     };
-    expect(told(examine({ cluster: learner(readAt - 60_000) }))).toEqual([]);
-    expect(told(examine({ cluster: learner(readAt - 3_600_000) }))).toEqual([
+    expect(reported(examine({ cluster: learner(readAt - 60_000) }))).toEqual([]);
+    expect(reported(examine({ cluster: learner(readAt - 3_600_000) }))).toEqual([
       'ryzen: its etcd member is a learner, without a vote',
     ]);
   });
@@ -130,7 +130,7 @@ describe('the doctor', () => {
     const nodes = [homelabNode('ryzen', { services: [etcd] }), ...homelabNodes.slice(1)];
     const line = '{"msg":"request sent was ignored by remote peer due to cluster ID mismatch"}';
     const cluster = clusterOf(nodes, { etcdMembers });
-    expect(told(examine({ cluster, read: { ryzen: { etcdLog: [line] } } }))).toEqual([
+    expect(reported(examine({ cluster, read: { ryzen: { etcdLog: [line] } } }))).toEqual([
       'ryzen: its etcd has the data of another cluster, e.g. from before a restore',
     ]);
   });
@@ -154,9 +154,9 @@ describe('the doctor', () => {
     const at = Date.parse('2026-11-20T00:00:00Z');
     const what = 'upgrade --image factory.talos.dev/metal-installer/b8e8:v1.13.3';
     const change = pastChange(at, addresses.ryzen, what, { machine: 'identity-ryzen' });
-    expect(told(examine({ changes: [change] }))[0]).toMatch(/came back with v1.13.1 after its upgrade/);
+    expect(reported(examine({ changes: [change] }))[0]).toMatch(/came back with v1.13.1 after its upgrade/);
     expect(
-      told(
+      reported(
         examine({
           changes: [pastChange(at, addresses.ryzen, what, { ...failed, machine: 'identity-ryzen' })],
         }),
@@ -176,7 +176,7 @@ describe('the doctor', () => {
     const cluster = clusterOf([homelabNode('ryzen', { services: [etcd] }), ...homelabNodes.slice(1)]);
     const volume = { name: 'u-data', phase: 'waiting', error: null, type: 'partition' };
     const volumes = [{ ...volume, path: null, device: null, bytes: null, encryption: null }];
-    expect(told(examine({ cluster, read: { ryzen: { volumes } } })).toSorted()).toEqual([
+    expect(reported(examine({ cluster, read: { ryzen: { volumes } } })).toSorted()).toEqual([
       expect.stringMatching(/^ryzen: etcd not healthy/),
       'ryzen: volume u-data is waiting',
     ]);
@@ -187,13 +187,13 @@ describe('the doctor', () => {
     const cluster = clusterOf([homelabNode('ryzen', { version }), ...homelabNodes.slice(1)]);
     const meta = { name: 'META', phase: 'waiting', error: null, type: 'partition' };
     const volumes = [{ ...meta, path: null, device: null, bytes: null, encryption: null }];
-    expect(told(examine({ cluster, read: { ryzen: { volumes } } }))).toEqual([]);
-    expect(told(examine({ cluster, read: { intel: { volumes } } }))).toEqual(['intel: volume META is waiting']);
+    expect(reported(examine({ cluster, read: { ryzen: { volumes } } }))).toEqual([]);
+    expect(reported(examine({ cluster, read: { intel: { volumes } } }))).toEqual(['intel: volume META is waiting']);
   });
 
   it('looks for the cause on this side if no machine responds', () => {
     const cluster = clusterOf(homelabNodes.map((node) => ({ ...node, contact: failingContact(3) })));
-    const [first, ...others] = told(examine({ cluster }));
+    const [first, ...others] = reported(examine({ cluster }));
     expect(first).toBe('cluster: no machine responds');
     expect(others.every((line) => line.startsWith('  '))).toBe(true);
   });
@@ -206,13 +206,13 @@ describe('the doctor', () => {
       });
     const what = 'etcd remove-member 00000000000000a3';
     const changes = [pastChange(readAt - 1, addresses.ryzen, what, { member: 'm1mac', hosts: [addresses.m1mac] })];
-    expect(told(examine({ cluster: cluster(homelabMembers.slice(0, 2)), changes }))).toEqual([
+    expect(reported(examine({ cluster: cluster(homelabMembers.slice(0, 2)), changes }))).toEqual([
       'm1mac: was removed from etcd, and is still in the talosconfig',
     ]);
-    expect(told(examine({ cluster: cluster(homelabMembers), changes }))[0]).toMatch(/^m1mac: not responding/);
+    expect(reported(examine({ cluster: cluster(homelabMembers), changes }))[0]).toMatch(/^m1mac: not responding/);
     // After a restore there is no member to remove.
     const deleted = [pastChange(readAt - 1, null, 'DELETE /api/v1/nodes/m1mac')];
-    expect(told(examine({ cluster: cluster(homelabMembers.slice(0, 2)), changes: deleted }))).toEqual([
+    expect(reported(examine({ cluster: cluster(homelabMembers.slice(0, 2)), changes: deleted }))).toEqual([
       'm1mac: was removed from the cluster, and is still in the talosconfig',
     ]);
   });
@@ -223,7 +223,7 @@ describe('the doctor', () => {
       homelabNode('intel'),
       homelabNode('m1mac', {}, { contact: failingContact(3) }),
     ]);
-    expect(told(examine({ cluster, strangers: { [addresses.m1mac]: 'answers' } }))).toEqual([
+    expect(reported(examine({ cluster, strangers: { [addresses.m1mac]: 'answers' } }))).toEqual([
       'm1mac: runs from an image, without a configuration (maintenance mode)',
     ]);
   });
@@ -231,7 +231,7 @@ describe('the doctor', () => {
   it('says once that the talosconfig has expired', () => {
     const trouble = { kind: 'certificate-expired', message: 'expired', hint: null } as const;
     const cluster = clusterOf(homelabNodes, { trouble, certificateNotAfter: readAt - 1 });
-    expect(told(examine({ cluster }))).toEqual(['cluster: the talosconfig’s certificate has expired']);
+    expect(reported(examine({ cluster }))).toEqual(['cluster: the talosconfig’s certificate has expired']);
   });
 
   it('counts what the user accepts', () => {
@@ -240,13 +240,13 @@ describe('the doctor', () => {
       read: { ryzen: { diagnostics: [diagnostic] } },
       muted: ['kubelet-certificate'],
     });
-    expect(told(diagnosis)).toEqual([]);
+    expect(reported(diagnosis)).toEqual([]);
     expect(diagnosis.muted).toEqual({ 'kubelet-certificate': 1 });
   });
 
   it('joins the same trouble of several machines', () => {
     const diagnostics = [{ id: 'kubelet-csr', message: 'kubelet server certificate not approved', details: [] }];
-    expect(told(examine({ read: { ryzen: { diagnostics }, intel: { diagnostics } } }))).toEqual([
+    expect(reported(examine({ read: { ryzen: { diagnostics }, intel: { diagnostics } } }))).toEqual([
       'ryzen, intel: kubelet server certificate not approved',
     ]);
   });
@@ -281,10 +281,10 @@ describe('the doctor', () => {
     const change = pastChange(readAt - 20 * 60_000, addresses.m1mac, 'upgrade --image x:v1.13.3');
     const during = (minutes: number, changes = [change]) =>
       examine({ cluster: silentFor(minutes), changes, read: { ryzen: { kubeSpanPeers: [peer] } } });
-    expect(told(during(2))).toEqual([]);
+    expect(reported(during(2))).toEqual([]);
     expect(during(2).starting).toEqual(['m1mac']);
-    expect(told(during(12))[0]).toMatch(/^m1mac: not responding/);
-    expect(told(during(2, []))[0]).toMatch(/^m1mac: not responding/);
+    expect(reported(during(12))[0]).toMatch(/^m1mac: not responding/);
+    expect(reported(during(2, []))[0]).toMatch(/^m1mac: not responding/);
   });
 
   it('names other secrets before the error of the endpoint', () => {
@@ -292,10 +292,10 @@ describe('the doctor', () => {
     const nodes = homelabNodes.map((node) => ({ ...node, contact: { ...failingContact(3), error } }));
     const cluster = clusterOf(nodes, { trouble: error });
     const strangers = Object.fromEntries(nodes.map(({ address }) => [address, 'configured'] as const));
-    expect(told(examine({ cluster, strangers }))).toEqual([
+    expect(reported(examine({ cluster, strangers }))).toEqual([
       expect.stringMatching(/^ryzen, intel, m1mac: refuses the talosconfig/),
     ]);
-    expect(told(examine({ cluster }))[0]).toBe('cluster: x509: unknown authority');
+    expect(reported(examine({ cluster }))[0]).toBe('cluster: x509: unknown authority');
   });
 
   it('knows how long a machine has been up, whatever its clock says', () => {

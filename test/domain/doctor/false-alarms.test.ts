@@ -13,7 +13,7 @@ const examine = (wanted: Case) => {
   return diagnosisOf(cluster, own);
 };
 
-const told = (wanted: Case): readonly string[] =>
+const reported = (wanted: Case): readonly string[] =>
   examine(wanted).groups.map(({ cause, nodes }) => `${nodes.join() || 'cluster'}: ${cause.text}`);
 
 const bootedFor = (ms: number) => ({
@@ -66,8 +66,8 @@ describe('machines that have just started', () => {
       }),
     ],
   ])('have time for %s', (_, wanted) => {
-    expect(told(wanted(minute))).toEqual([]);
-    expect(told(wanted(hour))).toHaveLength(1);
+    expect(reported(wanted(minute))).toEqual([]);
+    expect(reported(wanted(hour))).toHaveLength(1);
   });
 });
 
@@ -83,8 +83,8 @@ describe('what Kubernetes says', () => {
   });
 
   it('has passed if it was not repeated', () => {
-    expect(told(saidAgo(5 * minute))).toEqual(['cluster: Pod Security refuses pods in the namespace media']);
-    expect(told(saidAgo(50 * minute))).toEqual([]);
+    expect(reported(saidAgo(5 * minute))).toEqual(['cluster: Pod Security refuses pods in the namespace media']);
+    expect(reported(saidAgo(50 * minute))).toEqual([]);
   });
 });
 
@@ -95,8 +95,8 @@ describe('a file system', () => {
   const pods = '/var/lib/kubelet/pods/5b1c/volumes/kubernetes.io~csi/pvc-1/mount';
 
   it('of a user may be well filled; a full one explains nothing of Talos', () => {
-    expect(told({ read: { intel: mount(pods, 90) } })).toEqual([]);
-    expect(told({ read: { intel: mount('/var', 90) } })).toHaveLength(1);
+    expect(reported({ read: { intel: mount(pods, 90) } })).toEqual([]);
+    expect(reported({ read: { intel: mount('/var', 90) } })).toHaveLength(1);
     const failed = {
       id: 'kubelet',
       state: 'Failed',
@@ -105,8 +105,8 @@ describe('a file system', () => {
       changedAt: readAt,
     } as const;
     const cluster = clusterOf([homelabNodes[0], homelabNode('intel', { services: [failed] }), homelabNodes[2]]);
-    expect(told({ cluster, read: { intel: mount(pods, 99) } })).toHaveLength(2);
-    expect(told({ cluster, read: { intel: mount('/var', 99) } })).toHaveLength(1);
+    expect(reported({ cluster, read: { intel: mount(pods, 99) } })).toHaveLength(2);
+    expect(reported({ cluster, read: { intel: mount('/var', 99) } })).toHaveLength(1);
   });
 });
 
@@ -154,7 +154,7 @@ it('a static pod may stop while our own reboot runs, but not after that has fail
     images: [],
   };
   const after = (minutes: number, end?: { outcome: string }) =>
-    told({
+    reported({
       read: { m1mac: { staticPods: [stopped] } },
       changes: [pastChange(readAt - minutes * minute, addresses.m1mac, 'reboot', end)],
     });

@@ -44,7 +44,7 @@ async function diagnosisAt(time: string, scenarios: readonly string[]) {
     follow: async () => expect.unreachable(),
     stop: async () => {},
   });
-  const told = await Promise.all(facts.map(async (fact) => [fact, await client.readFact(fact, all, via)] as const));
+  const reported = await Promise.all(facts.map(async (fact) => [fact, await client.readFact(fact, all, via)] as const));
   const nodes = all.map((address, at) =>
     makeNode(address, {
       hostname: `lab-${at + 1}`,
@@ -52,7 +52,10 @@ async function diagnosisAt(time: string, scenarios: readonly string[]) {
       machineType: at < 3 ? 'controlplane' : 'worker',
       version: { talosVersion: 'v1.13.3', architecture: 'amd64', platform: 'container' },
       ...Object.fromEntries(
-        told.map(([fact, { values }]) => [fact, values.has(address) ? ok(values.get(address)) : { status: 'loading' }]),
+        reported.map(([fact, { values }]) => [
+          fact,
+          values.has(address) ? ok(values.get(address)) : { status: 'loading' },
+        ]),
       ),
     }),
   );

@@ -318,8 +318,8 @@ describe('a healthy cluster shows nothing', () => {
         homelabNode(name, { machineStatus, kubernetes: { name, ready: false, cordoned: false } }),
       ),
     );
-    const told = { kubeletLog: [kubeletLine] };
-    const read = { ryzen: told, intel: told, m1mac: told };
+    const reported = { kubeletLog: [kubeletLine] };
+    const read = { ryzen: reported, intel: reported, m1mac: reported };
     const groupsOf = (muted: readonly string[]) => {
       const { cluster: state, own } = doctorInput({ cluster, read, muted });
       return diagnosisOf(state, own).groups.map(({ cause, nodes }) => `${nodes.join()}: ${cause.name}`);

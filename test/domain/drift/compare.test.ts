@@ -7,7 +7,7 @@ import { documentsOf, nodeConfigurations, publicKeyOf, recorded } from '../../he
 
 const compare = (folder: string, node: string): readonly Difference[] =>
   compareConfigurations(documentsOf(folder), documentsOf(node), publicKeyOf);
-const told = (folder: string, node: string) =>
+const reported = (folder: string, node: string) =>
   compare(folder, node).map((one) => [placeText(one), one.folder, one.node]);
 
 const versions = ['v1.13.3', 'v1.14.0-rc.1'];
@@ -35,7 +35,7 @@ describe.each(versions)('a node deployed with talosctl %s', (version) => {
 it('a configuration of Talos 1.9 is the same after a patch that changes nothing, which drops comments and empty values', () => {
   const [written, patched] = ['controlplane.yaml', 'patched.yaml'].map((file) => recorded('v1.9.5', file));
   expect(patched).not.toContain('registries: {}');
-  expect(told(written ?? '', patched ?? '')).toEqual([]);
+  expect(reported(written ?? '', patched ?? '')).toEqual([]);
 });
 
 type Json = string | number | boolean | null | readonly Json[] | { readonly [key: string]: Json };
@@ -84,7 +84,7 @@ describe.each(versions)('a configuration of %s', (version) => {
     fc.assert(
       fc.property(fc.infiniteStream(fc.double({ min: 0, max: 1, noNaN: true })), (numbers) => {
         expect(
-          told(
+          reported(
             text,
             rewritten(text, () => numbers.next().value as number),
           ),
@@ -164,8 +164,8 @@ describe('no difference', () => {
     ['one entry or a list of it', 'machine: {certSANs: [a]}', 'machine: {certSANs: a}'],
     ['the order of what is asked in any order', 'machine: {certSANs: [a, b]}', 'machine: {certSANs: [b, a]}'],
   ])('%s', (_what, folder, node) => {
-    expect(told(folder, node)).toEqual([]);
-    expect(told(node, folder)).toEqual([]);
+    expect(reported(folder, node)).toEqual([]);
+    expect(reported(node, folder)).toEqual([]);
   });
 });
 
@@ -226,13 +226,13 @@ describe('a difference', () => {
       [['machine.sysctls.a', '12345678901234567890', '12345678901234567891']],
     ],
   ])('%s', (_what, folder, node, expected) => {
-    expect(told(folder, node)).toEqual(expected);
+    expect(reported(folder, node)).toEqual(expected);
   });
 
   it('is none where the node shows this account only that there is a secret', () => {
     const node = 'machine: {token: REDACTED, ca: {crt: a, key: UkVEQUNURUQ=}, certSANs: [REDACTED, b]}';
-    expect(told('machine: {token: a.b, ca: {crt: a, key: c}, certSANs: [a, b]}', node)).toEqual([]);
-    expect(told('machine: {certSANs: [a, b]}', node)).toEqual([['machine.ca.crt', undefined, 'a']]);
+    expect(reported('machine: {token: a.b, ca: {crt: a, key: c}, certSANs: [a, b]}', node)).toEqual([]);
+    expect(reported('machine: {certSANs: [a, b]}', node)).toEqual([['machine.ca.crt', undefined, 'a']]);
   });
 
   it('of a secret is found, and neither side is shown', () => {

@@ -96,10 +96,10 @@ export function createLab(limit: number): Lab {
 
   function append(number: number, text: string, at: number | null, level: Level): void {
     const [ring, lines] = linesOf(number);
-    const told = lines.filter(({ mark }) => mark === null).at(-1)?.level ?? 0;
+    const reported = lines.filter(({ mark }) => mark === null).at(-1)?.level ?? 0;
     lines.push({
       text,
-      level: at === null && level === 0 ? told : level,
+      level: at === null && level === 0 ? reported : level,
       mark: null,
       time: at ?? Number.NaN,
     });

@@ -110,10 +110,10 @@ describe('meanwhile', () => {
     });
 
     it('go only where taints let them', () => {
-      const told = (places: KubernetesReport['places']) =>
+      const reported = (places: KubernetesReport['places']) =>
         meanwhile(etcdOf(voters(3)), w1, clusterOf(3, 3), { ...reportOf(12, {}), ...(places && { places }) });
-      expect(told({ w1: { nodes: 0, stuck: 12 } }).at(-1)).toBe('12 pods that cannot run elsewhere');
-      expect(told({ w1: { nodes: 3, stuck: 4 } }).at(-1)).toBe(
+      expect(reported({ w1: { nodes: 0, stuck: 12 } }).at(-1)).toBe('12 pods that cannot run elsewhere');
+      expect(reported({ w1: { nodes: 3, stuck: 4 } }).at(-1)).toBe(
         '12 pods to evict, 3 nodes can take them, but 4 cannot run elsewhere',
       );
     });

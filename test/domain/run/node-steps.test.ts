@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { type NodeMilestoneTimes, nodeSteps } from '../../../source/domain/run/node-steps.ts';
-import type { FollowedCommand, ToldProgress } from '../../../source/domain/run/progress.ts';
+import type { FollowedCommand, ReportedProgress } from '../../../source/domain/run/progress.ts';
 import type { RunState } from '../../../source/domain/run/types.ts';
 import { createUpgradeProgress } from '../../../source/talosctl/parse/upgrade-progress.ts';
 import { readRecordings } from '../../helpers/recordings.ts';
@@ -30,7 +30,7 @@ const client: FollowedCommand = { action: 'upgrade', generation: 'client-driven'
 const legacy: FollowedCommand = { action: 'upgrade', generation: 'legacy', isDrained: false };
 
 /** What a recorded upgrade tells up to the line with these words; the whole of it, and its end, without. */
-function recorded(version: string, scenario: string, command: FollowedCommand, until?: string): ToldProgress {
+function recorded(version: string, scenario: string, command: FollowedCommand, until?: string): ReportedProgress {
   const recording = readRecordings(version, scenario)
     .filter(({ argv }) => argv[0] === 'upgrade')
     .toSorted((a, b) => b.stderr.length - a.stderr.length)[0];
@@ -43,12 +43,19 @@ function recorded(version: string, scenario: string, command: FollowedCommand, u
   return following.progress();
 }
 
-const followed = (state: RunState, told: ToldProgress) => ({ ticket: state.step?.ticket ?? -1, told });
+const followed = (state: RunState, reported: ReportedProgress) => ({
+  ticket: state.step?.ticket ?? -1,
+  told: reported,
+});
 
-function shown(state: RunState, told: ToldProgress | null, seen: Partial<NodeMilestoneTimes> | null = null): string {
+function shown(
+  state: RunState,
+  reported: ReportedProgress | null,
+  seen: Partial<NodeMilestoneTimes> | null = null,
+): string {
   const rows = nodeSteps({
     state,
-    step: told && followed(state, told),
+    step: reported && followed(state, reported),
     sightings: seen && { ...nothingSeen, ...seen },
   });
   return rows.map(({ name, state: how }) => `${name} ${how}`).join(', ');
@@ -95,16 +102,16 @@ describe('the rows before anything is told', () => {
 
 describe('what talosctl tells', () => {
   it('is shown as it comes', () => {
-    const told = recorded('v1.13.3', 'upgrade-ok', client, 'node drained');
-    expect(shown(atWork().state(), told, {})).toBe(
+    const reported = recorded('v1.13.3', 'upgrade-ok', client, 'node drained');
+    expect(shown(atWork().state(), reported, {})).toBe(
       `pull done, install done, drain running, ${ahead}, uncordon waiting, verify waiting`,
     );
   });
 
   it('of a step before is not shown', () => {
     const run = atWork();
-    const told = recorded('v1.13.3', 'upgrade-ok', client);
-    const rows = nodeSteps({ state: run.state(), step: { ticket: -7, told }, sightings: null });
+    const reported = recorded('v1.13.3', 'upgrade-ok', client);
+    const rows = nodeSteps({ state: run.state(), step: { ticket: -7, told: reported }, sightings: null });
     expect(rows.every(({ state }) => state === 'waiting')).toBe(true);
   });
 
@@ -114,15 +121,15 @@ describe('what talosctl tells', () => {
     ['v1.6.4', legacyCommand, legacy, ', uncordon done'],
   ] as const)('to its end by %s, is verified', (version, command, followedCommand, uncordon) => {
     const run = atWork(command);
-    const told = recorded(version, 'upgrade-ok', followedCommand);
+    const reported = recorded(version, 'upgrade-ok', followedCommand);
     run.see(upgraded);
     expect(run.state().nodes[0]?.condition).toBe('upgraded');
     const seen = { downAt: 5, bootedAt: 40, runningAt: 60, verifiedAt: 90 };
-    const text = shown(run.state(), told, seen);
+    const text = shown(run.state(), reported, seen);
     expect(text).toContain(`reboot done, down done, boot done, services done${uncordon}, verify done`);
     const verify = nodeSteps({
       state: run.state(),
-      step: followed(run.state(), told),
+      step: followed(run.state(), reported),
       sightings: { ...nothingSeen, ...seen },
     }).at(-1);
     expect(verify).toMatchObject({ name: 'verify', startedAt: 40, endedAt: 90 });
@@ -130,24 +137,24 @@ describe('what talosctl tells', () => {
 
   it('has no uncordon if the node was never drained', () => {
     const run = atWork();
-    const told = recorded('v1.13.3', 'upgrade-ok', client, 'node drained');
-    const steps = told.steps.map((step) =>
+    const reported = recorded('v1.13.3', 'upgrade-ok', client, 'node drained');
+    const steps = reported.steps.map((step) =>
       step.name === 'drain' ? { ...step, state: 'waiting' as const, startedAt: null } : step,
     );
     run.see(upgraded);
-    const text = shown(run.state(), { ...told, steps }, { bootedAt: 40, runningAt: 60 });
+    const text = shown(run.state(), { ...reported, steps }, { bootedAt: 40, runningAt: 60 });
     expect(text).not.toContain('uncordon');
   });
 
   it('is no success where the node came back old', () => {
     const run = atWork();
-    const told = recorded('v1.13.3', 'upgrade-rolled-back', client);
+    const reported = recorded('v1.13.3', 'upgrade-rolled-back', client);
     run.end(exit(0), 'yes');
     run.see(rolledBack);
     expect(run.state().phase).toBe('failed');
     const rows = nodeSteps({
       state: run.state(),
-      step: followed(run.state(), told),
+      step: followed(run.state(), reported),
       sightings: { ...nothingSeen, bootedAt: 40 },
     });
     expect(rows.at(-1)).toMatchObject({ name: 'verify', state: 'failed', words: 'runs v1.13.1 again' });
@@ -155,9 +162,9 @@ describe('what talosctl tells', () => {
 
   it('of a failed installation leaves everything behind it waiting, and nothing runs', () => {
     const run = atWork();
-    const told = recorded('v1.13.3', 'upgrade-install-fails', client);
+    const reported = recorded('v1.13.3', 'upgrade-install-fails', client);
     run.end(exit(1), 'no');
-    expect(shown(run.state(), told, {})).toBe(
+    expect(shown(run.state(), reported, {})).toBe(
       `pull done, install failed, drain waiting, ${ahead}, uncordon waiting, verify waiting`,
     );
   });
@@ -166,27 +173,27 @@ describe('what talosctl tells', () => {
 describe('our own watch', () => {
   it('tells of down, boot and services where talosctl was cut off in the reboot', () => {
     const run = atWork();
-    const told = recorded('v1.13.3', 'upgrade-killed-in-reboot', client);
+    const reported = recorded('v1.13.3', 'upgrade-killed-in-reboot', client);
     run.end({ kind: 'unknown' }, 'yes');
     run.see(silent);
     const start = 'pull done, install done, drain done, reboot done';
-    expect(shown(run.state(), told, { downAt: 1500 })).toBe(
+    expect(shown(run.state(), reported, { downAt: 1500 })).toBe(
       `${start}, down running, boot waiting, services waiting, uncordon waiting, verify waiting`,
     );
     run.see({ ...upgraded, stage: 'booting', ready: false, servicesDown: ['etcd'], kubernetesReady: false });
-    expect(shown(run.state(), told, { downAt: 1500, bootedAt: 9000 })).toBe(
+    expect(shown(run.state(), reported, { downAt: 1500, bootedAt: 9000 })).toBe(
       `${start}, down done, boot running, services waiting, uncordon waiting, verify waiting`,
     );
     run.see({ ...upgraded, ready: false, servicesDown: ['etcd'], kubernetesReady: false });
-    expect(shown(run.state(), told, { downAt: 1500, bootedAt: 9000, runningAt: 9500 })).toBe(
+    expect(shown(run.state(), reported, { downAt: 1500, bootedAt: 9000, runningAt: 9500 })).toBe(
       `${start}, down done, boot done, services running, uncordon waiting, verify waiting`,
     );
     run.see({ ...upgraded, ready: false, kubernetesReady: false, cordoned: true });
-    expect(shown(run.state(), told, { downAt: 1500, bootedAt: 9000, runningAt: 9500 })).toBe(
+    expect(shown(run.state(), reported, { downAt: 1500, bootedAt: 9000, runningAt: 9500 })).toBe(
       `${start}, down done, boot done, services done, uncordon running, verify waiting`,
     );
     run.see({ ...upgraded, ready: false });
-    expect(shown(run.state(), told, { downAt: 1500, bootedAt: 9000, runningAt: 9500 })).toBe(
+    expect(shown(run.state(), reported, { downAt: 1500, bootedAt: 9000, runningAt: 9500 })).toBe(
       `${start}, down done, boot done, services done, uncordon done, verify running`,
     );
   });
@@ -208,15 +215,15 @@ describe('our own watch', () => {
   it('takes a node that does not answer in a drain for trouble of the network', () => {
     const run = atWork();
     run.see(silent);
-    const told = recorded('v1.13.3', 'upgrade-ok', client, 'node drained');
-    expect(shown(run.state(), told, { downAt: 50 })).toContain('drain running, reboot waiting, down waiting');
+    const reported = recorded('v1.13.3', 'upgrade-ok', client, 'node drained');
+    expect(shown(run.state(), reported, { downAt: 50 })).toContain('drain running, reboot waiting, down waiting');
   });
 
   it('sees the node go down while talosctl hangs in the reboot', () => {
     const run = atWork();
     run.see(silent);
-    const told = recorded('v1.13.3', 'upgrade-killed-in-reboot', client, 'phase: cleanup action: START');
-    expect(shown(run.state(), told, { downAt: 1700 })).toContain('reboot done, down running, boot waiting');
+    const reported = recorded('v1.13.3', 'upgrade-killed-in-reboot', client, 'phase: cleanup action: START');
+    expect(shown(run.state(), reported, { downAt: 1700 })).toContain('reboot done, down running, boot waiting');
   });
 
   it('is not that of another node', () => {
@@ -268,7 +275,7 @@ describe.each(['upgrade-ok', 'upgrade-never-comes-back', 'upgrade-killed-in-drai
       const run = atWork();
       run.see(observation);
       const max = run.state().nodes[0]?.state === 'working' ? 1 : 0;
-      const texts = tolds.flatMap((told) => sightings.map((seen) => shown(run.state(), told, seen)));
+      const texts = tolds.flatMap((reported) => sightings.map((seen) => shown(run.state(), reported, seen)));
       expect(texts.length).toBeGreaterThan(10);
       expect(texts.filter((text) => (text.match(/running/g)?.length ?? 0) > max)).toEqual([]);
     });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { PowerTask } from '../../../source/domain/power/types.ts';
 import { nodeSteps } from '../../../source/domain/run/node-steps.ts';
-import { followedCommandOf, type ToldProgress } from '../../../source/domain/run/progress.ts';
+import { followedCommandOf, type ReportedProgress } from '../../../source/domain/run/progress.ts';
 import type { Observation } from '../../../source/domain/run/types.ts';
 import { createUpgradeProgress } from '../../../source/talosctl/parse/upgrade-progress.ts';
 import { readRecordings } from '../../helpers/recordings.ts';
@@ -33,11 +33,11 @@ function recorded(version: string, action: 'reboot' | 'shutdown' | 'reset', unti
   return { told: following.progress(), argv };
 }
 
-function shown(run: Recorder, told: ToldProgress, isAway: boolean): string {
+function shown(run: Recorder, reported: ReportedProgress, isAway: boolean): string {
   const state = run.state();
   const downAt = isAway ? 1500 : null;
   const sightings = { address, downAt, bootedAt: null, runningAt: null, verifiedAt: null };
-  const rows = nodeSteps({ state, step: { ticket: state.step?.ticket ?? -1, told }, sightings });
+  const rows = nodeSteps({ state, step: { ticket: state.step?.ticket ?? -1, told: reported }, sightings });
   return rows.map(({ name, state: how }) => `${name} ${how}`).join(', ');
 }
 
@@ -49,18 +49,18 @@ describe.each([
   ['v1.9.5', 'reset', reset, 'drain done, leave done, stop done, wipe done'],
 ] as const)('of %s, a %s', (version, action, task, before) => {
   it('is at its drain, and nothing is ahead of itself', () => {
-    const { told, argv } = recorded(version, action, 'action: START');
-    const rows = shown(atWork(task, argv), told, false);
+    const { told: reported, argv } = recorded(version, action, 'action: START');
+    const rows = shown(atWork(task, argv), reported, false);
     expect(rows).toMatch(
       /^drain running, (leave waiting, )?stop waiting, (wipe waiting, )?down waiting, verify waiting$/,
     );
   });
 
   it('goes down once talosctl has told all of it, and is seen to be away', () => {
-    const { told, argv } = recorded(version, action, met);
+    const { told: reported, argv } = recorded(version, action, met);
     const run = atWork(task, argv);
     run.send({ type: 'sequence done', address, ticket: run.state().step?.ticket ?? -1 });
-    expect(shown(run, told, false)).toBe(`${before}, down running, verify waiting`);
+    expect(shown(run, reported, false)).toBe(`${before}, down running, verify waiting`);
     run.see(gone);
     expect(run.state().nodes[0]).toMatchObject({ state: 'working' });
     run.end(exit(0), 'not known');
@@ -69,18 +69,18 @@ describe.each([
   });
 
   it('is not done for talosctl’s word alone', () => {
-    const { told, argv } = recorded(version, action);
+    const { told: reported, argv } = recorded(version, action);
     const run = atWork(task, argv);
-    expect(told.isSequenceDone).toBe(true);
+    expect(reported.isSequenceDone).toBe(true);
     run.send({ type: 'sequence done', address, ticket: run.state().step?.ticket ?? -1 });
     run.end(exit(0), 'not known');
     run.see(unchanged);
     expect(run.state().nodes[0]).toMatchObject({ state: 'working' });
-    expect(shown(run, told, false)).not.toContain('verify done');
+    expect(shown(run, reported, false)).not.toContain('verify done');
   });
 
   it('has gone down in the end, and is verified', () => {
-    const { told, argv } = recorded(version, action);
+    const { told: reported, argv } = recorded(version, action);
     const run = atWork(task, argv);
     run.send({ type: 'sequence done', address, ticket: run.state().step?.ticket ?? -1 });
     run.see(gone);
@@ -91,7 +91,7 @@ describe.each([
       address,
       ticket: run.state().step?.ticket ?? -1,
     });
-    const working = shown(run, told, true);
+    const working = shown(run, reported, true);
     expect(working).toContain(before);
     run.see({ ...gone, member: 'not known' });
     expect(run.state().nodes[0]?.state).toBe(action === 'reset' ? 'working' : 'done');
@@ -99,26 +99,26 @@ describe.each([
 });
 
 it('a worker has no etcd to leave', () => {
-  const { told, argv } = recorded('v1.9.5', 'reset', 'action: START');
+  const { told: reported, argv } = recorded('v1.9.5', 'reset', 'action: START');
   const { nodes } = powerPlan(reset);
   const workers = nodes.map((node) => ({ ...node, role: 'worker' as const }));
   const run = atWork(reset, argv, powerPlan(reset, { nodes: workers }));
-  expect(shown(run, told, false)).toBe('drain running, stop waiting, wipe waiting, down waiting, verify waiting');
+  expect(shown(run, reported, false)).toBe('drain running, stop waiting, wipe waiting, down waiting, verify waiting');
 });
 
 it.each(['v1.6.4', 'v1.9.5'])('a reboot of %s comes back through every step', (version) => {
-  const { told, argv } = recorded(version, 'reboot');
+  const { told: reported, argv } = recorded(version, 'reboot');
   const run = atWork(reboot, argv);
   run.end(exit(0), 'not known');
   run.see({ ...rolledBack, ready: false });
-  expect(shown(run, told, false)).toBe('reboot done, down done, boot done, services done, verify running');
+  expect(shown(run, reported, false)).toBe('reboot done, down done, boot done, services done, verify running');
 });
 
 it('a reset of v1.13.3 that met another authority has come nowhere', () => {
-  const { told, argv } = recorded('v1.13.3', 'reset');
+  const { told: reported, argv } = recorded('v1.13.3', 'reset');
   const run = atWork(reset, argv);
   run.end(exit(1), 'not known');
   run.see(unchanged);
   expect(run.state().nodes[0]).toMatchObject({ state: 'failed', condition: 'untouched' });
-  expect(shown(run, told, false)).not.toContain('done');
+  expect(shown(run, reported, false)).not.toContain('done');
 });

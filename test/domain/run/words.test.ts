@@ -4,7 +4,7 @@ import { describeStoppingTalosctl } from '../../../source/domain/run/choice-word
 import { choicesOf } from '../../../source/domain/run/choices.ts';
 import { describeCondition } from '../../../source/domain/run/condition-words.ts';
 import { taskHeading } from '../../../source/domain/run/kinds.ts';
-import type { ToldProgress } from '../../../source/domain/run/progress.ts';
+import type { ReportedProgress } from '../../../source/domain/run/progress.ts';
 import { historyOf } from '../../../source/domain/run/report-history.ts';
 import type { Choice, Condition, NodeState, Phase, RunState } from '../../../source/domain/run/types.ts';
 import {
@@ -206,7 +206,7 @@ describe('choices', () => {
 
 describe('ending talosctl', () => {
   /** What the recording tells up to the line with these words. */
-  function told(scenario: string, until: string, version = 'v1.13.3'): ToldProgress {
+  function reported(scenario: string, until: string, version = 'v1.13.3'): ReportedProgress {
     const generation = version === 'v1.13.3' ? 'client-driven' : 'legacy';
     const following = createUpgradeProgress({ action: 'upgrade', generation, isDrained: true }, 0);
     const recording = readRecordings(version, scenario).find(
@@ -223,16 +223,16 @@ describe('ending talosctl', () => {
     ['node drained', 'It stays cordoned, without its evicted pods.'],
     ['phase: cleanup action: START', 'continues on its own; it stays cordoned'],
   ])('before "%s"', (until, words) => {
-    expect(describeStoppingTalosctl(atWork().state(), told('upgrade-ok', until))).toContain(words);
+    expect(describeStoppingTalosctl(atWork().state(), reported('upgrade-ok', until))).toContain(words);
   });
 
   it('in the midst of the installation promises nothing', () => {
-    const words = describeStoppingTalosctl(atWork().state(), told('upgrade-install-fails', 'upgrade failed'));
+    const words = describeStoppingTalosctl(atWork().state(), reported('upgrade-install-fails', 'upgrade failed'));
     expect(words).not.toMatch(bad);
   });
 
   it('leaves an old Talos going on', () => {
-    const words = describeStoppingTalosctl(atWork().state(), told('upgrade-ok', 'post check passed', 'v1.9.5'));
+    const words = describeStoppingTalosctl(atWork().state(), reported('upgrade-ok', 'post check passed', 'v1.9.5'));
     expect(words).toBe('talosctl only watches: m1mac continues the upgrade on its own.');
   });
 

@@ -70,10 +70,10 @@ async function openForward(change: (jump: JumpServer) => void = () => {}) {
 
 describe.skipIf(whyNoJumpServer !== null)(`talosctl here, forwarded ${whyNoJumpServer ?? ''}`, () => {
   it('reaches the nodes through the jump host, and nobody else does', async () => {
-    const { stdout, exitCode, told, node } = await openForward();
+    const { stdout, exitCode, told: reported, node } = await openForward();
     expect(stdout).toMatch(/through jump, \d+ ms.*● healthy/);
     expect(exitCode).toBe(0);
-    expect([...told]).toEqual(['node says hello | 407']);
+    expect([...reported]).toEqual(['node says hello | 407']);
     expect(new Set(node.heard)).toEqual(new Set(['hello node']));
   });
 

@@ -66,8 +66,8 @@ describe('a rehearsal with the nodes of a snapshot', () => {
         { address: '10.20.0.7', hostname: 'threeee', role: 'worker', schematic: null, etcdMemberId: null },
       ],
     });
-    const told = await simulate('version -n 10.20.0.2', { scenario });
-    expect(told.stdout).toMatch(/NODE: +10\.20\.0\.2\n\tTag: +v1\.12\.4/);
+    const reported = await simulate('version -n 10.20.0.2', { scenario });
+    expect(reported.stdout).toMatch(/NODE: +10\.20\.0\.2\n\tTag: +v1\.12\.4/);
     const extensions = await simulate('get extensions -n 10.20.0.2', { scenario });
     expect(extensions.stdout).toContain('i915');
     expect(extensions.stdout).toContain(schematic);
@@ -118,8 +118,8 @@ describe('a rehearsal with the nodes of a snapshot', () => {
 
   it('of a cluster without schematics keeps what the nodes of the practice of that age have', async () => {
     const old = agedScenario(start).nodes[2];
-    const told = ofNode('o', { talosVersion: 'v1.6.4', schematic: null, extensions: [] });
-    const [node] = ownScenario(await readOwnCluster(put(snapshot({ nodes: [told] }))), start).nodes;
+    const reported = ofNode('o', { talosVersion: 'v1.6.4', schematic: null, extensions: [] });
+    const [node] = ownScenario(await readOwnCluster(put(snapshot({ nodes: [reported] }))), start).nodes;
     const { bootedWithUki, bootVolumeBytes } = old?.installation ?? {};
     expect(node?.installation).toMatchObject({ bootedWithUki, bootVolumeBytes });
     expect(node?.installation.installImage).toBe('ghcr.io/siderolabs/installer:v1.6.4');

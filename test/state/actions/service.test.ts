@@ -31,12 +31,12 @@ it('a restart: checked again, asked for, done, watched until it is healthy, note
   expect(lab.actions.confirm(asked.ticket, 'intel')).toBe(true);
   await lab.until('watching');
   expect(lab.changes).toEqual([`service kubelet restart -n ${intel} -e ${ryzen}`]);
-  const told = new Set<string | null>();
-  const unsubscribe = lab.actions.subscribe(() => told.add(lab.request().progress[0]?.words ?? null));
+  const reported = new Set<string | null>();
+  const unsubscribe = lab.actions.subscribe(() => reported.add(lab.request().progress[0]?.words ?? null));
   const done = await lab.until('over');
   unsubscribe();
   expect(wordsOf(done)).toEqual([['done', 'kubelet is running and healthy']]);
-  expect([...told].some((words) => words?.includes('Started task kubelet'))).toBe(true);
+  expect([...reported].some((words) => words?.includes('Started task kubelet'))).toBe(true);
   const what = `talosctl -e ${ryzen} -n ${intel} service kubelet restart`;
   expect(lab.notes).toEqual([
     [intel, what, 'begun'],
@@ -106,13 +106,13 @@ describe('a virtual IP, while neither discovery nor etcd lists an address', () =
       addresses,
       intercept: async ({ command }, answer) => (command.join(' ') === 'etcd members' ? withoutEtcd : answer()),
     });
-    const told = recorded('real-healthy', 'get', 'nodeips');
+    const reported = recorded('real-healthy', 'get', 'nodeips');
     lab.intercept = async (call, answer) => {
       if (call.command[1] !== 'nodeips' || kubelet === null) return answer();
-      const stdout = told.stdout
+      const stdout = reported.stdout
         .replace('"node": "10.77.0.11"', `"node": "${call.nodes[0]}"`)
         .replace('"10.77.0.11"\n', `"${kubelet}"\n`);
-      return { ...told, stdout };
+      return { ...reported, stdout };
     };
     return { lab, addresses };
   }
@@ -133,12 +133,12 @@ describe('a virtual IP, while neither discovery nor etcd lists an address', () =
     const { lab } = await startOnVirtual(intel, 'azure');
     const { intercept } = lab;
     lab.intercept = async (call, answer) => {
-      const told = await intercept(call, answer);
-      if (call.command[1] !== 'addresses') return told;
-      const stdout = told.stdout
+      const reported = await intercept(call, answer);
+      if (call.command[1] !== 'addresses') return reported;
+      const stdout = reported.stdout
         .replaceAll(`"${intel}/24"`, `"${virtual}/32"`)
         .replaceAll(/"linkName": "(?!lo")[^"]+"/g, '"linkName": "external"');
-      return { ...told, stdout };
+      return { ...reported, stdout };
     };
     await lab.complete(request);
     expect(lab.changes).toEqual([`service kubelet restart -n ${intel} -e ${ryzen}`]);

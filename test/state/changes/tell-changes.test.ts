@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { NoticedChange } from '../../../source/domain/changes/looks.ts';
 import { loading } from '../../../source/domain/loaded.ts';
 import type { NodeRecord } from '../../../source/domain/node.ts';
-import { type ChangesOptions, tellChanges } from '../../../source/state/changes/tell-changes.ts';
+import { type ChangesOptions, reportHealthChanges } from '../../../source/state/changes/tell-changes.ts';
 import { createClusterStore } from '../../../source/state/store.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { failingContact, homelabNode, makeNode } from '../../helpers/nodes.ts';
@@ -15,15 +15,15 @@ const down = (node: NodeRecord): NodeRecord => ({ ...node, contact: failingConta
 
 function openLab(options: Partial<ChangesOptions> = {}) {
   const cluster = createClusterStore(clusterOf(homelabNodes));
-  const told: (readonly NoticedChange[])[] = [];
-  const stop = tellChanges({
+  const reported: (readonly NoticedChange[])[] = [];
+  const stop = reportHealthChanges({
     cluster,
     steadyMs: 10_000,
     gatherMs: 2000,
     pauseMs: 60_000,
-    tellsNew: true,
+    shouldReportNew: true,
     whatToDo: () => 'tell',
-    tell: (changes) => told.push(changes),
+    notify: (changes) => reported.push(changes),
     ...options,
   });
   return {
@@ -31,61 +31,61 @@ function openLab(options: Partial<ChangesOptions> = {}) {
     stop,
     show: (...nodes: readonly NodeRecord[]) => cluster.setState(clusterOf(nodes)),
     /** What was told each time, as "intel unhealthy". */
-    told: () => told.map((changes) => changes.map(({ now, before }) => `${(now ?? before)?.name} ${now?.health}`)),
-    changes: () => told.flat(),
+    told: () => reported.map((changes) => changes.map(({ now, before }) => `${(now ?? before)?.name} ${now?.health}`)),
+    changes: () => reported.flat(),
   };
 }
 
 describe('changes of the cluster', () => {
   it('are told together, once they have lasted', () => {
-    const { show, told, changes } = openLab();
+    const { show, told: reported, changes } = openLab();
     show(ryzen, down(intel), m1mac);
     vi.advanceTimersByTime(1500);
     show(ryzen, down(intel), down(m1mac));
     vi.advanceTimersByTime(10_000);
-    expect(told()).toEqual([]);
+    expect(reported()).toEqual([]);
     vi.advanceTimersByTime(1000);
-    expect(told()).toEqual([['intel unhealthy', 'm1mac unhealthy', 'etcd unhealthy']]);
+    expect(reported()).toEqual([['intel unhealthy', 'm1mac unhealthy', 'etcd unhealthy']]);
     expect(changes()[0]?.since).toBe(1_000_000);
   });
 
   it('that are over soon are not told, nor that nothing changes', () => {
-    const { show, told } = openLab();
+    const { show, told: reported } = openLab();
     show(ryzen, down(intel), m1mac);
     vi.advanceTimersByTime(5000);
     show(...homelabNodes);
     vi.advanceTimersByTime(600_000);
-    expect(told()).toEqual([]);
+    expect(reported()).toEqual([]);
     expect(vi.getTimerCount()).toBe(0);
   });
 
   it('keep a distance from those before, and then say how things are', () => {
-    const { show, told } = openLab();
+    const { show, told: reported } = openLab();
     show(down(ryzen), intel, m1mac);
     vi.advanceTimersByTime(12_000);
     show(down(ryzen), down(intel), m1mac);
     vi.advanceTimersByTime(30_000);
     show(down(ryzen), intel, down(m1mac));
     vi.advanceTimersByTime(29_000);
-    expect(told()).toHaveLength(1);
+    expect(reported()).toHaveLength(1);
     vi.advanceTimersByTime(1000);
-    expect(told()[1]).toEqual(['m1mac unhealthy', 'etcd unhealthy']);
+    expect(reported()[1]).toEqual(['m1mac unhealthy', 'etcd unhealthy']);
   });
 
   it('can wait, or be dropped', () => {
     let wanted: 'wait' | 'tell' | 'drop' = 'wait';
-    const { show, told } = openLab({ whatToDo: () => wanted, pauseMs: 0 });
+    const { show, told: reported } = openLab({ whatToDo: () => wanted, pauseMs: 0 });
     show(ryzen, down(intel), m1mac);
     vi.advanceTimersByTime(100_000);
-    expect(told()).toEqual([]);
+    expect(reported()).toEqual([]);
     wanted = 'drop';
     vi.advanceTimersByTime(10_000);
     wanted = 'tell';
     vi.advanceTimersByTime(100_000);
-    expect(told()).toEqual([]);
+    expect(reported()).toEqual([]);
     show(...homelabNodes);
     vi.advanceTimersByTime(12_000);
-    expect(told()).toEqual([['intel healthy', 'etcd healthy']]);
+    expect(reported()).toEqual([['intel healthy', 'etcd healthy']]);
   });
 
   it('are also new nodes and those no longer listed', () => {
@@ -107,28 +107,28 @@ describe('changes of the cluster', () => {
   });
 
   it('are not what is first known, if that is wanted', () => {
-    const { show, told } = openLab({ tellsNew: false });
+    const { show, told: reported } = openLab({ shouldReportNew: false });
     const worker = makeNode('10.0.0.9', { hostname: 'w9', machineType: 'worker', etcdMemberId: null });
     show(...homelabNodes, worker);
     vi.advanceTimersByTime(3000);
     show(...homelabNodes, down(worker));
     vi.advanceTimersByTime(100_000);
-    expect(told()).toEqual([['w9 unhealthy']]);
+    expect(reported()).toEqual([['w9 unhealthy']]);
   });
 
   it('are not a new address of a machine', () => {
-    const { cluster, told } = openLab();
+    const { cluster, told: reported } = openLab();
     const moved = { ...homelabNode('intel'), address: '10.0.0.7' };
     cluster.setState(clusterOf([ryzen, moved, m1mac], { moved: { [intel.address]: moved.address } }));
     vi.advanceTimersByTime(100_000);
-    expect(told()).toEqual([]);
+    expect(reported()).toEqual([]);
   });
 
   it('are not told after the end', () => {
-    const { show, told, stop } = openLab();
+    const { show, told: reported, stop } = openLab();
     show(ryzen, down(intel), m1mac);
     stop();
     vi.advanceTimersByTime(100_000);
-    expect(told()).toEqual([]);
+    expect(reported()).toEqual([]);
   });
 });

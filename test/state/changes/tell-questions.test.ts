@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { begin } from '../../../source/domain/run/machine.ts';
 import type { Phase, RunState } from '../../../source/domain/run/types.ts';
-import { tellQuestions } from '../../../source/state/changes/tell-questions.ts';
+import { reportUnansweredQuestions } from '../../../source/state/changes/tell-questions.ts';
 import { fakeRun, homelabPlan, progressOf } from '../../helpers/runs.ts';
 
 beforeEach(() => vi.useFakeTimers({ now: 1_000_000 }));
@@ -9,17 +9,17 @@ afterEach(() => vi.useRealTimers());
 
 function openLab() {
   const { store } = fakeRun();
-  const told: string[] = [];
+  const reported: string[] = [];
   let typedAt = 0;
-  tellQuestions({
+  reportUnansweredQuestions({
     run: store,
     awayMs: () => Date.now() - typedAt,
     patienceMs: 10_000,
-    tell: (words) => told.push(words),
+    notify: (words) => reported.push(words),
   });
   const { state } = begin(homelabPlan);
   return {
-    told,
+    told: reported,
     show: (phase: Phase, patch: Partial<RunState> = {}) =>
       store.setState({ kind: 'ours', run: progressOf({ ...state, phase, ...patch }) }, true),
     type() {
@@ -29,32 +29,32 @@ function openLab() {
 }
 
 it('tells once that a question waits', () => {
-  const { show, told } = openLab();
+  const { show, told: reported } = openLab();
   show('confirming');
   vi.advanceTimersByTime(9000);
   show('confirming', { ticket: 7 });
-  expect(told).toEqual([]);
+  expect(reported).toEqual([]);
   vi.advanceTimersByTime(600_000);
-  expect(told).toEqual(['upgrade of m1mac waits for your confirmation']);
+  expect(reported).toEqual(['upgrade of m1mac waits for your confirmation']);
 });
 
 it('does not disturb the user who is just answering', () => {
-  const { show, told, type } = openLab();
+  const { show, told: reported, type } = openLab();
   show('confirming');
   vi.advanceTimersByTime(8000);
   type();
   vi.advanceTimersByTime(9000);
-  expect(told).toEqual([]);
+  expect(reported).toEqual([]);
   show('working');
   vi.advanceTimersByTime(600_000);
-  expect(told).toEqual([]);
+  expect(reported).toEqual([]);
 });
 
 it('tells it once the user has left in the middle of the answer', () => {
-  const { show, told, type } = openLab();
+  const { show, told: reported, type } = openLab();
   show('failed');
   vi.advanceTimersByTime(8000);
   type();
   vi.advanceTimersByTime(10_000);
-  expect(told).toEqual(['upgrade of m1mac failed; choose what to do next']);
+  expect(reported).toEqual(['upgrade of m1mac failed; choose what to do next']);
 });

@@ -266,8 +266,8 @@ describe('what the cluster says', () => {
         order.push('version');
         return null;
       }),
-      readKubeconfig: vi.fn(async (tellers: readonly string[]) => {
-        order.push(`kubeconfig of ${tellers[0]}`);
+      readKubeconfig: vi.fn(async (controlPlanes: readonly string[]) => {
+        order.push(`kubeconfig of ${controlPlanes[0]}`);
         return { value: text };
       }),
     };
@@ -285,8 +285,8 @@ describe('what the cluster says', () => {
     const failure = { kind: 'unavailable', message: 'going down', hint: null } as const;
     const survey = {
       programVersion: async () => 'v1.13.3',
-      async readKubeconfig(tellers: readonly string[]) {
-        asked.push(tellers);
+      async readKubeconfig(controlPlanes: readonly string[]) {
+        asked.push(controlPlanes);
         if (asked.length > 1) return { value: text };
         cluster.setState(clusterOf([reset, ...others]));
         return { problem: failure };

@@ -9,11 +9,11 @@ import { attend, attendToEnd, clusterId, type Lab, openLab, plan, runOf, stateOf
 import { acceptedWith, degraded, lastCopy, vault } from './storage-world.ts';
 
 let lab: Lab;
-let told: StorageReading | Extract<StorageAnswer, { problem: string }>;
+let reported: StorageReading | Extract<StorageAnswer, { problem: string }>;
 beforeEach(() => {
   lab = openLab();
-  told = vault();
-  lab.hands.readStorage = async ({ name }) => ('id' in told ? { readings: [told], node: name } : told);
+  reported = vault();
+  lab.hands.readStorage = async ({ name }) => ('id' in reported ? { readings: [reported], node: name } : reported);
 });
 afterEach(() => lab.remove());
 
@@ -21,14 +21,14 @@ const seconds = (count: number) => vi.advanceTimersByTimeAsync(count * 1000);
 const activity = (runner: RunDriver) => runOf(runner).activity?.words;
 
 /** A run whose first node is done, and has left the storage like this. */
-async function afterFirst(then: typeof told, before = vault()): Promise<RunDriver> {
-  told = before;
+async function afterFirst(then: typeof reported, before = vault()): Promise<RunDriver> {
+  reported = before;
   const runner = lab.open();
   runner.begin({ ...plan, ...acceptedWith(before) });
   await until(runner, 'confirming');
   attend(runner);
   await seconds(1);
-  told = then;
+  reported = then;
   await seconds(30);
   return runner;
 }
@@ -37,18 +37,18 @@ describe('between two nodes', () => {
   it('shows the progress of a rebuild, without a journal line for each percent', async () => {
     const runner = await afterFirst(vault({ damages: [degraded('media/photos', 1, ', 10%')] }));
     const [view, { length }] = [runner.getState(), lab.entries()];
-    told = vault({ damages: [degraded('media/photos', 1, ', 62%')] });
+    reported = vault({ damages: [degraded('media/photos', 1, ', 62%')] });
     await seconds(6);
     expect(nextLines(view, runner.getState(), 0)).toEqual(['Vault is rebuilding media/photos, 62%']);
     expect(lab.entries()).toHaveLength(length);
-    told = vault();
+    reported = vault();
     expect((await until(runner, 'confirming')).at).toBe(1);
   });
 
   it('keeps waiting after a restart, and while the API is down', async () => {
     const first = await afterFirst(vault({ damages: [degraded('a')] }));
     await Promise.all([first.close(), seconds(1)]);
-    told = { problem: 'connection refused' };
+    reported = { problem: 'connection refused' };
     const runner = lab.open();
     runner.open(clusterId);
     await seconds(120);
@@ -59,7 +59,7 @@ describe('between two nodes', () => {
   it('needs a status that was refreshed after the node came back, whatever its clock says', async () => {
     const runner = await afterFirst(vault({ checkedAt: Date.now() + 86_400_000 }));
     expect(activity(runner)).toBe('waiting for Vault to refresh its status');
-    told = vault({ checkedAt: 1 });
+    reported = vault({ checkedAt: 1 });
     await until(runner, 'confirming');
   });
 
@@ -67,14 +67,14 @@ describe('between two nodes', () => {
     const before = vault({ damages: [degraded('a')], absentNodes: ['old'] });
     const runner = await afterFirst(vault({ damages: [degraded('a', 2)], absentNodes: ['old'] }), before);
     expect(stateOf(runner).phase).toBe('between');
-    told = before;
+    reported = before;
     await until(runner, 'confirming');
   });
 
   it('waits for accepted damage that has healed and come back', async () => {
     const before = vault({ damages: [degraded('a')] });
     const runner = await afterFirst(vault({ damages: [degraded('b')] }), before);
-    told = before;
+    reported = before;
     await seconds(60);
     expect([stateOf(runner).phase, stateOf(runner).plan.storage?.accepted]).toEqual(['between', []]);
   });
@@ -95,7 +95,7 @@ describe('an override', () => {
     const wanted = { choice: 'override', stand: standOf(stateOf(runner)) } as const;
     const typed = () => runQuestion(runner.getState(), wanted, () => '')?.question.typed;
     expect(typed()).toEqual({ word: 'intel', prompt: 'Type intel to override the wait' });
-    told = vault({ damages: [degraded('a'), degraded('b')] });
+    reported = vault({ damages: [degraded('a'), degraded('b')] });
     await seconds(6);
     expect(typed()).toBeNull();
   });
@@ -105,7 +105,7 @@ describe('an override', () => {
     runner.choose('override');
     await attendToEnd(runner, 40_000);
     expect(stateOf(runner)).toMatchObject({ at: 2, phase: 'between' });
-    told = vault();
+    reported = vault();
     await attendToEnd(runner);
     expect(runOf(runner).report).toContain('- the wait before intel: Vault is rebuilding a');
   });
@@ -114,7 +114,7 @@ describe('an override', () => {
     const runner = await afterFirst(vault({ damages: [degraded('a')] }));
     runner.choose('override');
     await until(runner, 'confirming');
-    told = vault({ damages: [degraded('a')], hazards: [lastCopy('b', 'intel'), lastCopy('c', 'pi')] });
+    reported = vault({ damages: [degraded('a')], hazards: [lastCopy('b', 'intel'), lastCopy('c', 'pi')] });
     attend(runner);
     const { reasons } = await until(runner, 'failed');
     expect(reasons).toEqual(['the storage changed after the check: intel has the last replica of b']);
@@ -133,7 +133,7 @@ describe('a plan without storage', () => {
   });
 
   it('waits as soon as a check finds some', async () => {
-    told = vault({ damages: [degraded('a')] });
+    reported = vault({ damages: [degraded('a')] });
     lab.hands.hasStorage = () => true;
     const runner = lab.open();
     runner.begin(plan);

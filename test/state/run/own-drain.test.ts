@@ -26,10 +26,10 @@ beforeEach(() => {
     found: foundAt(node.address, { isDrainedFirst: true }),
     checks: [],
   });
-  lab.hands.drain = async (_state, _node, { tell }, signal) => {
+  lab.hands.drain = async (_state, _node, { notify }, signal) => {
     deeds.push('drain');
     change({ cordoned: true });
-    tell('waiting for volumes');
+    notify('waiting for volumes');
     await pause(60_000, signal);
     return null;
   };

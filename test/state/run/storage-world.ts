@@ -74,11 +74,11 @@ export function createStorageWorld({ volumes, rebuild, status, lag, skew }: Stor
     return { damages, hazards: last.map(({ name, good }) => lastCopy(name, good[0] ?? '')) };
   }
 
-  let told = truth();
+  let reported = truth();
   let frozenUntil = 0;
   let outage = { kind: 'unreachable' as Outage, until: 0 };
-  const timer = status === 'periodic' ? setInterval(() => (told = truth()), 60_000) : undefined;
-  const reading = () => vault(status === 'periodic' || Date.now() < frozenUntil ? told : truth());
+  const timer = status === 'periodic' ? setInterval(() => (reported = truth()), 60_000) : undefined;
+  const reading = () => vault(status === 'periodic' || Date.now() < frozenUntil ? reported : truth());
 
   return {
     reading,
@@ -92,7 +92,7 @@ export function createStorageWorld({ volumes, rebuild, status, lag, skew }: Stor
     takeDown(node: string, seconds: number): readonly number[] {
       const lost = volumes.flatMap((_, index) => (goodOf(index).join() === node ? [index] : []));
       const back = Date.now() + seconds * 1000;
-      if (status === 'frozen') [told, frozenUntil] = [{ ...truth(), absentNodes: [node] }, back + lag * 1000];
+      if (status === 'frozen') [reported, frozenUntil] = [{ ...truth(), absentNodes: [node] }, back + lag * 1000];
       for (const replicas of goodFrom) if (replicas.has(node)) replicas.set(node, back + rebuild * 1000);
       return lost;
     },

@@ -50,7 +50,7 @@ const at = (name: string): string => path.join(folder, name);
 
 function job(changes: Partial<Parameters<typeof collectBundle>[1]> = {}) {
   const { signal } = new AbortController();
-  return { address: intel, file: at('b.zip'), isPlain: false, signal, tell: () => {}, ...changes };
+  return { address: intel, file: at('b.zip'), isPlain: false, signal, notify: () => {}, ...changes };
 }
 
 describe('a bundle', () => {
@@ -61,8 +61,8 @@ describe('a bundle', () => {
       call.onOutput?.('sg.log\n\u001b[1A\u001b[2K   2s [====] 100% 192.168.1.102: done\n');
       return answer({ stderr: table });
     });
-    const told: string[] = [];
-    const collected = await collectBundle(options, job({ tell: (words) => told.push(words) }));
+    const reported: string[] = [];
+    const collected = await collectBundle(options, job({ notify: (words) => reported.push(words) }));
     expect(collected).toEqual({
       bundle: {
         file: at('b.zip'),
@@ -77,7 +77,7 @@ describe('a bundle', () => {
         ],
       },
     });
-    expect(told).toEqual(['100 % · 192.168.1.102: done']);
+    expect(reported).toEqual(['100 % · 192.168.1.102: done']);
     expect(statSync(at('b.zip')).mode & 0o777).toBe(0o600);
     expect(calls[0]).toMatchObject({ nodes: [intel], timeoutMs: 600_000 });
   });

@@ -60,7 +60,7 @@ it('reads everybody but the one that hangs, wherever it stands in the list', asy
   const fleet = Array.from({ length: 60 }, (_, at) => makeNode(`10.0.0.${at}`));
   for (const part of ['volumes', 'mounts'] as const) {
     for (const hanging of ['10.0.0.0', '10.0.0.17', '10.0.0.59']) {
-      const told = await readTabs(fleet, [{ part, words: [] }], {
+      const reported = await readTabs(fleet, [{ part, words: [] }], {
         client: {
           readPart: async (_, asked) => ({
             // `get` asks one after another, all other commands wait for the slowest node.
@@ -79,7 +79,7 @@ it('reads everybody but the one that hangs, wherever it stands in the list', asy
         signal: new AbortController().signal,
         now: () => 0,
       });
-      const unread = [...told].filter(([, { readings }]) =>
+      const unread = [...reported].filter(([, { readings }]) =>
         Object.values(readings).some(({ loaded }) => loaded.status !== 'ok'),
       );
       expect(unread.map(([address]) => address)).toEqual([hanging]);

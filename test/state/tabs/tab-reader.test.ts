@@ -20,10 +20,10 @@ afterEach(() => {
 
 type Told = { readonly value: unknown } | { readonly error: NodeFailure };
 
-function readingFor(node: string, told: Told): Reading<unknown> {
+function readingFor(node: string, reported: Told): Reading<unknown> {
   return {
-    values: 'value' in told ? new Map([[node, told.value]]) : new Map(),
-    errors: 'error' in told ? new Map([[node, told.error]]) : new Map(),
+    values: 'value' in reported ? new Map([[node, reported.value]]) : new Map(),
+    errors: 'error' in reported ? new Map([[node, reported.error]]) : new Map(),
     endpointFailure: null,
     endpointAnswered: true,
     durationMs: 1,
@@ -42,16 +42,16 @@ const silent: NodeFailure = {
 function lab(answer: (part: WantedPart, call: number) => Told | Promise<Told>) {
   const calls: string[] = [];
   const follows: string[] = [];
-  const streams: { readonly tell: (text: string) => void; readonly end: (end: StreamEnd) => void }[] = [];
+  const streams: { readonly notify: (text: string) => void; readonly end: (end: StreamEnd) => void }[] = [];
   const reader = createTabReader({
     cluster: createClusterStore(clusterOf(homelabNodes)),
     client: {
       readPart: async (part, [node = ''], { signal }) => {
         calls.push([node, part.part, ...part.words].join(' '));
-        const told = await answer(part, calls.length);
+        const reported = await answer(part, calls.length);
         const cancelled: Failure = { kind: 'cancelled', message: '', hint: null };
         const isOver = signal?.aborted === true;
-        return readingFor(node, isOver ? { error: { ...silent, ...cancelled } } : told);
+        return readingFor(node, isOver ? { error: { ...silent, ...cancelled } } : reported);
       },
     },
     channel: {
@@ -60,7 +60,7 @@ function lab(answer: (part: WantedPart, call: number) => Told | Promise<Told>) {
         follows.push([...nodes, ...command].join(' '));
         return new Promise((resolve) => {
           signal.addEventListener('abort', () => resolve({ stderr: '', exitCode: null, durationMs: 1, failure: null }));
-          streams.push({ tell: (text) => onBytes(Buffer.from(text)), end: resolve });
+          streams.push({ notify: (text) => onBytes(Buffer.from(text)), end: resolve });
         });
       },
     },

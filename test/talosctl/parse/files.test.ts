@@ -136,7 +136,7 @@ describe('what takes how much room', () => {
   it('is told of each node that was asked', () => {
     const text = `NODE   SIZE   NAME\na      1      .\nb      2      .\n`;
     const { values } = parseUsage(text, ['a', 'b'], () => true, now);
-    expect([...values].map(([name, { folders: told }]) => [name, told[0]?.bytes])).toEqual([
+    expect([...values].map(([name, { folders: reported }]) => [name, reported[0]?.bytes])).toEqual([
       ['a', 1],
       ['b', 2],
     ]);

@@ -106,9 +106,9 @@ describe('what firmware says', () => {
 
   it('may be anything, and is clean', () => {
     const evil = '\u001b]0;title\u0007\u202Ered\nline';
-    const told = oneValue('processors', resource('CPU-0', { socket: evil, productName: evil, coreCount: 4 }));
-    expect(JSON.stringify(told)).not.toMatch(/\\u001b|\\u0007|\u202e|\\n/);
-    expect(told).toMatchObject([{ cores: 4, threads: null }]);
+    const reported = oneValue('processors', resource('CPU-0', { socket: evil, productName: evil, coreCount: 4 }));
+    expect(JSON.stringify(reported)).not.toMatch(/\\u001b|\\u0007|\u202e|\\n/);
+    expect(reported).toMatchObject([{ cores: 4, threads: null }]);
     const { unreadable } = read('processors', resource('CPU-0', { coreCount: 'many' }));
     expect(unreadable.get(ryzen)).toContain('coreCount');
   });

@@ -17,8 +17,8 @@ talos04   apid       Running   OK   2m41s ago   Health check successful
 
 it('a message of several lines is one, and takes nothing from the services and nodes behind it', () => {
   const { values, garbage } = parseServices(broken, ['talos03', 'talos04'], () => true, 1_000_000);
-  const told = values.get('talos03')?.map(({ id, state, health, message }) => [id, state, health, message]);
-  expect(told).toEqual([
+  const reported = values.get('talos03')?.map(({ id, state, health, message }) => [id, state, health, message]);
+  expect(reported).toEqual([
     ['apid', 'Running', 'OK', 'Health check successful'],
     [
       'kubelet',
@@ -44,8 +44,8 @@ it('a service that Talos never checks cannot fail its check, though Talos 1.8.3 
 worker-01   ext-iscsid   Running   Fail     20h0m0s ago   Started task ext-iscsid (PID 1834) for container ext-iscsid
 worker-01   kubelet      Running   Fail     20h0m0s ago   Started task kubelet (PID 1901) for container kubelet
 `;
-  const told = parseServices(listed, ['worker-01'], () => true, 1_000_000).values.get('worker-01');
-  expect(told?.map(({ id, health }) => [id, health])).toEqual([
+  const reported = parseServices(listed, ['worker-01'], () => true, 1_000_000).values.get('worker-01');
+  expect(reported?.map(({ id, health }) => [id, health])).toEqual([
     ['ext-iscsid', '?'],
     // Its check has failed since the start: there is no event of it.
     ['kubelet', 'Fail'],

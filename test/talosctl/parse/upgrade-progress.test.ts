@@ -5,7 +5,7 @@ import {
   followedCommandOf,
   installedOf,
   type ProgressState,
-  type ToldProgress,
+  type ReportedProgress,
 } from '../../../source/domain/run/progress.ts';
 import { createUpgradeProgress } from '../../../source/talosctl/parse/upgrade-progress.ts';
 import { type Recording, readRecordings, recordedScenarios, recordedVersions } from '../../helpers/recordings.ts';
@@ -15,7 +15,7 @@ const upgrade: FollowedCommand = { action: 'upgrade', generation: 'client-driven
 const legacy: FollowedCommand = { action: 'upgrade', generation: 'legacy', isDrained: false };
 
 /** What is told when these pieces come one a second, and talosctl goes on. */
-function told(command: FollowedCommand, ...pieces: readonly string[]): ToldProgress {
+function reported(command: FollowedCommand, ...pieces: readonly string[]): ReportedProgress {
   const following = createUpgradeProgress(command, 0);
   pieces.forEach((piece, index) => {
     following.push('stderr', piece, (index + 1) * 1000);
@@ -24,8 +24,8 @@ function told(command: FollowedCommand, ...pieces: readonly string[]): ToldProgr
 }
 
 const lines = (...all: readonly string[]) => all.map((line) => `${line}\n`);
-const statesOf = ({ steps }: ToldProgress) => steps.map(({ name, state }) => `${name} ${state}`).join(', ');
-const stepOf = ({ steps }: ToldProgress, name: string) => steps.find((step) => step.name === name);
+const statesOf = ({ steps }: ReportedProgress) => steps.map(({ name, state }) => `${name} ${state}`).join(', ');
+const stepOf = ({ steps }: ReportedProgress, name: string) => steps.find((step) => step.name === name);
 
 function commandOf(version: string, { argv }: Recording): FollowedCommand {
   const [action] = argv;
@@ -48,7 +48,7 @@ const all = [...new Set([...recordedVersions(), 'v1.14.0-rc.1'])].flatMap((versi
 );
 
 /** The whole recording, and then the end of talosctl. */
-function toldBy(version: string, scenario: string, flag: string): ToldProgress {
+function toldBy(version: string, scenario: string, flag: string): ReportedProgress {
   const found = all.find(
     (one) => one.version === version && one.scenario === scenario && one.recording.argv.join(' ').includes(flag),
   );
@@ -267,7 +267,7 @@ describe('a drain that does not end', () => {
     const begun = lines(`${node}: pulled image i`, `${node}: upgrade completed`, 'm1: draining node');
     const asked = lines('m1: evicting pod a/one', 'm1: evicting pod b/two', 'm1: evicting pod b/two');
     const refused = 'm1: failed to evict pod b/two: Cannot evict pod: disruption budget\n';
-    const progress = told(upgrade, ...begun, ...asked, 'm1: evicted pod a/one\n', refused);
+    const progress = reported(upgrade, ...begun, ...asked, 'm1: evicted pod a/one\n', refused);
     expect(progress.evictions).toEqual([
       { namespace: 'b', name: 'two', since: 5000, reason: 'Cannot evict pod: disruption budget' },
     ]);
@@ -275,7 +275,7 @@ describe('a drain that does not end', () => {
   });
 
   it('may be followed by an uncordon, which proves nothing of the reboot', () => {
-    const progress = told(
+    const progress = reported(
       upgrade,
       ...lines(`${node}: pulled image i`, `${node}: upgrade completed`, 'm1: cordoning node'),
       ...lines('m1: uncordoning node', 'm1: node uncordoned', 'error draining node "m1": context canceled'),
@@ -286,7 +286,7 @@ describe('a drain that does not end', () => {
 
 describe('the times of the steps', () => {
   it('are those at which their lines were read', () => {
-    const progress = told(
+    const progress = reported(
       upgrade,
       ...lines(
         `${node}: pulled image i`,
@@ -314,19 +314,19 @@ describe('what the node reports', () => {
   const away = `"${node}": unavailable, retrying...\n`;
 
   it('is no boot before the node was away', () => {
-    const progress = told(legacy, ...down, `"${node}": phase: reboot action: START\n`);
+    const progress = reported(legacy, ...down, `"${node}": phase: reboot action: START\n`);
     expect(stepOf(progress, 'boot')?.state).toBe('waiting');
   });
 
   it('is still the drain when a shutdown stores its intent', () => {
     const first = lines(`"${node}": phase: storeShutdown action: START`, `"${node}": phase: drain action: START`);
-    expect(statesOf(told(followedCommandOf('shutdown', ['shutdown']), ...first))).toBe(
+    expect(statesOf(reported(followedCommandOf('shutdown', ['shutdown']), ...first))).toBe(
       'drain running, stop waiting, down waiting',
     );
   });
 
   it('may look like an error and be none', () => {
-    const progress = told(legacy, ...down);
+    const progress = reported(legacy, ...down);
     expect(progress.problems).toEqual([]);
     expect(stepOf(progress, 'down')).toMatchObject({
       state: 'running',
@@ -341,7 +341,7 @@ describe('what the node reports', () => {
       `"${node}": stage: BOOTING ready: false unmetCond: []`,
       `"${node}": events check condition met`,
     );
-    const progress = told(legacy, ...down.slice(0, 3), ...again);
+    const progress = reported(legacy, ...down.slice(0, 3), ...again);
     expect(statesOf(progress)).toBe(
       'pull done, drain done, stop running, install waiting, reboot waiting, down waiting, boot waiting, services waiting',
     );
@@ -349,7 +349,7 @@ describe('what the node reports', () => {
 
   it('is short: what the machine still waits for', () => {
     const stage = `"${node}": stage: BOOTING ready: false unmetCond: [name:"services"  reason:"etcd not running" name:"nodeReady" reason:"node \\"m1mac\\" is not ready"]\n`;
-    expect(stepOf(told(legacy, ...down, away, stage), 'boot')).toMatchObject({
+    expect(stepOf(reported(legacy, ...down, away, stage), 'boot')).toMatchObject({
       state: 'running',
       words: 'BOOTING, waiting for: etcd not running; node "m1mac" is not ready',
     });
@@ -357,7 +357,7 @@ describe('what the node reports', () => {
 
   it('may be that a sequence has failed, which fails the step', () => {
     const failed = `"${node}": sequence: upgrade action: NOOP error: [code: task 1/1: failed to unmount message: INTERNAL]\n`;
-    const progress = told(legacy, ...down.slice(0, 3), failed);
+    const progress = reported(legacy, ...down.slice(0, 3), failed);
     expect(stepOf(progress, 'stop')?.state).toBe('failed');
     expect(progress.problems).toMatchObject([{ kind: 'other', message: 'task 1/1: failed to unmount' }]);
   });
@@ -367,7 +367,7 @@ describe('what the node reports', () => {
     const error =
       'sequence failed: error running phase 9 in upgrade sequence: task 1/1: failed, task "upgrade" failed: exit code 1';
     const failed = `"${node}": sequence: upgrade action: NOOP error: [code: ${error} message: FATAL]\n`;
-    const progress = told(legacy, ...down.slice(0, 3), ended, failed);
+    const progress = reported(legacy, ...down.slice(0, 3), ended, failed);
     expect(stepOf(progress, 'install')?.state).toBe('failed');
     expect(installedOf(progress, 'upgrade', { kind: 'code', code: 0 })).toBe('no');
     expect(progress.problems).toMatchObject([
@@ -384,7 +384,7 @@ describe('what the node reports', () => {
     ['without', 'upgrade failed with exit code 1'],
   ])('is why the installer failed, %s', (_, end) => {
     const reason = 'failed to install to /dev/vda: no such device';
-    const progress = told(
+    const progress = reported(
       upgrade,
       `${node}: pulled image x\n`,
       // One message of several lines: only the first has the node's name.
@@ -396,7 +396,7 @@ describe('what the node reports', () => {
   });
 
   it('has steps before the ones that were seen', () => {
-    const progress = told(legacy, ...down.slice(0, 1), ...down.slice(3));
+    const progress = reported(legacy, ...down.slice(0, 1), ...down.slice(3));
     expect(statesOf(progress)).toMatch(/^pull done, drain not seen, stop not seen, install done, reboot done/);
   });
 });
@@ -405,13 +405,13 @@ describe('an older node', () => {
   const fallback = 'New upgrade API is not available, falling back to legacy\n';
 
   it('leads by itself, also when talosctl could', () => {
-    const progress = told(upgrade, fallback);
+    const progress = reported(upgrade, fallback);
     expect(progress.generation).toBe('legacy');
     expect(statesOf(progress)).toMatch(/^pull running, drain waiting, stop waiting, install waiting/);
   });
 
   it('is not one because an installer says so', () => {
-    expect(told(upgrade, `${node}: pulled image i\n`, fallback).generation).toBe('client-driven');
+    expect(reported(upgrade, `${node}: pulled image i\n`, fallback).generation).toBe('client-driven');
   });
 });
 
@@ -432,7 +432,7 @@ describe('an upgrade that nobody waits for', () => {
 
 describe('an installer', () => {
   it('may print what talosctl prints: it is only taken for its words', () => {
-    const progress = told(
+    const progress = reported(
       upgrade,
       ...lines(
         `${node}: pulled image i`,
@@ -449,7 +449,7 @@ describe('an installer', () => {
 describe('control sequences', () => {
   it('are in no words, no names and no message', () => {
     const dirty = '\u001b[31m\u202e\u001b]0;x\u0007';
-    const progress = told(
+    const progress = reported(
       upgrade,
       ...lines(`${node}: pulled image i`, `${node}: ${dirty}probing`, `${node}: upgrade completed`),
       ...lines(`m1: evicting pod a/${dirty}b`, `error draining node "m1": ${dirty}no`),
@@ -467,7 +467,7 @@ function cutAt(text: string, cuts: readonly number[]): readonly string[] {
 }
 
 /** All of one moment: only then does it not matter which piece completed a line. */
-function atOnce(command: FollowedCommand, pieces: readonly string[]): ToldProgress {
+function atOnce(command: FollowedCommand, pieces: readonly string[]): ReportedProgress {
   const following = createUpgradeProgress(command, 0);
   for (const piece of pieces) following.push('stderr', piece, 1000);
   return following.progress();
@@ -589,12 +589,12 @@ it('a drain without the eviction API deletes pods, in the words of talosctl 1.14
     'deleted pod a/b',
     'failed to delete pod a/c: no',
   ];
-  const { evictions } = told(upgrade, ...lines(...said.map((line) => `${node}: ${line}`)));
+  const { evictions } = reported(upgrade, ...lines(...said.map((line) => `${node}: ${line}`)));
   expect(evictions).toMatchObject([{ name: 'c', reason: 'no' }]);
 });
 
 it('output that is not understood proves no step', () => {
-  const progress = told(upgrade, ...lines('something new', `${node}: something new`, `"${node}": something new`));
+  const progress = reported(upgrade, ...lines('something new', `${node}: something new`, `"${node}": something new`));
   expect(progress.steps.filter(({ state }) => state === 'done')).toEqual([]);
   expect(progress.isPostCheckPassed).toBe(false);
 });

@@ -25,7 +25,7 @@ interface Options {
 async function open(options: Options = {}) {
   const { daysLeft = 12.5, production = false, roles = ['os:admin'], columns = 120, rows = 40 } = options;
   const store = createStore<RenewalState>()(() => ({ kind: 'idle' }));
-  const told: string[] = [];
+  const reported: string[] = [];
   const certificate: CertificateSource = {
     getState: store.getState,
     subscribe: store.subscribe,
@@ -38,7 +38,7 @@ async function open(options: Options = {}) {
       node: '192.168.1.101',
     }),
     renew: () => {
-      told.push('renew');
+      reported.push('renew');
       store.setState({ kind: 'done', backup: '/home/kim/.talos/config.bak-1' }, true);
     },
     reset: () => {},
@@ -49,7 +49,7 @@ async function open(options: Options = {}) {
     getState: () => noContexts,
     subscribe: () => () => {},
     stop: () => {},
-    start: () => told.push('read the contexts'),
+    start: () => reported.push('read the contexts'),
     open: () => {},
   };
   const copied: string[] = [];
@@ -63,7 +63,7 @@ async function open(options: Options = {}) {
     everyday: { certificate, contexts },
     takeAway: { copy },
   });
-  return { app, told, copied };
+  return { app, told: reported, copied };
 }
 
 const footer = ({ lastFrame }: AppFrame): string => lastFrame().split('\n').at(-1) ?? '';
@@ -85,27 +85,27 @@ describe('the client certificate', () => {
   });
 
   it('is renewed after a typed y, and says where the old file is', async () => {
-    const { app, told } = await open();
+    const { app, told: reported } = await open();
     await app.press('N');
     await app.press('x');
     await app.press('\r');
     expect(footer(app)).toContain('does not match');
-    expect(told).toEqual([]);
+    expect(reported).toEqual([]);
     await app.press('y');
     await app.press('\r');
-    expect(told).toEqual(['renew']);
+    expect(reported).toEqual(['renew']);
     expect(app.lastFrame()).toContain('The old file is /home/kim/.talos/config.bak-1.');
   });
 
   it('needs the name of the cluster in production', async () => {
-    const { app, told } = await open({ production: true });
+    const { app, told: reported } = await open({ production: true });
     await app.press('N');
     await app.press('y');
     await app.press('\r');
-    expect(told).toEqual([]);
+    expect(reported).toEqual([]);
     await app.press('homelab');
     await app.press('\r');
-    expect(told).toEqual(['renew']);
+    expect(reported).toEqual(['renew']);
   });
 
   it('can only be renewed by an admin', async () => {

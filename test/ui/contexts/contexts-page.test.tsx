@@ -60,21 +60,21 @@ async function openContexts(
   options: AppFrameOptions = {},
   state: ContextsState = { entries, failure: null },
 ): Promise<Opened> {
-  const told: string[] = [];
+  const reported: string[] = [];
   const store = createStore<ContextsState>()(() => state);
   const contexts: ContextsSource = {
     getState: store.getState,
     subscribe: store.subscribe,
-    start: () => told.push('start'),
-    stop: () => told.push('stop'),
-    open: (context) => told.push(`open ${context}`),
+    start: () => reported.push('start'),
+    stop: () => reported.push('stop'),
+    open: (context) => reported.push(`open ${context}`),
   };
   const app = await renderApp(clusterOf(homelabNodes), {
     ...options,
     everyday: { ...options.everyday, contexts },
   });
   await app.press('C');
-  return { ...app, told };
+  return { ...app, told: reported };
 }
 
 describe('the page of the contexts', () => {

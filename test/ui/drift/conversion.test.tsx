@@ -17,7 +17,7 @@ it('converts the folder from the page of differences, after it has shown what mo
     open: () => void asked.push('open'),
     close: () => void asked.push('close'),
     async find() {
-      drift.tell({
+      drift.notify({
         conversion: [
           { kind: 'heading', text: 'ryzen.yaml' },
           { kind: 'detail', text: '  moves  sysctls → SysctlConfig' },

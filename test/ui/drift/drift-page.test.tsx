@@ -311,7 +311,7 @@ describe('a key on it', () => {
     await app.paste('allow');
     expect(app.drift.asked).toEqual([]);
     await app.press('allow');
-    app.drift.tell({ folder: { ...untrusted, command: ['just', 'destroy'] } });
+    app.drift.notify({ folder: { ...untrusted, command: ['just', 'destroy'] } });
     await app.press('\r');
     expect(app.lastFrame()).toContain('the command has changed');
     expect(app.drift.asked).toEqual([]);

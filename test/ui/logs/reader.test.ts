@@ -174,10 +174,10 @@ describe('a search that takes long', () => {
     for (let slices = 0; lab.isWaiting() && slices < 1000; slices++) lab.goOn();
     expect(lab.reader.hits(view)).toEqual({ count: 1200, progress: 1 });
     expect(lab.scanRevision()).toBeGreaterThan(0);
-    const told = lab.scanRevision();
+    const reported = lab.scanRevision();
     lab.reader.page(view, rows);
     expect(lab.isWaiting()).toBe(false);
-    expect(lab.scanRevision()).toBe(told);
+    expect(lab.scanRevision()).toBe(reported);
   });
 
   it('is given up with its reader, and for another one', () => {

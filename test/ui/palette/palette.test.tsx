@@ -116,14 +116,14 @@ it('leaves the upgrade for an action of the nodes', async () => {
 
 it('changes the theme, and says where the settings are', async () => {
   const app = await renderApp(clusterOf(homelabNodes), { columns: 120, rows: 40 });
-  for (const [typed, told] of [
+  for (const [typed, reported] of [
     ['theme', 'theme: dark; "theme" in config.json keeps it'],
     ['settings', 'settings are in config.json'],
   ] as const) {
     await app.press(':');
     await app.press(typed);
     await app.press('\r');
-    expect(app.lastFrame()).toContain(told);
+    expect(app.lastFrame()).toContain(reported);
   }
 });
 

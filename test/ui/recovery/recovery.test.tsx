@@ -37,7 +37,7 @@ async function open(cluster: ClusterState = clusterOf(homelabNodes), options: Ap
       done.push(turn);
       running = Promise.withResolvers<void>();
       await running.promise;
-      await guide.tell('done', `the ${turn} one is wiped`);
+      await guide.notify('done', `the ${turn} one is wiped`);
     }
     return { kind: 'complete', lines: ['etcd is restored.', { command: 'kubectl rollout restart' }] };
   }

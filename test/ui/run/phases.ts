@@ -1,4 +1,4 @@
-import type { ToldProgress } from '../../../source/domain/run/progress.ts';
+import type { ReportedProgress } from '../../../source/domain/run/progress.ts';
 import { reportOf } from '../../../source/domain/run/report.ts';
 import type { Asked, RunPlan, RunState } from '../../../source/domain/run/types.ts';
 import type { FollowedStep, RunProgress, RunView } from '../../../source/state/run/run-view.ts';
@@ -48,12 +48,12 @@ function secondAtWork(run: Drive): void {
 
 const begun = readAt - 72_000;
 
-const done = (name: ToldProgress['steps'][number]['name'], from: number, to: number) =>
+const done = (name: ReportedProgress['steps'][number]['name'], from: number, to: number) =>
   ({ name, state: 'done', words: null, startedAt: begun + from * 1000, endedAt: begun + to * 1000 }) as const;
-const waits = (name: ToldProgress['steps'][number]['name']) =>
+const waits = (name: ReportedProgress['steps'][number]['name']) =>
   ({ name, state: 'waiting', words: null, startedAt: null, endedAt: null }) as const;
 
-export const told: ToldProgress = {
+export const reported: ReportedProgress = {
   generation: 'client-driven',
   steps: [
     done('pull', 0, 8),
@@ -77,8 +77,8 @@ export const told: ToldProgress = {
   isPostCheckPassed: false,
 };
 
-const draining: ToldProgress = {
-  ...told,
+const draining: ReportedProgress = {
+  ...reported,
   steps: [
     done('pull', 0, 8),
     done('install', 8, 29),
@@ -88,7 +88,7 @@ const draining: ToldProgress = {
   evictions: [{ namespace: 'shop', name: 'cart-0', since: begun + 30_000, reason: null }],
 };
 
-function stepOf(state: RunState, what: ToldProgress): FollowedStep {
+function stepOf(state: RunState, what: ReportedProgress): FollowedStep {
   return {
     ticket: state.step?.ticket ?? 0,
     address: state.plan.nodes[state.at]?.address ?? '',
@@ -168,8 +168,8 @@ const wiping = ranTo((run) => {
   run.see(silent);
 }, resetPlan);
 
-const wiped: ToldProgress = {
-  ...told,
+const wiped: ReportedProgress = {
+  ...reported,
   generation: 'legacy',
   steps: [done('drain', 0, 8), done('leave', 8, 12), done('stop', 12, 16), done('wipe', 16, 29), waits('down')],
 };
@@ -190,7 +190,7 @@ export const runViews = {
   'taken up again': ours(confirming, {
     meanwhile: ['m1mac has rebooted and runs v1.13.3', 'nothing was started: intel is waiting for confirmation'],
   }),
-  working: ours(working, { step: stepOf(working, told), sightings }),
+  working: ours(working, { step: stepOf(working, reported), sightings }),
   'drain blocked': ours(drain, { step: stepOf(drain, draining), sightings: null }),
   between: ours(ranTo(firstDone, { ...homelabPlan, soak: 600 }), {
     activity: { words: 'soaking', since: readAt, until: readAt + 600_000 },
@@ -205,8 +205,8 @@ export const runViews = {
     }),
     { checks: checksWith(check('quorum', [finding('blocked', 'etcd would lose its quorum')])) },
   ),
-  'rolled back': ours(rolled, { step: stepOf(rolled, { ...told, isPostCheckPassed: true }), sightings }),
-  'installed, not rebooted': ours(notRebooted, { step: stepOf(notRebooted, told), sightings }),
+  'rolled back': ours(rolled, { step: stepOf(rolled, { ...reported, isPostCheckPassed: true }), sightings }),
+  'installed, not rebooted': ours(notRebooted, { step: stepOf(notRebooted, reported), sightings }),
   ended: ours(complete, {
     report,
     ended: reportOf({

@@ -62,7 +62,7 @@ async function open(view: RunView, keys = '', options: Options = {}): Promise<Op
 const footer = ({ lastFrame }: AppFrame): string => lastFrame().split('\n').at(-1) ?? '';
 const header = ({ lastFrame }: AppFrame): string => lastFrame().split('\n')[0] ?? '';
 const confirms = ({ asked }: FakeRun): readonly string[] => asked.filter((one) => one.startsWith('confirm'));
-const told = ({ asked }: FakeRun): readonly string[] => asked.filter((one) => one !== 'open');
+const reported = ({ asked }: FakeRun): readonly string[] => asked.filter((one) => one !== 'open');
 const phase = ({ getState }: FakeRun): string => {
   const view = getState();
   return view.kind === 'ours' ? view.run.state.phase : view.kind;
@@ -86,9 +86,9 @@ describe('the wait for the storage', () => {
     const { app, run } = await open({ kind: 'ours', run: progressOf(state) });
     expect(app.lastFrame()).toMatch(/Vault is rebuilding a\s+→ add a disk\s+o overrides the wait/);
     await type(app, 'ooverride\r');
-    expect(told(run)).toEqual([]);
+    expect(reported(run)).toEqual([]);
     await type(app, `${homelabPlan.nodes[0]?.name}\r`);
-    expect(told(run)).toEqual(['choose override']);
+    expect(reported(run)).toEqual(['choose override']);
   });
 });
 
@@ -159,7 +159,7 @@ describe('the question', () => {
     await app.elapse(399);
     await type(app, 'c\r');
     expect(app.lastFrame()).toContain('… preparing the question');
-    expect(told(run)).toEqual([]);
+    expect(reported(run)).toEqual([]);
     await app.elapse(400);
     expect(footer(app)).toContain('Type intel to upgrade it: ▏');
   });
@@ -210,10 +210,10 @@ describe('the question', () => {
     expect(footer(app)).toContain('the run has moved on');
     await type(app, 'xps\r');
     expect(app.screen.view.getState().pageViews.run?.field).toBeNull();
-    expect(told(run)).toEqual([]);
+    expect(reported(run)).toEqual([]);
     await app.elapse(400);
     await app.press('p');
-    expect(told(run)).toEqual(['resume']);
+    expect(reported(run)).toEqual(['resume']);
   });
 
   it('asks for y where the node is a worker', async () => {
@@ -236,7 +236,7 @@ describe('the question', () => {
       await app.press(key);
       expect(footer(app)).toContain(`${key}: this context is read-only`);
     }
-    expect(told(run)).toEqual([]);
+    expect(reported(run)).toEqual([]);
   });
 });
 
@@ -247,7 +247,7 @@ describe('the run', () => {
     await app.press('\r');
     expect(footer(app)).toContain('press R to start the run');
     await app.press('R');
-    expect(told(run)).toEqual(['begin']);
+    expect(reported(run)).toEqual(['begin']);
     expect(app.lastFrame()).toContain('before the first node');
     await app.press('q');
     expect(header(app)).toContain('upgrade 1/3: m1mac · preparing');
@@ -268,7 +268,7 @@ describe('the run', () => {
     const { app, run } = await open(view, '4', options);
     await app.press('R');
     expect(footer(app)).toContain(reason);
-    expect(told(run)).toEqual([]);
+    expect(reported(run)).toEqual([]);
   });
 
   it('is looked for when the wizard opens, and shown when it is found', async () => {
@@ -317,7 +317,7 @@ describe('the run', () => {
     const { app, run } = await open(runViews.working, 'p');
     expect(app.lastFrame()).toContain('pauses after this node: paused by you');
     await app.press('p');
-    expect(told(run)).toEqual(['pause', 'resume']);
+    expect(reported(run)).toEqual(['pause', 'resume']);
   });
 
   it.each([
@@ -335,7 +335,7 @@ describe('the run', () => {
     if (view === runViews.confirming) await app.press(escapeKey);
     await app.press(key);
     await type(app, `${word}\r`);
-    expect(told(run)).toEqual([`choose ${choice}`]);
+    expect(reported(run)).toEqual([`choose ${choice}`]);
   });
 
   it('offers only what makes sense, and says why not', async () => {
@@ -346,7 +346,7 @@ describe('the run', () => {
     await app.press('p');
     expect(footer(app)).toContain('p: a node failed');
     await app.press('r');
-    expect(told(run)).toEqual(['choose retry']);
+    expect(reported(run)).toEqual(['choose retry']);
     expect(phase(run)).toBe('checking');
   });
 
@@ -367,13 +367,13 @@ describe('the run', () => {
       await app.press(key);
       expect(footer(app)).toMatch(new RegExp(`^ ${key}: (another talos-tui|this talos-tui has no run)`));
     }
-    expect(told(run)).toEqual([]);
+    expect(reported(run)).toEqual([]);
   });
 
   it('changes nothing while nothing can be written down', async () => {
     const { app, run } = await open(runViews.trouble, 'c');
     expect(footer(app)).toContain('c: the run cannot be recorded: no space left on device');
-    expect(told(run)).toEqual([]);
+    expect(reported(run)).toEqual([]);
   });
 
   it('shows all checks with d', async () => {
@@ -387,7 +387,7 @@ describe('the run', () => {
   it('collects a support bundle', async () => {
     const { app, run } = await open(runViews['rolled back'], 'S');
     await app.waitFor('support bundle in /tmp/support.zip');
-    expect(told(run)).toEqual(['support']);
+    expect(reported(run)).toEqual(['support']);
   });
 
   it('counts the seconds of the step that runs, and of none else', async () => {
@@ -473,7 +473,7 @@ describe('the report', () => {
     await app.press('q');
     expect(app.lastFrame()).toContain('read the full report');
     await app.press('n');
-    expect(told(run)).toEqual(['dismiss']);
+    expect(reported(run)).toEqual(['dismiss']);
     expect(app.lastFrame()).toContain('▸1 target');
   });
 });

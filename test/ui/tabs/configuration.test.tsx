@@ -3,7 +3,7 @@ import { wantedKey } from '../../../source/views/tabs/wanted.ts';
 import { fakeDrift } from '../../helpers/drift.ts';
 import { expectAtEverySize } from '../../helpers/pictures.ts';
 import { unmountAllFrames } from '../../helpers/render.tsx';
-import { notTold, recordedReadings, renderTab, ryzen, stale, told } from '../../helpers/tabs.tsx';
+import { notTold, recordedReadings, renderTab, reported, ryzen, stale } from '../../helpers/tabs.tsx';
 
 afterEach(unmountAllFrames);
 
@@ -48,7 +48,7 @@ describe('secrets', () => {
   });
 
   it('of what cannot be read are not told from the rest', async () => {
-    const app = await renderTab('configuration', { [key]: told({ whole: ['a: [b'], hidden: null }) });
+    const app = await renderTab('configuration', { [key]: reported({ whole: ['a: [b'], hidden: null }) });
     expect(app.lastFrame()).toContain('this is not valid YAML');
     expect(app.lastFrame()).not.toContain('a: [b');
     await app.press('v');

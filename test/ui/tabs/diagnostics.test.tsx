@@ -5,21 +5,21 @@ import { failingContact, homelabNode } from '../../helpers/nodes.ts';
 import { expectAtEverySize } from '../../helpers/pictures.ts';
 import { unmountAllFrames } from '../../helpers/render.tsx';
 import { failedKubelet } from '../../helpers/states.ts';
-import { notTold, type Readings, renderTab, stale, told } from '../../helpers/tabs.tsx';
+import { notTold, type Readings, renderTab, reported, stale } from '../../helpers/tabs.tsx';
 
 afterEach(unmountAllFrames);
 
 const mount = { device: '/dev/sda6', place: '/var', totalBytes: 100e9, availableBytes: 3e9, usedPercent: 97 };
 
 const readings: Readings = {
-  [wantedKey('diagnostics')]: told([
+  [wantedKey('diagnostics')]: reported([
     { id: 'some-new', message: '証明書の要求が承認されていません', details: ['pending CSRs: csr-1'] },
   ]),
-  [wantedKey('mounts')]: told([mount]),
+  [wantedKey('mounts')]: reported([mount]),
   [wantedKey('volumes')]: notTold('unimplemented', 'Talos v1.6.4 does not have this: it was added in 1.8'),
-  [wantedKey('links')]: told([]),
-  [wantedKey('timeStatus')]: told({ synced: true, syncDisabled: false }),
-  [wantedKey('timeCheck')]: told({ server: 'a.server', aheadMs: 3 }),
+  [wantedKey('links')]: reported([]),
+  [wantedKey('timeStatus')]: reported({ synced: true, syncDisabled: false }),
+  [wantedKey('timeCheck')]: reported({ server: 'a.server', aheadMs: 3 }),
 };
 
 const state = clusterOf([homelabNode('ryzen', failedKubelet), homelabNode('intel'), homelabNode('m1mac')]);

@@ -5,7 +5,7 @@ import { clusterOf } from '../../helpers/cluster.ts';
 import { failingContact, homelabNode } from '../../helpers/nodes.ts';
 import { expectAtEverySize } from '../../helpers/pictures.ts';
 import { unmountAllFrames } from '../../helpers/render.tsx';
-import { notTold, recordedReadings, renderTab, stale, told } from '../../helpers/tabs.tsx';
+import { notTold, recordedReadings, renderTab, reported, stale } from '../../helpers/tabs.tsx';
 
 afterEach(unmountAllFrames);
 
@@ -22,7 +22,7 @@ const filling: readonly Mount[] = [
 ];
 
 it('what fills up is named on a small screen too, and wide names align', async () => {
-  const app = await renderTab('disks', { ...readings, [mounts]: told(filling) }, { columns: 80, rows: 24 });
+  const app = await renderTab('disks', { ...readings, [mounts]: reported(filling) }, { columns: 80, rows: 24 });
   expect(app.lastFrame()).toMatchSnapshot();
 });
 
@@ -40,7 +40,7 @@ describe('what is not there', () => {
     expect(frame).toContain('– not allowed: not authorized');
     expect(frame).toContain('✖ could not be read: no response within 25 s');
     expect(await shown({})).toContain('… loading');
-    expect(await shown({ ...readings, [mounts]: told([]) })).toContain('nothing is mounted');
+    expect(await shown({ ...readings, [mounts]: reported([]) })).toContain('nothing is mounted');
   });
 
   it('is said once if the node is not responding', async () => {

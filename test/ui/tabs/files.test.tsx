@@ -2,7 +2,7 @@ import { afterEach, describe, expect, it } from 'vitest';
 import { fileReadings, printed } from '../../helpers/files.ts';
 import { expectAtEverySize } from '../../helpers/pictures.ts';
 import { unmountAllFrames } from '../../helpers/render.tsx';
-import { notTold, type Readings, renderTab, stale, told } from '../../helpers/tabs.tsx';
+import { notTold, type Readings, renderTab, reported, stale } from '../../helpers/tabs.tsx';
 
 afterEach(unmountAllFrames);
 
@@ -48,7 +48,7 @@ describe('while they are not there', () => {
       '✖ could not be read: lstat /var: no such file or directory',
     );
     expect(await frame(notTold('permission', 'not authorized'))).toContain('– not allowed: not authorized');
-    expect(await frame(told({ isFolder: true, entries: [], mayLack: false }))).toContain('the directory is empty');
+    expect(await frame(reported({ isFolder: true, entries: [], mayLack: false }))).toContain('the directory is empty');
   });
 
   it('what was read before stays, with its age', async () => {
@@ -142,7 +142,7 @@ describe('a file', () => {
       { ...common, name: 'null', isWhole: true, kind: 'device' },
     ];
     const app = await open(wide, {
-      [printed.list('/var')]: told({ isFolder: true, entries, mayLack: false }),
+      [printed.list('/var')]: reported({ isFolder: true, entries, mayLack: false }),
     });
     await app.press('\r');
     expect(app.lastFrame()).toContain('its name has characters that cannot be shown');

@@ -4,7 +4,7 @@ import { wantedKey } from '../../../source/views/tabs/wanted.ts';
 import { readAt } from '../../helpers/nodes.ts';
 import { expectAtEverySize } from '../../helpers/pictures.ts';
 import { unmountAllFrames } from '../../helpers/render.tsx';
-import { notTold, recordedReadings, renderTab, stale, told } from '../../helpers/tabs.tsx';
+import { notTold, recordedReadings, renderTab, reported, stale } from '../../helpers/tabs.tsx';
 
 afterEach(unmountAllFrames);
 
@@ -17,18 +17,19 @@ const images = [
   image('registry.example.com/数据库/postgres:17', 'b', 1.5e8),
   image('docker.io/library/nginx:1.29', 'c', 7e7),
 ];
-const readings = { ...recordedReadings('v1.13.3', 'images'), [key]: told(images) };
+const readings = { ...recordedReadings('v1.13.3', 'images'), [key]: reported(images) };
 
 it('images fit at every size', async () => {
   await expectAtEverySize(async (size) => (await renderTab('images', readings, size)).lastFrame());
 });
 
 it('say why they are not there', async () => {
-  const shown = async (reading: ReturnType<typeof told>) => (await renderTab('images', { [key]: reading })).lastFrame();
-  expect(await shown(told([]))).toContain('no image');
+  const shown = async (reading: ReturnType<typeof reported>) =>
+    (await renderTab('images', { [key]: reading })).lastFrame();
+  expect(await shown(reported([]))).toContain('no image');
   expect(await shown(notTold('permission', 'not authorized'))).toContain('– not allowed: not authorized');
   expect(await shown(notTold('timeout', 'no response'))).toContain('✖ could not be read: no response');
-  const frame = await shown(stale(told(images), 'no response'));
+  const frame = await shown(stale(reported(images), 'no response'));
   expect(frame).toMatch(/▲ stale, as of \d\d:\d\d:?\d*: image list --namespace cri: no response/);
   expect(frame).toContain('nginx');
 });

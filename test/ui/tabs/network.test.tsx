@@ -6,7 +6,7 @@ import { clusterOf } from '../../helpers/cluster.ts';
 import { homelabNode, readAt } from '../../helpers/nodes.ts';
 import { expectAtEverySize } from '../../helpers/pictures.ts';
 import { unmountAllFrames } from '../../helpers/render.tsx';
-import { notTold, type Readings, recordedReadings, renderTab, stale, told } from '../../helpers/tabs.tsx';
+import { notTold, type Readings, recordedReadings, renderTab, reported, stale } from '../../helpers/tabs.tsx';
 
 afterEach(unmountAllFrames);
 
@@ -39,12 +39,12 @@ const moved = (bytes: number, errors: number) => [
 
 const readings: Readings = {
   ...recordedReadings('v1.13.3', 'network'),
-  [wantedKey('timeServers')]: told(['time.cloudflare.com']),
+  [wantedKey('timeServers')]: reported(['time.cloudflare.com']),
   [wantedKey('deviceCounters')]: {
-    ...told(moved(12_000_000, 5), readAt + 10_000),
+    ...reported(moved(12_000_000, 5), readAt + 10_000),
     previous: { value: moved(0, 2), at: readAt },
   },
-  [wantedKey('connections')]: told(many),
+  [wantedKey('connections')]: reported(many),
 };
 
 it('the network fits at every size', async () => {

@@ -7,7 +7,7 @@ import { failingContact, homelabNode, readAt } from '../../helpers/nodes.ts';
 import { expectAtEverySize } from '../../helpers/pictures.ts';
 import { unmountAllFrames } from '../../helpers/render.tsx';
 import { states } from '../../helpers/states.ts';
-import { fakeTabs, notTold, type Readings, recordedReadings, renderTab, stale, told } from '../../helpers/tabs.tsx';
+import { fakeTabs, notTold, type Readings, recordedReadings, renderTab, reported, stale } from '../../helpers/tabs.tsx';
 
 afterEach(unmountAllFrames);
 
@@ -35,7 +35,7 @@ const counters = (bytes: number) => {
 /** What was recorded, and what else a machine tells. */
 const readings: Readings = {
   ...recordedReadings('v1.13.3', 'overview'),
-  [wantedKey('processors')]: told([
+  [wantedKey('processors')]: reported([
     {
       socket: 'CPU-0',
       product: 'AMD Ryzen 9 5950X 16-Core Processor',
@@ -44,14 +44,14 @@ const readings: Readings = {
       maxMegahertz: 4900,
     },
   ]),
-  [wantedKey('timeCheck')]: told({ server: 'time.cloudflare.com', aheadMs: 3.2 }),
-  [wantedKey('links')]: told([link]),
-  [wantedKey('addresses')]: told([
+  [wantedKey('timeCheck')]: reported({ server: 'time.cloudflare.com', aheadMs: 3.2 }),
+  [wantedKey('links')]: reported([link]),
+  [wantedKey('addresses')]: reported([
     { address: '192.168.1.101/24', link: 'eth0', family: 'inet4', scope: 'global', flags: [] },
     { address: 'fd00::101/64', link: 'eth0', family: 'inet6', scope: 'global', flags: [] },
   ]),
   [wantedKey('deviceCounters')]: {
-    ...told(counters(2_000_000), readAt + 10_000),
+    ...reported(counters(2_000_000), readAt + 10_000),
     previous: { value: counters(0), at: readAt },
   },
 };

@@ -14,18 +14,20 @@ it('processes fit at every size', async () => {
 });
 
 describe('while they are not there', () => {
-  const told = async (more: typeof readings) => (await renderTab('processes', more, { rows: 30 })).lastFrame();
+  const reported = async (more: typeof readings) => (await renderTab('processes', more, { rows: 30 })).lastFrame();
 
   it('it is said why', async () => {
-    expect(await told({})).toContain('… loading');
-    expect(await told({ [key]: notTold('timeout', 'no response within 25 s') })).toContain(
+    expect(await reported({})).toContain('… loading');
+    expect(await reported({ [key]: notTold('timeout', 'no response within 25 s') })).toContain(
       '✖ could not be read: no response within 25 s',
     );
-    expect(await told({ [key]: notTold('permission', 'not authorized') })).toContain('– not allowed: not authorized');
+    expect(await reported({ [key]: notTold('permission', 'not authorized') })).toContain(
+      '– not allowed: not authorized',
+    );
   });
 
   it('what was read before stays, with its age', async () => {
-    const frame = await told({
+    const frame = await reported({
       [key]: stale(readings[key] ?? notTold('other', ''), 'no response within 25 s'),
     });
     expect(frame).toMatch(/▲ stale, as of \d\d:\d\d:?\d*: processes: no response within 25 s/);

@@ -4,7 +4,15 @@ import { wantedKey } from '../../../source/views/tabs/wanted.ts';
 import { expectAtEverySize } from '../../helpers/pictures.ts';
 import { readRecordings } from '../../helpers/recordings.ts';
 import { unmountAllFrames } from '../../helpers/render.tsx';
-import { notTold, partValue, type Readings, recordedReadings, renderTab, stale, told } from '../../helpers/tabs.tsx';
+import {
+  notTold,
+  partValue,
+  type Readings,
+  recordedReadings,
+  renderTab,
+  reported,
+  stale,
+} from '../../helpers/tabs.tsx';
 
 const types = recordedReadings('v1.13.3', 'resources');
 const members = 'members.cluster.talos.dev';
@@ -13,7 +21,7 @@ const memberTable = recordedReadings('v1.13.3', 'resources', {
 })[wantedKey('resourceTable', 'members')];
 const ryzenText =
   'node: 192.168.1.101\nmetadata:\n    namespace: cluster\n    type: Members.cluster.talos.dev\n    id: intel\nspec:\n    hostname: intel\n    addresses:\n        - 192.168.1.102\n    joinToken: s3cret\n';
-const yaml = (text: string) => told(partValue({ part: 'resource', words: [members, 'intel'] }, text));
+const yaml = (text: string) => reported(partValue({ part: 'resource', words: [members, 'intel'] }, text));
 
 const whole: Readings = {
   ...types,
@@ -22,7 +30,7 @@ const whole: Readings = {
 };
 
 const watchOf = (stdout: string): Readings => ({
-  [wantedKey('resourceWatch', members)]: told(partValue({ part: 'resourceWatch', words: [members] }, stdout)),
+  [wantedKey('resourceWatch', members)]: reported(partValue({ part: 'resourceWatch', words: [members] }, stdout)),
 });
 
 const event = (kind: string, id: string, version: number, spec: unknown) =>
@@ -52,10 +60,10 @@ describe('the types', () => {
   it('are being read, cannot be read, or may not be', async () => {
     const app = await renderTab('resources', {}, { columns: 80, rows: 16 });
     expect(app.lastFrame()).toContain('loading');
-    app.tabs.tell({ [wantedKey('resourceTypes')]: notTold('no-route', 'no route to 192.168.1.101') });
+    app.tabs.notify({ [wantedKey('resourceTypes')]: notTold('no-route', 'no route to 192.168.1.101') });
     await app.waitFor('could not be read');
     expect(app.lastFrame()).toMatchSnapshot('could not be read');
-    app.tabs.tell({ [wantedKey('resourceTypes')]: notTold('permission', 'os:reader may not') });
+    app.tabs.notify({ [wantedKey('resourceTypes')]: notTold('permission', 'os:reader may not') });
     await app.waitFor('not allowed');
     expect(app.lastFrame()).toContain('not allowed: os:reader may not');
   });
@@ -73,11 +81,11 @@ describe('a type', () => {
   it('that may not be read says so; one that is stale keeps its rows', async () => {
     const app = await renderTab('resources', types, { columns: 100, rows: 20 });
     await press(app, toMembers);
-    app.tabs.tell({ [wantedKey('resourceTable', members)]: notTold('permission', 'not authorized') });
+    app.tabs.notify({ [wantedKey('resourceTable', members)]: notTold('permission', 'not authorized') });
     await app.waitFor('not allowed');
     expect(app.lastFrame()).toMatchSnapshot('not allowed');
     if (memberTable) {
-      app.tabs.tell({ [wantedKey('resourceTable', members)]: stale(memberTable, 'timed out') });
+      app.tabs.notify({ [wantedKey('resourceTable', members)]: stale(memberTable, 'timed out') });
     }
     await app.waitFor('stale');
     expect(app.lastFrame()).toMatchSnapshot('stale');
@@ -90,7 +98,7 @@ describe('a type', () => {
     expect(stderr).toContain('resource "nosuch" is not registered');
     const app = await renderTab('resources', types, { columns: 100, rows: 20 });
     await press(app, toMembers);
-    app.tabs.tell({
+    app.tabs.notify({
       [wantedKey('resourceTable', members)]: notTold('other', 'resource "nosuch" is not registered'),
     });
     await app.waitFor('not registered');
@@ -105,7 +113,7 @@ describe('a type', () => {
     ];
     const app = await renderTab(
       'resources',
-      { ...types, [wantedKey('resourceTable', members)]: told({ columns, rows }) },
+      { ...types, [wantedKey('resourceTable', members)]: reported({ columns, rows }) },
       { columns: 80, rows: 16 },
     );
     await press(app, toMembers);
@@ -156,7 +164,7 @@ describe('a type that is watched', () => {
       event('updated', 'intel', 2, { hostname: 'intel2', joinToken: 's3cret-2' }) +
       event('created', 'm1mac', 1, { hostname: 'm1mac' }) +
       event('destroyed', 'm1mac', 1, { hostname: 'm1mac' });
-    app.tabs.tell(watchOf(stdout));
+    app.tabs.notify(watchOf(stdout));
     await app.waitFor('updated');
     expect(app.lastFrame()).toMatchSnapshot();
     expect(app.lastFrame()).not.toContain('s3cret');
@@ -170,7 +178,7 @@ describe('a type that is watched', () => {
     const app = await renderTab('resources', whole, { columns: 100, rows: 20 });
     await press(app, [...toMembers, 'w']);
     const [reading] = Object.values(watchOf(event('created', 'intel', 1, { hostname: 'intel' })));
-    if (reading) app.tabs.tell({ [wantedKey('resourceWatch', members)]: stale(reading, 'the node went away') });
+    if (reading) app.tabs.notify({ [wantedKey('resourceWatch', members)]: stale(reading, 'the node went away') });
     await app.waitFor('stale');
     expect(app.lastFrame()).toMatchSnapshot();
   });

@@ -4,7 +4,7 @@ import { clusterOf } from '../../helpers/cluster.ts';
 import { homelabNode, readAt } from '../../helpers/nodes.ts';
 import { expectAtEverySize } from '../../helpers/pictures.ts';
 import { unmountAllFrames } from '../../helpers/render.tsx';
-import { notTold, recordedReadings, renderTab, stale, told } from '../../helpers/tabs.tsx';
+import { notTold, recordedReadings, renderTab, reported, stale } from '../../helpers/tabs.tsx';
 
 afterEach(unmountAllFrames);
 
@@ -56,7 +56,7 @@ describe('while something is not there', () => {
 
 it('keeps its columns with wide characters', async () => {
   const volume = { provider: 'luks2', keys: [], failedKeys: [], isReady: true };
-  const wide = told([
+  const wide = reported([
     { ...volume, name: 'u-データ' },
     { ...volume, name: 'STATE' },
   ]);

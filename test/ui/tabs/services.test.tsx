@@ -7,7 +7,7 @@ import { expectAtEverySize } from '../../helpers/pictures.ts';
 import { readRecordings } from '../../helpers/recordings.ts';
 import { unmountAllFrames } from '../../helpers/render.tsx';
 import { states } from '../../helpers/states.ts';
-import { notTold, partValue, renderTab, told } from '../../helpers/tabs.tsx';
+import { notTold, partValue, renderTab, reported } from '../../helpers/tabs.tsx';
 import { fakeActions } from '../etcd/etcd-states.ts';
 
 afterEach(unmountAllFrames);
@@ -42,7 +42,7 @@ describe('what is not known', () => {
 describe('events of a service', () => {
   const recording = readRecordings('v1.13.3', 'healthy').find(({ argv }) => argv.join(' ').startsWith('service etcd'));
   const key = wantedKey('serviceEvents', 'kubelet');
-  const events = told(partValue({ part: 'serviceEvents', words: ['etcd'] }, recording?.stdout ?? ''));
+  const events = reported(partValue({ part: 'serviceEvents', words: ['etcd'] }, recording?.stdout ?? ''));
 
   it('are read once they are asked for', async () => {
     const app = await renderTab('services', {}, { state: degraded });
@@ -50,7 +50,7 @@ describe('events of a service', () => {
     await app.press('\r');
     expect(app.tabs.asked.at(-1)).toBe('serviceEvents');
     expect(app.lastFrame()).toContain('… loading');
-    app.tabs.tell({ [key]: events });
+    app.tabs.notify({ [key]: events });
     await app.press('');
     expect(app.lastFrame()).toMatch(/ \d\d-\d\d \d\d:\d\d:\d\d +Running: Health check successful/);
     expect(app.lastFrame()).not.toContain('SERVICE ');
@@ -61,7 +61,7 @@ describe('events of a service', () => {
   it('may not be there', async () => {
     const app = await renderTab('services', {}, { state: degraded });
     await app.press('\r');
-    app.tabs.tell({ [key]: notTold('timeout', 'no response') });
+    app.tabs.notify({ [key]: notTold('timeout', 'no response') });
     await app.press('');
     expect(app.lastFrame()).toContain('could not be read: no response');
   });

@@ -7,7 +7,7 @@ import { wantedKey } from '../../../source/views/tabs/wanted.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
 import { homelabNode, ok } from '../../helpers/nodes.ts';
 import { isOfNewerLab, recordedVersions } from '../../helpers/recordings.ts';
-import { recordedReadings, ryzen, sheetOf, sheetText, told } from '../../helpers/tabs.tsx';
+import { recordedReadings, reported, ryzen, sheetOf, sheetText } from '../../helpers/tabs.tsx';
 
 describe.each(recordedVersions())('containers of talosctl %s', (version) => {
   it('are tables: of Kubernetes, static pods, of Talos', () => {
@@ -20,7 +20,7 @@ describe.each(recordedVersions())('containers of talosctl %s', (version) => {
     const before = (readings[key] && (lastValue(readings[key].loaded) as readonly ContainerUse[])) ?? [];
     const now = before.map((use) => ({ ...use, cpuSeconds: use.cpuSeconds + 2.5 }));
     const at = readings[key]?.at ?? 0;
-    const later = { ...told(now, at + 10_000), previous: { value: before, at } };
+    const later = { ...reported(now, at + 10_000), previous: { value: before, at } };
     const rows = sheetOf('containers', { ...readings, [key]: later }).sections[0]?.rows ?? [];
     expect(rows).toHaveLength(isOfNewerLab(version) ? 14 : 12);
     expect(rows.every(({ cells }) => cells[2] === '25.0 %')).toBe(true);
@@ -36,8 +36,8 @@ describe('the pods of a node', () => {
   const mib = 2 ** 20;
   const uses = { 'a/db': 0, 'a/db:db:1': 100, 'a/web': 0, 'a/web:web:1': 200, 'a/web:proxy:2': 56 };
   const readings = {
-    [wantedKey('pods')]: told(Object.keys(uses).map(row)),
-    [wantedKey('podStats')]: told(
+    [wantedKey('pods')]: reported(Object.keys(uses).map(row)),
+    [wantedKey('podStats')]: reported(
       Object.entries(uses).map(([id, size]) => ({ id, memoryBytes: size * mib, cpuSeconds: 1 })),
     ),
   };
@@ -91,7 +91,7 @@ describe('a container', () => {
       isInPod: false,
       status: 'SANDBOX_NOTREADY',
     };
-    const sheet = sheetOf('containers', { [wantedKey('pods')]: told([pod, container]) });
+    const sheet = sheetOf('containers', { [wantedKey('pods')]: reported([pod, container]) });
     // Those of Talos were not told: there are not none of them.
     expect(sheet.summary).toBe('1 pod, 1 container, 1 not running');
     expect(sheet.sections[0]?.rows.map(({ cells, tone }) => [cells[0], cells[1], tone])).toEqual([
@@ -104,7 +104,7 @@ describe('a container', () => {
     const pod = (name: string) => ({ ...container, id: name, name, isInPod: false, status: 'SANDBOX_READY' });
     const running = { ...container, id: 'a/b:b:1', name: 'a/b:b:1', status: 'CONTAINER_RUNNING' };
     const pods = [pod('a/b'), running, pod('default/web'), container, pod('kube-system/kube-apiserver-ryzen')];
-    const rows = sheetOf('containers', { [wantedKey('pods')]: told(pods) }).sections[0]?.rows ?? [];
+    const rows = sheetOf('containers', { [wantedKey('pods')]: reported(pods) }).sections[0]?.rows ?? [];
     expect(rows.filter(({ depth }) => depth === 0).map(({ cells }) => cells.slice(0, 2))).toEqual([
       ['a/b', 'ready'],
       ['default/web', '▲ no container is running'],
@@ -116,7 +116,7 @@ describe('a container', () => {
     const none = (role: 'controlplane' | 'worker') => {
       const node = { ...homelabNode('ryzen'), address: ryzen };
       const state = clusterOf([{ ...node, facts: { ...node.facts, machineType: ok(role) } }]);
-      return sheetOf('containers', { [wantedKey('staticPods')]: told([]) }, { state }).sections[1]?.none;
+      return sheetOf('containers', { [wantedKey('staticPods')]: reported([]) }, { state }).sections[1]?.none;
     };
     expect(none('controlplane')).toContain('has not reported any static pods');
     expect(none('worker')).toBe('no static pods');
@@ -132,7 +132,7 @@ describe('a container', () => {
       restarts: 3,
       images: [],
     };
-    const rows = sheetOf('containers', { [wantedKey('staticPods')]: told([staticPod]) }).sections[1]?.rows;
+    const rows = sheetOf('containers', { [wantedKey('staticPods')]: reported([staticPod]) }).sections[1]?.rows;
     expect(rows?.[0]?.cells).toEqual([
       'kube-system/etcd',
       'Running',

@@ -12,12 +12,12 @@ import {
   notTold,
   type Readings,
   recordedReadings,
+  reported,
   ryzen,
   sheetOf,
   sheetText,
   stale,
   tabInput,
-  told,
 } from '../../helpers/tabs.tsx';
 
 const mount = {
@@ -30,12 +30,12 @@ const mount = {
 
 /** Everything was read, and no problems found. */
 const fine: Readings = {
-  [wantedKey('diagnostics')]: told([]),
-  [wantedKey('mounts')]: told([mount]),
-  [wantedKey('volumes')]: told([]),
-  [wantedKey('links')]: told([]),
-  [wantedKey('timeStatus')]: told({ synced: true, syncDisabled: false }),
-  [wantedKey('timeCheck')]: told({ server: 'a.server', aheadMs: 3 }),
+  [wantedKey('diagnostics')]: reported([]),
+  [wantedKey('mounts')]: reported([mount]),
+  [wantedKey('volumes')]: reported([]),
+  [wantedKey('links')]: reported([]),
+  [wantedKey('timeStatus')]: reported({ synced: true, syncDisabled: false }),
+  [wantedKey('timeCheck')]: reported({ server: 'a.server', aheadMs: 3 }),
 };
 
 const others = [homelabNode('intel'), homelabNode('m1mac')];
@@ -108,7 +108,7 @@ describe('a problem', () => {
       { id: 'some-new', message: 'something new', details: [] },
       { id: '../bad id', message: 'hostile', details: [] },
     ];
-    const readings = { ...fine, [wantedKey('diagnostics')]: told(found) };
+    const readings = { ...fine, [wantedKey('diagnostics')]: reported(found) };
     expect(problemsOf(readings)).toEqual([
       '▲ CSR is not approved | kubelet log',
       '▲ something new | the resource',
@@ -139,7 +139,7 @@ describe('a problem', () => {
       machineStatus,
       kubernetes: { name: 'ryzen', ready: false, cordoned: true },
     });
-    const readings = { ...fine, [wantedKey('timeStatus')]: told({ synced: false, syncDisabled: false }) };
+    const readings = { ...fine, [wantedKey('timeStatus')]: reported({ synced: false, syncDisabled: false }) };
     expect(problemsOf(readings, node)).toEqual([
       '▲ stage booting | events',
       '▲ waiting for network: waiting on: address | network',
@@ -167,11 +167,11 @@ describe('a problem', () => {
     });
     const readings = {
       ...fine,
-      [wantedKey('mounts')]: told([
+      [wantedKey('mounts')]: reported([
         { ...mount, usedPercent: 97, availableBytes: 3e9 },
         { ...mount, device: '/dev/sdb1', place: '/var/mnt/data', usedPercent: 88, availableBytes: 12e9 },
       ]),
-      [wantedKey('timeCheck')]: told({ server: 'a.server', aheadMs: -61_000 }),
+      [wantedKey('timeCheck')]: reported({ server: 'a.server', aheadMs: -61_000 }),
     };
     expect(problemsOf(readings, node)).toEqual([
       '▲ etcd alarm NOSPACE | etcd',
@@ -198,7 +198,7 @@ describe('a problem', () => {
       { ...link, ...rest, name: 'eth1', index: 2, masterIndex: null },
       { ...link, ...rest, name: 'bond0', index: 9, masterIndex: null, kind: 'bond', operationalState: 'up' },
     ];
-    expect(problemsOf({ ...fine, [wantedKey('links')]: told(links) })).toEqual([
+    expect(problemsOf({ ...fine, [wantedKey('links')]: reported(links) })).toEqual([
       '▲ eth0 is down; bond0 runs without it | network',
     ]);
   });
@@ -235,7 +235,7 @@ describe('a node that', () => {
   });
 
   it('has stopped to tell something has what it told before, and it is said', () => {
-    const readings = { ...fine, [wantedKey('mounts')]: stale(told([mount]), 'no response within 25 s') };
+    const readings = { ...fine, [wantedKey('mounts')]: stale(reported([mount]), 'no response within 25 s') };
     const text = sheetText(sheetOf('diagnostics', readings, withNode(homelabNode('ryzen'))));
     expect(text).toContain('1 file system with free space, last known state: no response within 25 s');
     expect(text).toMatch(/^no problems found in the available data; 1 of 12/);
@@ -269,7 +269,7 @@ it('as JSON has the problems and the checks', () => {
 it('without time sync, a time server that cannot be reached is no failure', () => {
   const readings = {
     ...fine,
-    [wantedKey('timeStatus')]: told({ synced: true, syncDisabled: true }),
+    [wantedKey('timeStatus')]: reported({ synced: true, syncDisabled: true }),
     [wantedKey('timeCheck')]: notTold('timeout', 'error querying NTP server "time.cloudflare.com": i/o timeout'),
   };
   const sheet = sheetOf('diagnostics', readings, withNode(homelabNode('ryzen')));

@@ -12,10 +12,10 @@ import {
   partValue,
   type Readings,
   recordedReadings,
+  reported,
   sheetOf,
   sheetText,
   tabInput,
-  told,
 } from '../../helpers/tabs.tsx';
 
 const stateOf = (talosVersion: string) =>
@@ -65,8 +65,8 @@ describe('what needs a look', () => {
     { ...volume, name: 'u-more', phase: 'waiting', error: null },
   ];
   const sheet = sheetOf('disks', {
-    [wantedKey('mounts')]: told(mounts),
-    [wantedKey('volumes')]: told(volumes),
+    [wantedKey('mounts')]: reported(mounts),
+    [wantedKey('volumes')]: reported(volumes),
   });
 
   it('stands above all, the worst first', () => {
@@ -121,7 +121,7 @@ it('the health of disks is shown from Talos 1.15 on, a failing one above all', (
   ];
   const sheet = sheetOf(
     'disks',
-    { [wantedKey('disks')]: told(disks), [wantedKey('diskHealth')]: told(health) },
+    { [wantedKey('disks')]: reported(disks), [wantedKey('diskHealth')]: reported(health) },
     { state },
   );
   expect(sheet.notes.map(({ text }) => text)).toEqual([
@@ -145,7 +145,7 @@ it('what is on a disk is being read, not allowed, or unknown to an old Talos: ea
     const spec = { dev_path: '/dev/sda', size: 5 };
     const disk = JSON.stringify({ node: '192.168.1.101', metadata: { id: 'sda', version: 1 }, spec });
     const disks = partValue(want('disks'), disk);
-    const readings = { [wantedKey('disks')]: told(disks), ...more };
+    const readings = { [wantedKey('disks')]: reported(disks), ...more };
     const [row] = sheetOf('disks', readings, { state: stateOf(talosVersion) }).sections[0]?.rows ?? [];
     return row?.details?.().find(({ label }) => label === 'on it')?.text;
   };
@@ -177,7 +177,7 @@ it('counts no room twice: a RAID is on disks that are there, too', () => {
     disk('md0', { transport: null, rotational: false, madeOf: ['sda', 'sdb'] }),
     disk('sr0', { bytes: 0 }),
   ];
-  const sheet = sheetOf('disks', { [wantedKey('disks')]: told(disks) });
+  const sheet = sheetOf('disks', { [wantedKey('disks')]: reported(disks) });
   expect(sheet.summary).toBe('2 disks, 8.0 TB');
   expect(sheetText(sheet)).toContain('md0 | 4.0 TB |  | of sda and 1 more | –');
 });

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { wantedKey } from '../../../source/views/tabs/wanted.ts';
 import { readRecordings, recordedVersions } from '../../helpers/recordings.ts';
-import { notTold, partValue, sheetOf, sheetText, stale, told } from '../../helpers/tabs.tsx';
+import { notTold, partValue, reported, sheetOf, sheetText, stale } from '../../helpers/tabs.tsx';
 
-const read = (stdout: string) => told(partValue({ part: 'events', words: [] }, stdout));
+const read = (stdout: string) => reported(partValue({ part: 'events', words: [] }, stdout));
 
 /** What ryzen alone would have told. */
 function recorded(version: string): string {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { filesTab } from '../../../source/views/tabs/files-tab.ts';
 import { fileChoices, fileReadings, printed } from '../../helpers/files.ts';
-import { notTold, sheetOf, sheetText, tabInput, told } from '../../helpers/tabs.tsx';
+import { notTold, reported, sheetOf, sheetText, tabInput } from '../../helpers/tabs.tsx';
 
 const usage = fileChoices({ mode: 'usage', sort: 'size' });
 
@@ -41,7 +41,7 @@ describe('a folder', () => {
     const hosts = sheetOf('files', file, { choices: fileChoices({ path: '/etc/hosts' }) });
     expect(hosts.summary).toBe('/etc/hosts, file');
     expect(hosts.sections[0]?.rows[0]?.details?.()[0]?.text).toBe('/etc/hosts');
-    const lacking = { [printed.list('/var')]: told({ isFolder: true, entries: [], mayLack: true }) };
+    const lacking = { [printed.list('/var')]: reported({ isFolder: true, entries: [], mayLack: true }) };
     expect(sheetOf('files', lacking).notes[0]?.text).toContain('incomplete; files that disappeared');
     const asked = sheetOf('files', file, { choices: fileChoices({ asked: '/etc/x.key' }) });
     expect(asked.notes[0]?.text).toContain('/etc/x.key may hold secrets');
@@ -87,7 +87,7 @@ describe('what fills a folder', () => {
 
   it('warns of a disk that is nearly full', async () => {
     const mounts = [{ device: 'a', place: '/var', totalBytes: 1e12, availableBytes: 2e10, usedPercent: 98 }];
-    const readings = { ...(await fileReadings('/var')), [printed.mounts]: told(mounts) };
+    const readings = { ...(await fileReadings('/var')), [printed.mounts]: reported(mounts) };
     expect(sheetOf('files', readings, { choices: usage }).notes[0]).toEqual({
       label: 'disk',
       text: '✖ /var: 98.0 % of 1.0 TB used, 20 GB free',

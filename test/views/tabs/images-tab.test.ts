@@ -2,13 +2,21 @@ import { describe, expect, it } from 'vitest';
 import { imagesTab } from '../../../source/views/tabs/images-tab.ts';
 import { want, wantedKey } from '../../../source/views/tabs/wanted.ts';
 import { readRecordings, recordedVersions } from '../../helpers/recordings.ts';
-import { partValue, type Readings, recordedReadings, sheetOf, sheetText, tabInput, told } from '../../helpers/tabs.tsx';
+import {
+  partValue,
+  type Readings,
+  recordedReadings,
+  reported,
+  sheetOf,
+  sheetText,
+  tabInput,
+} from '../../helpers/tabs.tsx';
 
 /** Recorded without the namespace, which is then that of Kubernetes. */
 function imagesOf(version: string): Readings {
   const found = readRecordings(version, 'healthy').find(({ argv }) => argv[0] === 'image');
   const value = partValue(want('images', 'cri'), found?.stdout ?? '');
-  return { ...recordedReadings(version, 'images'), [wantedKey('images', 'cri')]: told(value) };
+  return { ...recordedReadings(version, 'images'), [wantedKey('images', 'cri')]: reported(value) };
 }
 
 describe.each(recordedVersions())('images of talosctl %s', (version) => {
@@ -38,7 +46,7 @@ it('labels and long names', () => {
   ].join('\n');
   const value = partValue(want('images', 'cri'), `${stdout}\n`);
   expect(value).toMatchObject([{ bytes: 1.2e9, labels: 'a=b', createdAt: null }]);
-  const [row] = sheetOf('images', { [wantedKey('images', 'cri')]: told(value) }).sections[0]?.rows ?? [];
+  const [row] = sheetOf('images', { [wantedKey('images', 'cri')]: reported(value) }).sections[0]?.rows ?? [];
   expect(row?.cells[0]).toBe('factory.talos.dev/installer/b8e8fbbe…:v1.13.1');
   expect(row?.details?.()[0]?.text).toContain(hash);
 });

@@ -6,7 +6,15 @@ import { initialChoices, type TabChoices } from '../../../source/views/tabs/tab.
 import { wantedKey } from '../../../source/views/tabs/wanted.ts';
 import { readAt } from '../../helpers/nodes.ts';
 import { readRecordings, recordedVersions } from '../../helpers/recordings.ts';
-import { notTold, partValue, type Readings, recordedReadings, sheetOf, sheetText, told } from '../../helpers/tabs.tsx';
+import {
+  notTold,
+  partValue,
+  type Readings,
+  recordedReadings,
+  reported,
+  sheetOf,
+  sheetText,
+} from '../../helpers/tabs.tsx';
 
 const chosen = (network: Partial<TabChoices['network']>) => ({
   choices: { network: { ...initialChoices.network, ...network } },
@@ -17,7 +25,7 @@ const textOf = (readings: Readings, network: Partial<TabChoices['network']> = {}
 /** Recorded without `--all`, which changes nothing of the table. */
 function recordedConnections(version: string): Readings {
   const stdout = readRecordings(version, 'healthy').find(({ argv }) => argv[0] === 'netstat')?.stdout ?? '';
-  return { [wantedKey('connections')]: told(partValue({ part: 'connections', words: [] }, stdout)) };
+  return { [wantedKey('connections')]: reported(partValue({ part: 'connections', words: [] }, stdout)) };
 }
 
 describe.each(recordedVersions())('the network with talosctl %s', (version) => {
@@ -59,14 +67,14 @@ const counters = (device: string, bytes: number, errors: number, drops: number):
 });
 
 const links = {
-  [wantedKey('links')]: told([
+  [wantedKey('links')]: reported([
     port('eno1', 2),
     port('eno2', 3, { operationalState: 'lowerLayerDown', hasCarrier: false, speedMegabits: null }),
     port('bond0', 4, { kind: 'bond', speedMegabits: null, driver: null, masterIndex: null }),
     port('cni0', 5, { kind: 'bridge', masterIndex: null }),
   ]),
   [wantedKey('deviceCounters')]: {
-    ...told([counters('eno1', 3_000_000, 7, 2), counters('bond0', 3_000_000, 0, 0)], readAt + 10_000),
+    ...reported([counters('eno1', 3_000_000, 7, 2), counters('bond0', 3_000_000, 0, 0)], readAt + 10_000),
     previous: { value: [counters('eno1', 1_000_000, 4, 2), counters('bond0', 1_000_000, 0, 0)], at: readAt },
   },
 };
@@ -95,7 +103,7 @@ describe('links', () => {
       ],
     };
     const neighbors = readNeighbors([{ metadata: { id: 'eno1', version: 1 }, spec }]);
-    const { sections } = sheetOf('network', { ...links, [wantedKey('neighbors')]: told(neighbors) });
+    const { sections } = sheetOf('network', { ...links, [wantedKey('neighbors')]: reported(neighbors) });
     const row = sections[0]?.rows.find(({ key }) => key === 'link:eno1');
     expect(row?.details?.()).toContainEqual({ label: 'switch', text: 'sw-1, port Ethernet12, VLANs 30, 40' });
   });
@@ -140,7 +148,7 @@ const sockets: readonly Connection[] = [
   })),
   { ...api, local: end('192.168.1.101', 40_003), remote: end('10.9.9.9', 443), state: 'SYN_SENT' },
 ];
-const connections = { [wantedKey('connections')]: told(sockets) };
+const connections = { [wantedKey('connections')]: reported(sockets) };
 
 describe('connections', () => {
   it('are told by port, with the names of the nodes', () => {
@@ -168,7 +176,7 @@ describe('connections', () => {
   it('are told with their programs once these are there, and without until then', () => {
     const asked = { connections: 'each', hasPrograms: true } as const;
     expect(textOf(connections, asked)).toContain(':::6443 | :::* | LISTEN | Kubernetes API | –');
-    const named = { [wantedKey('connections', '--programs')]: told([{ ...api, program }]) };
+    const named = { [wantedKey('connections', '--programs')]: reported([{ ...api, program }]) };
     expect(textOf({ ...connections, ...named }, asked)).toContain('| Kubernetes API | 31/kube-apiserver');
     const refused = { [wantedKey('connections', '--programs')]: notTold('other', 'unknown flag') };
     const nameless = textOf({ ...connections, ...refused }, asked);
@@ -177,7 +185,7 @@ describe('connections', () => {
   });
 
   it('have a key of their own each, also where two listen on the same', () => {
-    const twice = { [wantedKey('connections')]: told([api, api, ...sockets]) };
+    const twice = { [wantedKey('connections')]: reported([api, api, ...sockets]) };
     for (const kind of ['each', 'port', 'machine'] as const) {
       const rows = sheetOf('network', twice, chosen({ connections: kind })).sections.flatMap(({ rows: own }) => own);
       expect(new Set(rows.map(({ key }) => key)).size).toBe(rows.length);

@@ -14,17 +14,17 @@ import {
   partValue,
   type Readings,
   recordedReadings,
+  reported,
   ryzen,
   sheetOf,
   sheetText,
-  told,
 } from '../../helpers/tabs.tsx';
 
 /** Three nodes were asked for their time at once. */
 function recordedClock(version: string) {
   const stdout = readRecordings(version, 'healthy').find(({ argv }) => argv[0] === 'time')?.stdout ?? '';
   const own = stdout.split('\n').filter((line) => !/^192\.168\.1\.10[23]/.test(line));
-  return told(partValue({ part: 'timeCheck', words: [] }, own.join('\n')));
+  return reported(partValue({ part: 'timeCheck', words: [] }, own.join('\n')));
 }
 
 describe.each(recordedVersions())('the overview with talosctl %s', (version) => {
@@ -149,8 +149,8 @@ describe('the load in the overview', () => {
   it('says how many threads it is spread over', () => {
     const one = { socket: 'CPU-0', product: 'a processor', cores: 4, threads: 8, maxMegahertz: 3600 };
     const readings = {
-      [wantedKey('loadAverage')]: told({ one: 1.5, five: 2, fifteen: 0.25 }),
-      [wantedKey('processors')]: told([one, { ...one, socket: 'CPU-1' }]),
+      [wantedKey('loadAverage')]: reported({ one: 1.5, five: 2, fifteen: 0.25 }),
+      [wantedKey('processors')]: reported([one, { ...one, socket: 'CPU-1' }]),
     };
     const text = textOf(readings);
     expect(text).toContain('load | 1.50 · 2.00 · 0.25 | 1, 5, 15 min | on 16 threads');
@@ -201,20 +201,20 @@ const counters = (received: number, sent: number): readonly DeviceCounters[] => 
 
 describe('the links in the overview', () => {
   const readings: Readings = {
-    [wantedKey('links')]: told([
+    [wantedKey('links')]: reported([
       { ...eth, name: 'cni0', kind: 'bridge' },
       { ...eth, name: 'eth1', operationalState: 'lowerLayerDown' },
       { ...eth, name: 'lo', type: 'loopback' },
       eth,
     ]),
-    [wantedKey('addresses')]: told([
+    [wantedKey('addresses')]: reported([
       address('fe80::1/64', 'eth0', 'link'),
       address('fd00::1/64', 'eth0'),
       address('192.168.1.101/24', 'eth0'),
       address('10.244.0.1/24', 'cni0'),
     ]),
     [wantedKey('deviceCounters')]: {
-      ...told(counters(3_000_000, 50_000), readAt + 10_000),
+      ...reported(counters(3_000_000, 50_000), readAt + 10_000),
       previous: { value: counters(1_000_000, 0), at: readAt },
     },
   };
@@ -238,17 +238,17 @@ describe('the links in the overview', () => {
     const denied = { ...readings, [wantedKey('deviceCounters')]: notTold('permission', 'not authorized') };
     expect(textOf(denied)).toContain('eth0 | ✔ up | – | – |');
     expect(detailsOf(denied, 'link:eth0')).toContain('rates: – not allowed: not authorized');
-    const first = { ...readings, [wantedKey('deviceCounters')]: told(counters(1, 1)) };
+    const first = { ...readings, [wantedKey('deviceCounters')]: reported(counters(1, 1)) };
     expect(detailsOf(first, 'link:eth0')).toContain('rates: known after the next refresh');
   });
 });
 
 describe('the hardware and the time in the overview', () => {
-  const check = (aheadMs: number) => ({ [wantedKey('timeCheck')]: told({ server: 'a.server', aheadMs }) });
+  const check = (aheadMs: number) => ({ [wantedKey('timeCheck')]: reported({ server: 'a.server', aheadMs }) });
 
   it('points at a clock that is not synchronised, or far off', () => {
     const sync = (synced: boolean, syncDisabled: boolean) =>
-      textOf({ [wantedKey('timeStatus')]: told({ synced, syncDisabled }) });
+      textOf({ [wantedKey('timeStatus')]: reported({ synced, syncDisabled }) });
     expect(sync(false, false)).toContain('time | ▲ not synchronised   [warning]');
     expect(sync(true, true)).toContain('time | – disabled in the machine configuration');
     expect(sync(true, false)).toContain('time | ✔ synchronised');
@@ -261,15 +261,15 @@ describe('the hardware and the time in the overview', () => {
     const dimm = { bytes: 16 * 1024 ** 3, product: 'A', manufacturer: 'B', megatransfers: 4800 };
     const empty = { bytes: null, product: null, manufacturer: null, megatransfers: null };
     const modules = ['A1', 'A2', 'B1', 'B2'].map((slot, at) => ({ slot, ...(at % 2 === 0 ? dimm : empty) }));
-    const readings = { [wantedKey('memoryModules')]: told(modules) };
+    const readings = { [wantedKey('memoryModules')]: reported(modules) };
     expect(textOf(readings)).toContain('memory | 2 × 16 GiB · B · A · 4800 MT/s\n | 2 × empty');
     expect(detailsOf(readings, 'fact:memory:empty')).toContain('in: A2, B2');
   });
 
   it('says where a machine tells nothing of itself', () => {
     const readings = {
-      [wantedKey('systemInformation')]: told(null),
-      [wantedKey('processors')]: told([]),
+      [wantedKey('systemInformation')]: reported(null),
+      [wantedKey('processors')]: reported([]),
       [wantedKey('memoryModules')]: notTold('timeout', 'no response'),
     };
     const text = textOf(readings);

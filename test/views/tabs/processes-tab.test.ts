@@ -3,7 +3,7 @@ import { lastValue } from '../../../source/domain/loaded.ts';
 import type { Process } from '../../../source/domain/tabs/processes.ts';
 import { wantedKey } from '../../../source/views/tabs/wanted.ts';
 import { recordedVersions } from '../../helpers/recordings.ts';
-import { notTold, type Readings, recordedReadings, sheetOf, sheetText, told } from '../../helpers/tabs.tsx';
+import { notTold, type Readings, recordedReadings, reported, sheetOf, sheetText } from '../../helpers/tabs.tsx';
 
 const list = { processes: { sort: 'pid', isTree: false } } as const;
 const tree = { processes: { sort: 'pid', isTree: true } } as const;
@@ -16,7 +16,7 @@ function twice(version: string): Readings {
   const before = (first && (lastValue(first.loaded) as readonly Process[])) ?? [];
   const now = before.map((one) => (one.command.includes('etcd') ? { ...one, cpuSeconds: one.cpuSeconds + 1 } : one));
   const at = first?.at ?? 0;
-  return { [key]: { ...told(now, at + 2000), previous: { value: before, at } } };
+  return { [key]: { ...reported(now, at + 2000), previous: { value: before, at } } };
 }
 
 describe.each(recordedVersions())('processes of talosctl %s', (version) => {
@@ -40,7 +40,7 @@ describe('the tree', () => {
 
   it('says how far it is known', () => {
     expect(summary({})).toBe('13 processes, by PID, tree: parents known for 0 of –');
-    const some = told({ byPid: { 1: null, 432: 1 }, all: 13 });
+    const some = reported({ byPid: { 1: null, 432: 1 }, all: 13 });
     expect(summary({ [wantedKey('processParents')]: some })).toContain('tree: parents known for 2 of 13');
     const { sections } = sheetOf('processes', { ...readings, [wantedKey('processParents')]: some }, { choices: tree });
     expect(sections[0]?.rows.slice(0, 2).map(({ cells, depth }) => [cells.at(-1), depth])).toEqual([
@@ -58,7 +58,7 @@ describe('the tree', () => {
 it('points at what hangs', () => {
   const hanging = { pid: 9, state: 'D', threads: 1, cpuSeconds: 1, command: 'dd' };
   const value = [{ ...hanging, virtualBytes: null, residentBytes: null, label: 'a:b' }];
-  const [row] = sheetOf('processes', { [key]: told(value) }).sections[0]?.rows ?? [];
+  const [row] = sheetOf('processes', { [key]: reported(value) }).sections[0]?.rows ?? [];
   expect([row?.cells[1], row?.tone]).toEqual(['▲ D', 'warning']);
   expect(row?.details?.().map(({ text }) => text)).toContain('D: waiting for I/O');
 });

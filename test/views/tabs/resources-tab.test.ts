@@ -3,7 +3,15 @@ import { resourcesTab } from '../../../source/views/tabs/resources-tab.ts';
 import { initialChoices, type TabChoices } from '../../../source/views/tabs/tab.ts';
 import { commandOf, wantedKey } from '../../../source/views/tabs/wanted.ts';
 import { readRecordings, recordedVersions } from '../../helpers/recordings.ts';
-import { partValue, type Readings, recordedReadings, sheetOf, sheetText, tabInput, told } from '../../helpers/tabs.tsx';
+import {
+  partValue,
+  type Readings,
+  recordedReadings,
+  reported,
+  sheetOf,
+  sheetText,
+  tabInput,
+} from '../../helpers/tabs.tsx';
 
 type Choice = TabChoices['resources'];
 
@@ -50,7 +58,7 @@ spec:
         privateKey: REDACTED
         proxy: https://user:REDACTED@proxy:3128
 `;
-  const shown = textOf({ [wantedKey('resource', choice.type, choice.id)]: told(yaml(text)) }, choice);
+  const shown = textOf({ [wantedKey('resource', choice.type, choice.id)]: reported(yaml(text)) }, choice);
   expect(shown).toContain('mtu: 1420');
   expect(shown).toContain('privateKey: ●●● hidden');
   expect(shown).toContain('they need the role os:admin');
@@ -61,7 +69,7 @@ describe('a resource as YAML', () => {
   const text =
     'node: 192.168.1.101\nmetadata:\n    type: Members.cluster.talos.dev\n    id: ryzen\nspec:\n    hostname: ryzen\n    addresses:\n        - 192.168.1.101\n';
   const choice = { type: 'members.cluster.talos.dev', id: 'ryzen' };
-  const readings = { [wantedKey('resource', choice.type, choice.id)]: told(yaml(text)) };
+  const readings = { [wantedKey('resource', choice.type, choice.id)]: reported(yaml(text)) };
 
   it('is a row a line, as deep as it is indented', () => {
     const [section] = sheetOf('resources', readings, { choices: choose(choice) }).sections;
@@ -80,7 +88,7 @@ describe('a resource as YAML', () => {
   it('of a sensitive type hides its values, by the name that it has itself', () => {
     const secret = 'metadata:\n    type: OSRootSecrets.secrets.talos.dev\nspec:\n    issuingCA: s3cret\n';
     const asked = { type: 'osroot', id: 'os' };
-    const own = { [wantedKey('resource', 'osroot', 'os')]: told(yaml(secret)) };
+    const own = { [wantedKey('resource', 'osroot', 'os')]: reported(yaml(secret)) };
     expect(textOf(own, asked)).not.toContain('s3cret');
     expect(textOf(own, asked)).toContain('secrets are hidden');
     expect(textOf(own, { ...asked, showsSecrets: true })).toContain('s3cret');
@@ -117,7 +125,7 @@ describe('a resource as YAML', () => {
     const choice = { type: 'machineconfig', id: 'v1alpha1' };
     for (const text of [spec, spec.slice(0, 7), [...spec, '# s3cret-4']]) {
       const printed = `metadata:\n    type: MachineConfigs.config.talos.dev\nspec: ${JSON.stringify(text.join('\n'))}\n`;
-      const readings = { [wantedKey('resource', choice.type, choice.id)]: told(yaml(printed)) };
+      const readings = { [wantedKey('resource', choice.type, choice.id)]: reported(yaml(printed)) };
       expect(textOf(readings, choice)).not.toContain('s3cret');
       expect(textOf(readings, choice)).toContain('type: worker');
     }
@@ -135,7 +143,7 @@ describe('a resource as YAML', () => {
   ])('hides what %s may hold, though Talos does not call them sensitive', (type, spec) => {
     const asked = { type, id: 'x' };
     const own = {
-      [wantedKey('resource', type, 'x')]: told(yaml(`metadata:\n    id: x\nspec:\n    ${spec}\n`)),
+      [wantedKey('resource', type, 'x')]: reported(yaml(`metadata:\n    id: x\nspec:\n    ${spec}\n`)),
     };
     expect(textOf(own, asked)).not.toContain('s3cret');
     expect(textOf(own, { ...asked, showsSecrets: true })).toContain('s3cret');
@@ -144,7 +152,7 @@ describe('a resource as YAML', () => {
 
 describe('a table with secrets', () => {
   const table = (columns: readonly string[], cells: readonly string[]) =>
-    told({
+    reported({
       columns: ['NAMESPACE', 'TYPE', 'ID', 'VERSION', ...columns],
       rows: [['runtime', 'T', 'x', '1', ...cells]],
     });
@@ -186,7 +194,7 @@ describe('a table with secrets', () => {
       columns: [],
     };
     const readings = {
-      [wantedKey('resourceTypes')]: told([type]),
+      [wantedKey('resourceTypes')]: reported([type]),
       [wantedKey('resourceTable', 'things')]: table(['NAME'], ['s3cret']),
     };
     expect(textOf(readings, { type: 'things' })).not.toContain('s3cret');
@@ -197,7 +205,7 @@ describe('what is watched', () => {
   const piece = (event: string, id: string, spec: unknown) =>
     `${JSON.stringify({ event, metadata: { id, version: 2, updated: '2026-11-23T05:00:00Z' }, spec }, null, 4)}\n`;
   const watched = (stdout: string): Readings => ({
-    [wantedKey('resourceWatch', 'things')]: told(partValue({ part: 'resourceWatch', words: ['things'] }, stdout)),
+    [wantedKey('resourceWatch', 'things')]: reported(partValue({ part: 'resourceWatch', words: ['things'] }, stdout)),
   });
   const choice = { type: 'things', isWatched: true };
 

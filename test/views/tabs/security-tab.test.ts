@@ -12,11 +12,11 @@ import {
   partValue,
   type Readings,
   recordedReadings,
+  reported,
   ryzen,
   sheetOf,
   sheetText,
   tabInput,
-  told,
 } from '../../helpers/tabs.tsx';
 
 const onTalos = (talosVersion: string, changes: Partial<ClusterState> = {}): ClusterState =>
@@ -31,7 +31,7 @@ const resources = (...list: readonly Listed[]): string =>
     .join('');
 
 const read = (part: WantedPart, stdout: string): Readings => ({
-  [wantedKey(part.part)]: told(partValue(part, stdout)),
+  [wantedKey(part.part)]: reported(partValue(part, stdout)),
 });
 const stateOf = (spec: object): Readings =>
   read(want('securityState'), resources(['securitystate', { secureBoot: false, ...spec }]));

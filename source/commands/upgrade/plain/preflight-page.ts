@@ -19,9 +19,9 @@ function findingLines(
 
 /** A check that has passed takes one line. Other checks also list their findings and remedies. */
 function checkLines({ title, status, summary, findings }: Check, plan: Plan): readonly string[] {
-  const isTold = findings.some(({ reason }) => reason === summary);
+  const isSummaryRepeated = findings.some(({ reason }) => reason === summary);
   return [
-    `check ${title}: ${status}${isTold ? '' : `: ${summary}`}`,
+    `check ${title}: ${status}${isSummaryRepeated ? '' : `: ${summary}`}`,
     ...findings.flatMap((one) => findingLines(one, plan)),
   ];
 }
@@ -65,11 +65,11 @@ const gatherMs = 250;
 const readingMs = 180_000;
 const lifeMs = 60_000;
 
-interface Told {
+interface LastPrintedPlan {
   plan: Plan | null;
 }
 
-function standingOf({ plan }: Told): readonly string[] {
+function standingOf({ plan }: LastPrintedPlan): readonly string[] {
   if (!plan) return [];
   const reading = readingOf(plan);
   return [reading.length > 0 ? `still loading: ${reading.join(', ')}` : planVerdict(plan).text];
@@ -82,10 +82,10 @@ interface Watch {
 }
 
 /** Prints each check when its result is known or changes, until stopped. */
-function watchChecks({ dialogue, upgrade, cluster }: Planning, choices: Choices, told: Told): Watch {
+function watchChecks({ dialogue, upgrade, cluster }: Planning, choices: Choices, printed: LastPrintedPlan): Watch {
   const { promise: known, resolve } = Promise.withResolvers<void>();
   let timer: NodeJS.Timeout | null = null;
-  const life = setInterval(() => void dialogue.say(standingOf(told)), lifeMs);
+  const life = setInterval(() => void dialogue.say(standingOf(printed)), lifeMs);
   const deadline = setTimeout(() => {
     void dialogue.say(['some requests timed out']);
     clearInterval(life);
@@ -94,8 +94,8 @@ function watchChecks({ dialogue, upgrade, cluster }: Planning, choices: Choices,
   const printChanges = (): void => {
     timer = null;
     const plan = upgrade.plan(choices);
-    void dialogue.say(changedCheckLines(told.plan, plan));
-    told.plan = plan;
+    void dialogue.say(changedCheckLines(printed.plan, plan));
+    printed.plan = plan;
     if (readingOf(plan).length > 0) return;
     clearTimeout(deadline);
     clearInterval(life);
@@ -105,7 +105,7 @@ function watchChecks({ dialogue, upgrade, cluster }: Planning, choices: Choices,
     timer ??= setTimeout(printChanges, gatherMs);
   };
   const unsubscribes = [upgrade.survey.subscribe(onChange), cluster.subscribe(onChange)];
-  dialogue.setStanding(() => standingOf(told));
+  dialogue.setStanding(() => standingOf(printed));
   printChanges();
   return {
     known,
@@ -154,11 +154,11 @@ type Preflight = { readonly next: 'commands' | 'nodes'; readonly choices: Choice
 /** Prints the checks as their results arrive, until the user leaves or continues with nothing blocked. */
 export async function preflight(planning: Planning, given: Choices): Promise<Preflight> {
   const { dialogue, upgrade, refresh } = planning;
-  const told: Told = { plan: null };
+  const printed: LastPrintedPlan = { plan: null };
   let choices = given;
   await dialogue.say(['preflight: each check is printed when its result is known']);
   for (;;) {
-    const { known, stop } = watchChecks(planning, choices, told);
+    const { known, stop } = watchChecks(planning, choices, printed);
     await known;
     const chosen = await pick(planning, 'preflight', [planVerdict(upgrade.plan(choices)).text], options);
     stop();

@@ -90,7 +90,7 @@ function nodeLines({ cluster }: Planning): readonly string[] {
 /** The plan lists the remaining nodes. */
 const maxPrintedNodes = 20;
 
-async function tellNodes(options: PlainOptions): Promise<void> {
+async function printNodeVersions(options: PlainOptions): Promise<void> {
   const lines = nodeLines(options);
   const others = lines.length - maxPrintedNodes;
   const rest = others > 0 ? [`and ${others} other nodes`] : [];
@@ -132,7 +132,7 @@ async function connect(options: PlainOptions): Promise<Choices | null> {
   // An existing run continues whichever nodes respond. A new run is planned from what the nodes report.
   if (['looking', 'none'].includes(run.getState().kind)) {
     await heard;
-    await tellNodes(options);
+    await printNodeVersions(options);
     // With an unfinished run, the only node may simply be rebooting.
     const isHopeless = unfinished === null && selectNodes(cluster.getState().nodes).every(isSilent);
     if (isHopeless) throw new AppError('unavailable', 'no node responds', 'see the lines above');

@@ -5,7 +5,7 @@ import type { ClusterSetup } from '../../../program/find.ts';
 import type { ProgramOptions } from '../../../program/program-options.ts';
 import { showReleases } from '../../../program/releases/show-releases.ts';
 import { openTimeline } from '../../../program/timeline/timeline.ts';
-import { selectHealthByKey, tellChanges } from '../../../state/changes/tell-changes.ts';
+import { reportHealthChanges, selectHealthByKey } from '../../../state/changes/tell-changes.ts';
 import type { ClusterState } from '../../../state/cluster.ts';
 import { problemText, selectOtherProblems, selectUnavailable } from '../../../state/findings.ts';
 import { selectReleaseNotices } from '../../../state/release-notices.ts';
@@ -89,7 +89,7 @@ export async function watchPlainly(program: ProgramOptions, shutdown: Shutdown):
   const end = (exitCode: number): void => shutdown.begin({ kind: 'quit', exitCode, message: null });
   if (missing) return end(exitCodes.nothingRead);
   const print = openPrint(shutdown);
-  const say = async (lines: readonly string[]): Promise<void> => {
+  const printLines = async (lines: readonly string[]): Promise<void> => {
     const isRead = await print(plainText(lines));
     if (!isRead) end(exitCodes.healthy);
   };
@@ -98,22 +98,22 @@ export async function watchPlainly(program: ProgramOptions, shutdown: Shutdown):
   const { store } = engine;
   showReleases(store, found);
   openTimeline(engine, found).keepUp();
-  await say([`connecting to ${lastValue(store.getState().clusterName) ?? store.getState().context}`]);
+  await printLines([`connecting to ${lastValue(store.getState().clusterName) ?? store.getState().context}`]);
   if (!(await whenSettled(store, readDeadlineMs, isHealthKnown))) warn('some requests timed out');
-  void say(summaryLines(store.getState()));
-  const stop = tellChanges({
+  void printLines(summaryLines(store.getState()));
+  const stop = reportHealthChanges({
     cluster: store,
     steadyMs,
     gatherMs,
     pauseMs: 0,
-    tellsNew: true,
+    shouldReportNew: true,
     whatToDo: () => 'tell',
-    tell: (changes) => void say(changeLines(changes)),
+    notify: (changes) => void printLines(changeLines(changes)),
   });
   shutdown.onCleanUp('screen', stop);
   const stopData = store.subscribe((now, before) => {
     const lines = now.storage === before.storage ? [] : dataLines(before, now);
-    if (lines.length > 0) void say(lines);
+    if (lines.length > 0) void printLines(lines);
   });
   shutdown.onCleanUp('screen', stopData);
   await notify(engine, found, shutdown);

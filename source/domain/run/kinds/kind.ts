@@ -41,7 +41,7 @@ export interface Judged<Task extends RunTask = RunTask> extends Turn {
   readonly now: Observation;
 }
 
-export type Said = readonly [heading: string, ...sentences: string[]];
+export type HeadingWithDetails = readonly [heading: string, ...sentences: string[]];
 
 /** This records how a node got into its condition. */
 export interface Course {
@@ -82,7 +82,7 @@ export interface Kind<Task extends RunTask = RunTask> extends ActionInfo {
   mayRollBack?(state: RunState, turn: Turn): boolean;
   readonly repairs?: { readonly [Name in Action]?: Repair };
   /** These override the default texts of conditions that mean something else for this kind. */
-  readonly says?: { readonly [Name in Condition]?: (node: RunNode, course: Course) => Said };
+  readonly says?: { readonly [Name in Condition]?: (node: RunNode, course: Course) => HeadingWithDetails };
 }
 
 export type Task = Pick<RunPlan, 'task' | 'step' | 'clusterName' | 'nodes'>;

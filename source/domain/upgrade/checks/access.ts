@@ -97,12 +97,12 @@ function tooFarAfter({ program }: Use, { step }: Draft, before: readonly Finding
 }
 
 function passedText(uses: readonly Use[]): string {
-  const told = uses.map(({ program, nodes }) => {
+  const summaries = uses.map(({ program, nodes }) => {
     const skews = nodes.map(({ from }) => skewOf(program, from));
     const skew = skews.every((one) => one === 'same') ? 'the same minor' : 'at most one minor apart';
     return `talosctl ${lastValue(program.version)}: ${skew}`;
   });
-  return told.join(', ');
+  return summaries.join(', ');
 }
 
 export const talosctlCheck: CheckRule = (input, draft) => {

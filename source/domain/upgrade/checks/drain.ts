@@ -126,8 +126,8 @@ function blockedFindings(
 
 /** A node that reports no registration in Kubernetes (skipNodeRegistration) gets no pods. */
 function isUnregistered(input: PlanInput, { address }: NodePlan): boolean {
-  const told = kubernetesOf(input, address);
-  return told.status === 'ok' && told.value === null;
+  const loaded = kubernetesOf(input, address);
+  return loaded.status === 'ok' && loaded.value === null;
 }
 
 function nodeFindings(node: NodePlan, input: PlanInput, report: KubernetesReport): readonly Finding[] {

@@ -87,9 +87,9 @@ function imageAnswers(targets: readonly NodePlan[], input: PlanInput): Answers<n
 /** Checks that every node has an image that keeps its extensions and settings. */
 export const imagesCheck: CheckRule = (input, draft) => {
   const targets = targetsOf(draft).filter(({ image }) => image !== null);
-  const { told, reading, unread } = imageAnswers(targets, input);
+  const { told: reported, reading, unread } = imageAnswers(targets, input);
   // An image that is missing only because data is still being read is not a blocker.
-  const known = told.map(({ node }) => node);
+  const known = reported.map(({ node }) => node);
   const all = counted(targets.length, 'node');
   return conclude(
     {

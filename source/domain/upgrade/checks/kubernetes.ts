@@ -63,8 +63,8 @@ function strangerFindings(nodes: readonly NodePlan[], input: PlanInput): readonl
 
 /** Checks that every node is Ready in Kubernetes. */
 export const kubernetesCheck: CheckRule = (input, { nodes }) => {
-  const { told, reading, unread } = answersOf(nodes, input, (address) => kubernetesOf(input, address));
-  const absent = told.filter(({ value }) => value === null).map(({ node }) => node);
+  const { told: reported, reading, unread } = answersOf(nodes, input, (address) => kubernetesOf(input, address));
+  const absent = reported.filter(({ value }) => value === null).map(({ node }) => node);
   return conclude(
     {
       id: 'kubernetes',
@@ -115,8 +115,8 @@ function outOfRange(input: PlanInput, { from, to }: TalosStep, range: MinorRange
 
 function unknownKubernetes(input: PlanInput, { nodes }: Draft): readonly Finding[] {
   const factsOf = factsAt(input);
-  const { told, reading } = answersOf(nodes, input, (address) => factsOf(address).kubernetesVersion);
-  const known = told.filter(({ value }) => value !== null).map(({ node }) => node);
+  const { told: reported, reading } = answersOf(nodes, input, (address) => factsOf(address).kubernetesVersion);
+  const known = reported.filter(({ value }) => value !== null).map(({ node }) => node);
   const unknown = nodes.filter((node) => !known.includes(node) && !reading.includes(node));
   return forAll(unknown, (names) =>
     finding('warning', `could not check: the Kubernetes version of ${names} is unknown`, null),

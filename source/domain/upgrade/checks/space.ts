@@ -28,7 +28,7 @@ const roomyBootVolume = 2 * gigabyte;
 /** These extensions add hundreds of megabytes to each installation. */
 const largeExtension = /nvidia|^kata-containers/;
 
-const tooOldToTell = 'not reported by Talos before 1.8';
+const talosTooOldText = 'not reported by Talos before 1.8';
 
 function sizeText(bytes: number): string {
   return bytes < gigabyte
@@ -112,8 +112,8 @@ export const spaceCheck: CheckRule = (input, draft) => {
   const boot = answersOf(targets, input, (address) => surveyOf(input.survey, address).bootVolumes);
   const isUntold = ({ node, value }: (typeof boot.told)[number]) =>
     value.length === 0 && isFrom('1.8', node.from) === false;
-  const untold = boot.told.filter(isUntold).map(({ node }) => ({ node, reason: tooOldToTell }));
-  const told = boot.told.filter((one) => !isUntold(one));
+  const untold = boot.told.filter(isUntold).map(({ node }) => ({ node, reason: talosTooOldText }));
+  const reported = boot.told.filter((one) => !isUntold(one));
   return conclude(
     {
       id: 'space',
@@ -122,7 +122,7 @@ export const spaceCheck: CheckRule = (input, draft) => {
       isNeeded: targets.length > 0,
       findings: [
         ...room.told.flatMap(({ node, value }) => ephemeralFinding(node, value)),
-        ...told.flatMap(({ node, value }) => bootFinding(node, value, input)),
+        ...reported.flatMap(({ node, value }) => bootFinding(node, value, input)),
         ...unreadFindings('the free space', room.unread),
         ...unreadFindings('the boot volume', [...untold, ...boot.unread]),
       ],

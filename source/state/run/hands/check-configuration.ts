@@ -18,7 +18,7 @@ import { listed } from '../../../domain/words.ts';
 import type { Via } from '../../../talosctl/reading.ts';
 import type { NotReady } from '../../apply/from-folder.ts';
 import type { ControlPlanes } from '../../upgrade-k8s/control-planes.ts';
-import type { CheckResult, HandsOptions, Tell } from '../hands.ts';
+import type { CheckResult, HandsOptions, StatusReporter } from '../hands.ts';
 import { blockedBy, check } from './check.ts';
 import { findImageUpgradeBlockers } from './kubernetes-parts.ts';
 import { observe } from './observe.ts';
@@ -47,7 +47,7 @@ export interface ConfigurationChecks {
 export type ConfigurationCheck = (
   state: RunState,
   node: RunNode,
-  tell: Tell,
+  report: StatusReporter,
   signal: AbortSignal,
 ) => Promise<CheckResult>;
 
@@ -68,15 +68,15 @@ export function createConfigurationChecks(
     upgrade: KubernetesUpgrade | undefined,
     pods: ChangedPods,
     node: RunNode,
-    tell: Tell,
+    report: StatusReporter,
     signal: AbortSignal,
   ): Promise<{ readonly blocked: readonly string[]; readonly warnings: readonly string[] }> {
     if (!upgrade && pods.length === 0) return { blocked: [], warnings: [] };
-    tell('checking the static pods and API servers');
+    report('checking the static pods and API servers');
     const all = upgrade || pods.includes('control plane') ? await planes.readAll(signal) : [];
     await watch.noteBefore(node, all.find(({ address }) => address === node.address)?.server, signal);
     if (upgrade)
-      return { blocked: await findImageUpgradeBlockers(options, upgrade, { node, all }, tell, signal), warnings: [] };
+      return { blocked: await findImageUpgradeBlockers(options, upgrade, { node, all }, report, signal), warnings: [] };
     // This is only a warning, because the other nodes may need the same change.
     const down = othersDown(all, node);
     const restart = `this may restart the API server of ${node.name} while the one on ${listed(down)} is not serving`;
@@ -90,20 +90,20 @@ export function createConfigurationChecks(
 
   return {
     changedPlaces: ({ address }) => places.get(address) ?? [],
-    async beforeApply(state, node, tell, signal) {
+    async beforeApply(state, node, report, signal) {
       const task = taskAt(state.plan, state.at);
       if (task.kind !== 'apply') throw new RangeError('no configuration is applied');
-      tell('generating the new configuration');
+      report('generating the new configuration');
       const made = await configurations.prepare(task, node.address, signal);
       if (!('standing' in made)) return blockedBy(`${node.name}: ${explainNotReady(made)}`);
-      const result = await check(options, state, node, 'apply', tell, signal);
+      const result = await check(options, state, node, 'apply', report, signal);
       if (result.blocked.length > 0 || !result.found) return result;
       const { change } = made.standing;
       places.set(node.address, change.differences.map(placeText));
       const pods = task.upgrade ? [] : podsChangedBy(change, node.role);
-      const { blocked, warnings } = await checkPods(task.upgrade, pods, node, tell, signal);
+      const { blocked, warnings } = await checkPods(task.upgrade, pods, node, report, signal);
       if (blocked.length > 0) return { ...result, blocked };
-      tell(`${node.name} is validating its new configuration`);
+      report(`${node.name} is validating its new configuration`);
       const { found } = result;
       const via = { endpoint: found.command.endpoint, timeoutMs: readMs, signal };
       const types = typesFor(options, node, change.withMoves ?? change.differences);
@@ -116,10 +116,10 @@ export function createConfigurationChecks(
       const warned = { ...found, warnings: [...found.warnings, ...warnings] };
       return { ...result, found: withConfiguration(warned, withPods(made.replacement, pods), task.upgrade) };
     },
-    async beforeKeep(state, node, tell, signal) {
+    async beforeKeep(state, node, report, signal) {
       const { before } = state.nodes[state.at] ?? {};
       if (!before?.configuration) return blockedBy('it is unknown what is on trial');
-      tell('comparing the node with its previous state');
+      report('comparing the node with its previous state');
       const problem = await configurations.takeActive(node.address, before.configuration, signal);
       if (problem !== null) return blockedBy(problem);
       const observation = await watch.complete(state, node, await observe(options, state, node, signal), signal);

@@ -11,7 +11,7 @@ import { within } from '../../pause.ts';
 import { findStaleEtcdListBlocker, readLive } from '../../preflight/read-live.ts';
 import { updateSurvey, withFact } from '../../preflight/survey-store.ts';
 import { selectNodes } from '../../selectors.ts';
-import type { CheckResult, HandsOptions, Tell } from '../hands.ts';
+import type { CheckResult, HandsOptions, StatusReporter } from '../hands.ts';
 import { pullImages } from './prepare.ts';
 import { awaitKubernetes, inputNow, isAsked, readSurvey, refreshSurvey } from './read.ts';
 
@@ -33,10 +33,10 @@ async function bootIdOf(
   { address }: RunNode,
   signal: AbortSignal,
 ): Promise<{ readonly id: string } | { readonly problem: string }> {
-  const told = await within(bootIdMs, signal, () => feed.ask(address, client.readBootId));
-  const id = told?.values.get(address);
+  const result = await within(bootIdMs, signal, () => feed.ask(address, client.readBootId));
+  const id = result?.values.get(address);
   if (id !== undefined) return { id };
-  return { problem: told?.errors.get(address)?.message ?? 'no response' };
+  return { problem: result?.errors.get(address)?.message ?? 'no response' };
 }
 
 /** An upgrade changes the default boot entry without a reboot, which the survey would not notice. */
@@ -45,11 +45,11 @@ async function readDefaultVersion(
   { address }: RunNode,
   signal: AbortSignal,
 ): Promise<void> {
-  const told = await within(bootIdMs, signal, () =>
+  const result = await within(bootIdMs, signal, () =>
     feed.ask(address, (node, via) => client.readSurvey('defaultVersion', [node], via)),
   );
   if (signal.aborted) return;
-  const results = new Map([[address, { value: told?.values.get(address) ?? null }]]);
+  const results = new Map([[address, { value: result?.values.get(address) ?? null }]]);
   updateSurvey(surveyStore, (survey) => withFact(survey, 'defaultVersion', results, now()));
 }
 
@@ -61,13 +61,13 @@ async function readFor(
   options: HandsOptions,
   node: RunNode,
   action: Action,
-  tell: Tell,
+  report: StatusReporter,
   signal: AbortSignal,
 ): Promise<string | null> {
-  tell('reading all nodes again');
+  report('reading all nodes again');
   let unread = await readLive(options, signal);
   for (let attempt = 1; unread !== null && attempt < maxReadAttempts && !signal.aborted; attempt++) {
-    tell(`${unread}; trying again`);
+    report(`${unread}; trying again`);
     unread = await readLive(options, signal);
   }
   if (unread !== null) return unread;
@@ -83,13 +83,13 @@ async function readFor(
   }
   // Repairing an unhealthy node should not wait for the upgrade preflight, which may take a minute.
   if (action !== 'upgrade') return awaitKubernetes(options, signal);
-  tell('refreshing the data for the plan');
+  report('refreshing the data for the plan');
   const unsurveyed = await readSurvey(options, signal);
   if (unsurveyed !== null) return unsurveyed;
   if (isImageWanted(options, node) && !options.cluster.getState().readOnly) {
-    tell(`pulling the image on ${node.name}`);
+    report(`pulling the image on ${node.name}`);
     // Pull errors are ignored here, because the image check reports them.
-    await pullImages(options, [node], { isAgain: true, tell: () => {}, signal });
+    await pullImages(options, [node], { isAgain: true, notify: () => {}, signal });
   }
   return null;
 }
@@ -99,10 +99,10 @@ export async function check(
   given: RunState,
   planned: RunNode,
   action: Action,
-  tell: Tell,
+  report: StatusReporter,
   signal: AbortSignal,
 ): Promise<CheckResult> {
-  const unread = await readFor(options, planned, action, tell, signal);
+  const unread = await readFor(options, planned, action, report, signal);
   if (unread !== null) return blockedBy(unread);
   // The fresh data may show that the node's address was a virtual IP, or that it has a new address.
   const known = selectNodes(options.cluster.getState().nodes);
@@ -121,8 +121,8 @@ export async function check(
     ...('id' in boot ? [] : [`the boot id of ${node.name} cannot be read: ${boot.problem}`]),
   ];
   const { found } = rechecked;
-  const told = found && { ...found, warnings: [...found.warnings, ...warnings] };
-  return { ...rechecked, blocked, found: told };
+  const result = found && { ...found, warnings: [...found.warnings, ...warnings] };
+  return { ...rechecked, blocked, found: result };
 }
 
 /** Returns the result with a command that can reach only this machine. */

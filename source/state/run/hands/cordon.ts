@@ -7,7 +7,7 @@ import type { RunNode } from '../../../domain/run/types.ts';
 import { AppError } from '../../../text/errors.ts';
 import { inGroups } from '../../batches.ts';
 import { whenIs, within } from '../../pause.ts';
-import { controlPlaneTellers } from '../../preflight/cluster-sources.ts';
+import { selectControlPlanesToTry } from '../../preflight/cluster-sources.ts';
 import { selectNodes } from '../../selectors.ts';
 import type { HandsOptions } from '../hands.ts';
 import { notWanted } from './read.ts';
@@ -24,9 +24,9 @@ export function nameInKubernetes({ cluster, surveyStore }: HandsOptions, { addre
 }
 
 /** Lists the control planes that can provide the kubeconfig, with the node itself last. */
-function tellersFor({ cluster }: HandsOptions, { address }: RunNode): readonly string[] {
-  const tellers = controlPlaneTellers(cluster.getState()) ?? [];
-  return [...tellers.filter((one) => one !== address), ...tellers.filter((one) => one === address)];
+function listKubeconfigSources({ cluster }: HandsOptions, { address }: RunNode): readonly string[] {
+  const sources = selectControlPlanesToTry(cluster.getState()) ?? [];
+  return [...sources.filter((one) => one !== address), ...sources.filter((one) => one === address)];
 }
 
 /** The command that fetches the kubeconfig depends on the talosctl version. */
@@ -48,7 +48,7 @@ async function change(
   cordoned: boolean,
   signal: AbortSignal,
 ): Promise<void> {
-  const kubeconfig = await options.survey.readKubeconfig(tellersFor(options, node), signal);
+  const kubeconfig = await options.survey.readKubeconfig(listKubeconfigSources(options, node), signal);
   if ('problem' in kubeconfig) throw new AppError('other', `no kubeconfig: ${kubeconfig.problem.message}`);
   const path = `/api/v1/nodes/${name}`;
   const what = ['PATCH', path, JSON.stringify(cordonPatch(cordoned))];
@@ -115,7 +115,7 @@ export async function listCordons(
     }),
   );
   return selectNodes(cluster.getState().nodes).flatMap(({ address, facts }) => {
-    const told = lastValue(facts.kubernetes);
-    return told?.cordoned ? [{ address, name: told.name }] : [];
+    const kubernetes = lastValue(facts.kubernetes);
+    return kubernetes?.cordoned ? [{ address, name: kubernetes.name }] : [];
   });
 }

@@ -62,7 +62,7 @@ async function collectSupport(
   const [program] = surveyStore.getState().cluster.programs;
   const isPlain = encryptsBundles(program ? lastValue(program.version) : null);
   const file = path.join(supportFolder, bundleName(name, now(), false));
-  const job = { address, file, isPlain, signal, tell: () => {} };
+  const job = { address, file, isPlain, signal, notify: () => {} };
   const collected = await collectBundle({ client, channel: feed }, job);
   if ('problem' in collected) return `no support bundle from ${name}: ${collected.problem}`;
   const [problem] = collected.bundle.problems;
@@ -98,22 +98,22 @@ export function createHands(given: Omit<HandsOptions, 'runGate'> & Partial<Pick<
   }
   return {
     prepare: (run, ...rest) => prepare(options, now(run), ...rest),
-    async check(run, planned, action, tell, signal) {
+    async check(run, planned, action, report, signal) {
       const [state, node] = [now(run), at(planned)];
-      const checks = ownChecks[action]?.(state, node, tell, signal);
-      const result = await (checks ?? check(options, state, node, action, tell, signal));
+      const checks = ownChecks[action]?.(state, node, report, signal);
+      const result = await (checks ?? check(options, state, node, action, report, signal));
       return aimed(options, node, await completeCheck({ ...run, action }, planned, result, signal), signal);
     },
     ...judge,
     askMembers: (run, node, ...rest) => askMembers(options, now(run), at(node), ...rest),
     findMachineMismatch: (...rest) => findMachineMismatch(options, ...rest),
     async findConfigMismatch(run, node, action, signal) {
-      const told = await digestsNow(run, node, signal);
-      return told && findConfigChangeBlocker(action, told.replacement, told.found);
+      const digests = await digestsNow(run, node, signal);
+      return digests && findConfigChangeBlocker(action, digests.replacement, digests.found);
     },
     async isTrialChanged(run, node, signal) {
-      const told = await digestsNow(run, node, signal);
-      return told && isTrialChanged(told.replacement, told.found);
+      const digests = await digestsNow(run, node, signal);
+      return digests && isTrialChanged(digests.replacement, digests.found);
     },
     changedPlaces: (node) => changedPlaces(at(node)),
     configurationFor: (node) => options.configurations.textFor(at(node).address),

@@ -40,14 +40,14 @@ async function waitFor(
   goal: string,
   read: (kubeconfig: string, limits: { signal: AbortSignal; timeoutMs: number }) => Promise<readonly string[]>,
 ): Promise<void> {
-  const { options, tell, signal } = job;
+  const { options, notify, signal } = job;
   const until = options.now() + waitMs;
   let kubeconfig: string | null = null;
   async function leftNow(): Promise<readonly string[]> {
     if (kubeconfig === null) {
-      const told = await kubeconfigNow(options.survey, options.cluster, signal);
-      if ('problem' in told) return [`no kubeconfig: ${told.problem.message}`];
-      kubeconfig = told.value;
+      const result = await kubeconfigNow(options.survey, options.cluster, signal);
+      if ('problem' in result) return [`no kubeconfig: ${result.problem.message}`];
+      kubeconfig = result.value;
     }
     return read(kubeconfig, { signal, timeoutMs: actionLimits.kubernetes });
   }
@@ -58,7 +58,7 @@ async function waitFor(
     if (options.now() >= until) {
       return proceedDespite(job, `gave up waiting for ${goal} after ${durationText(waitMs)}: ${names}`);
     }
-    tell(`waiting for ${goal}: ${names}`, until);
+    notify(`waiting for ${goal}: ${names}`, until);
     await pause(actionLimits.evict, signal);
   }
 }
@@ -78,7 +78,7 @@ const awaitVolumes = (job: Job): Promise<void> =>
 
 /** Returns the reason that pods remain, or null if all were evicted. */
 async function evictAll(job: Job, seconds: number, keepsUnmanaged: boolean): Promise<string | null> {
-  const { options, node, name, tell, signal } = job;
+  const { options, node, name, notify, signal } = job;
   const report = lastValue(options.surveyStore.getState().cluster.kubernetes);
   const limits = { ...actionLimits, command: { ...actionLimits.command, drain: seconds * 1000 } };
   const target = {
@@ -87,7 +87,7 @@ async function evictAll(job: Job, seconds: number, keepsUnmanaged: boolean): Pro
     keepsUnmanaged,
     released: report ? releasedPods(report, name) : [],
   };
-  const end = await emptyNode({ ...options, limits }, target, tell, signal);
+  const end = await emptyNode({ ...options, limits }, target, notify, signal);
   return end.kind === 'taken' ? null : `${node.name}: ${end.words}`;
 }
 

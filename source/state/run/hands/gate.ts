@@ -3,7 +3,7 @@ import type { GateEnd } from '../../../run-step/run-gate.ts';
 import { explainErrorMessage } from '../../../text/file-words.ts';
 import { sanitizeMessage } from '../../../text/sanitize.ts';
 import { pause } from '../../pause.ts';
-import type { HandsOptions, Tell } from '../hands.ts';
+import type { HandsOptions, StatusReporter } from '../hands.ts';
 import { notWanted } from './read.ts';
 
 const timeLimitMs = 10 * 60_000;
@@ -38,10 +38,10 @@ function reasonOf(end: GateEnd): string | null {
   }
 }
 
-async function soak({ soak: seconds }: RunPlan, { now }: HandsOptions, tell: Tell, signal: AbortSignal) {
+async function soak({ soak: seconds }: RunPlan, { now }: HandsOptions, report: StatusReporter, signal: AbortSignal) {
   if (seconds <= 0) return;
   const until = now() + seconds * 1000;
-  tell(`soaking until ${new Date(until).toTimeString().slice(0, 8)}`, until);
+  report(`soaking until ${new Date(until).toTimeString().slice(0, 8)}`, until);
   await pause(seconds * 1000, signal);
 }
 
@@ -49,7 +49,7 @@ async function tryUntilPassed(
   options: HandsOptions,
   command: readonly string[],
   { next, tries }: { readonly next: RunNode; readonly tries: number },
-  tell: Tell,
+  report: StatusReporter,
   signal: AbortSignal,
 ): Promise<string | null> {
   const environment = {
@@ -59,7 +59,7 @@ async function tryUntilPassed(
   };
   let last = '';
   for (let number = 1; number <= tries && !signal.aborted; number += 1) {
-    tell(`gate command: try ${number} of ${tries}${last === '' ? '' : `: ${last}`}`);
+    report(`gate command: try ${number} of ${tries}${last === '' ? '' : `: ${last}`}`);
     const end = await options.runGate(command, { environment, signal, timeoutMs: timeLimitMs });
     const reason = reasonOf(end);
     if (reason === null) return null;
@@ -76,12 +76,12 @@ export async function gate(
   options: HandsOptions,
   plan: RunPlan,
   next: RunNode,
-  tell: Tell,
+  report: StatusReporter,
   signal: AbortSignal,
 ): Promise<string | null> {
-  await soak(plan, options, tell, signal);
+  await soak(plan, options, report, signal);
   if (signal.aborted) return notWanted;
   const { gateCommand, gateRetries } = plan;
   if (gateCommand === null) return null;
-  return tryUntilPassed(options, gateCommand, { next, tries: gateRetries + 1 }, tell, signal);
+  return tryUntilPassed(options, gateCommand, { next, tries: gateRetries + 1 }, report, signal);
 }

@@ -7,7 +7,7 @@ import { imageIn, type KubernetesUpgrade, withoutVariant, withRemedy } from '../
 import { type ControlPlaneNow, stepBlockers } from '../../../domain/upgrade-k8s/step-blockers.ts';
 import { compareVersions } from '../../../domain/versions.ts';
 import { readDocuments } from '../../../talosctl/parse/configuration-documents.ts';
-import type { HandsOptions, Tell } from '../hands.ts';
+import type { HandsOptions, StatusReporter } from '../hands.ts';
 
 const pullMs = 15 * 60_000;
 
@@ -32,7 +32,7 @@ export async function findImageUpgradeBlockers(
   options: HandsOptions,
   upgrade: KubernetesUpgrade | undefined,
   { node, all }: { readonly node: RunNode; readonly all: readonly ControlPlaneNow[] },
-  tell: Tell,
+  report: StatusReporter,
   signal: AbortSignal,
 ): Promise<readonly string[]> {
   const { client, feed, configurations } = options;
@@ -44,7 +44,7 @@ export async function findImageUpgradeBlockers(
   const read = readDocuments(configurations.textFor(address) ?? '');
   const image = 'documents' in read ? imageIn(read.documents, part) : null;
   if (image === null) return [`the new image of ${part} is unknown`];
-  tell(`pulling ${image} on ${name}`);
+  report(`pulling ${image} on ${name}`);
   const namespace = part === 'kubelet' ? 'system' : 'cri';
   const pulled = await feed.askAll([address], (_, via) => client.pullImage(address, image, via, namespace), {
     signal,

@@ -139,9 +139,9 @@ export async function checkMemberRemoved(
   via: Via,
 ): Promise<Extract<Member, 'gone' | 'behind' | 'not known'>> {
   const { cluster, client } = options;
-  const [teller] = otherControlPlanes(options, address);
-  if (teller === undefined) return 'not known';
-  const list = (await client.readEtcdMembers(teller, via)).values.get(teller);
+  const [source] = otherControlPlanes(options, address);
+  if (source === undefined) return 'not known';
+  const list = (await client.readEtcdMembers(source, via)).values.get(source);
   const record = cluster.getState().nodes.byId[address];
   const id = before?.memberId ?? (record ? memberIdOf(record, list ?? null) : null);
   if (list === undefined || id === null) return 'not known';
@@ -154,17 +154,17 @@ export async function observeEtcdMember(options: HandsOptions, record: NodeRecor
   const { cluster, client, feed } = options;
   const { address } = record;
   const others = otherControlPlanes(options, address);
-  const [teller = address] = others;
+  const [source = address] = others;
   // The node is read separately, because one hanging node delays the response of all nodes in a call.
   const groups = [[address], others].filter((group) => group.length > 0);
   const [memberId, listed, ...statuses] = await Promise.all([
     client.readFact('etcdMemberId', [address], via),
-    client.readEtcdMembers(teller, via),
+    client.readEtcdMembers(source, via),
     ...groups.map((group) => client.readFact('etcdStatus', group, via)),
   ]);
   for (const { values } of statuses) feed.note('etcdStatus', values);
   feed.note('etcdMemberId', memberId.values);
-  const list = listed.values.get(teller) ?? null;
+  const list = listed.values.get(source) ?? null;
   if (list === null) return 'not known';
   return conditionOf(applyEtcdReadings(cluster.getState(), address, { statuses, memberId, list }), address, list);
 }

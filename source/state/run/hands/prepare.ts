@@ -9,7 +9,7 @@ import { whenIs } from '../../pause.ts';
 import { readLive } from '../../preflight/read-live.ts';
 import { takeSnapshot as takeVerifiedSnapshot } from '../../snapshot-file.ts';
 import { endedRuns } from '../find-run.ts';
-import type { HandsOptions, Tell } from '../hands.ts';
+import type { HandsOptions, StatusReporter } from '../hands.ts';
 import { isStillThere, removeOldSnapshots } from './old-snapshots.ts';
 import { awaitSurvey, inputNow, notWanted } from './read.ts';
 
@@ -33,20 +33,20 @@ function problemOf(survey: Survey, node: RunNode): string | null {
 export async function pullImages(
   { survey, surveyStore }: Pick<HandsOptions, 'survey' | 'surveyStore'>,
   nodes: readonly RunNode[],
-  how: { readonly isAgain: boolean; readonly tell: Tell; readonly signal: AbortSignal },
+  how: { readonly isAgain: boolean; readonly notify: StatusReporter; readonly signal: AbortSignal },
 ): Promise<readonly string[]> {
-  const { isAgain, tell, signal } = how;
-  const tellProgress = (state: Survey): void => {
+  const { isAgain, notify, signal } = how;
+  const reportProgress = (state: Survey): void => {
     const done = nodes.filter((node) => pullOf(state, node)?.state === 'pulled').length;
-    tell(`image pulled on ${done} of ${nodes.length} ${nodes.length === 1 ? 'node' : 'nodes'}`);
+    notify(`image pulled on ${done} of ${nodes.length} ${nodes.length === 1 ? 'node' : 'nodes'}`);
   };
   survey.start();
   const images = nodes.flatMap(({ address, image }) => (image === null ? [] : [[address, image]]));
   survey.pull(Object.fromEntries(images), { isAgain, signal });
-  let told: Survey['pulls'] | null = null;
+  let reportedPulls: Survey['pulls'] | null = null;
   const isOver = (state: Survey): boolean => {
-    if (state.pulls !== told) tellProgress(state);
-    told = state.pulls;
+    if (state.pulls !== reportedPulls) reportProgress(state);
+    reportedPulls = state.pulls;
     return nodes.every((node) => pullOf(state, node)?.state !== 'pulling');
   };
   await whenIs(surveyStore, isOver, signal);
@@ -98,18 +98,18 @@ function nodesAhead({ plan, nodes }: RunState): readonly RunNode[] {
 export async function prepare(
   options: HandsOptions,
   state: RunState,
-  tell: Tell,
+  report: StatusReporter,
   signal: AbortSignal,
 ): Promise<Prepared> {
   const { snapshot: before } = state;
   if (options.cluster.getState().readOnly) {
     return { problems: ['this session is read-only: nothing is changed'], snapshot: before };
   }
-  tell('reading all nodes again');
+  report('reading all nodes again');
   const ahead = nodesAhead(state);
   const unread = (await readLive(options, signal)) ?? (ahead.length > 0 ? await awaitSurvey(options, signal) : null);
   if (unread !== null) return { problems: [unread], snapshot: before };
-  tell('taking an etcd snapshot');
+  report('taking an etcd snapshot');
   const taken = await takeSnapshot(options, state, signal);
   if ('problem' in taken) return { problems: [taken.problem], snapshot: null };
   const { snapshot } = taken;
@@ -118,11 +118,11 @@ export async function prepare(
     snapshot,
     ended.flatMap((run) => run.state.snapshot ?? []),
   );
-  if (removed > 0) tell(`deleted ${counted(removed, 'etcd snapshot')} of earlier runs`);
+  if (removed > 0) report(`deleted ${counted(removed, 'etcd snapshot')} of earlier runs`);
   const problems = signal.aborted
     ? [notWanted]
     : ahead.length === 0
       ? []
-      : await pullImages(options, ahead, { isAgain: false, tell, signal });
+      : await pullImages(options, ahead, { isAgain: false, notify: report, signal });
   return { problems, snapshot };
 }

@@ -113,7 +113,7 @@ export function watchCluster(
     return asMeant(observeCluster(selectNodes(state.nodes), selectEtcd(state)), current());
   };
   let baseline = observation();
-  let told: ReadonlySet<string> = new Set();
+  let reported: ReadonlySet<string> = new Set();
   let isPaused = current().phase === 'paused';
   let lastAtWork = addressAtWork(current());
   let timer: NodeJS.Timeout | null = null;
@@ -141,8 +141,8 @@ export function watchCluster(
     baseline = asMeant(baseline, state);
     const reasons = disturbancesOf(baseline, now, atWork);
     baseline = nextBaseline(baseline, now, atWork);
-    const fresh = reasons.filter((reason) => !told.has(reason));
-    told = new Set(reasons);
+    const fresh = reasons.filter((reason) => !reported.has(reason));
+    reported = new Set(reasons);
     if (fresh.length > 0) onDisturbed(fresh);
   }
 

@@ -46,12 +46,12 @@ function planPathTo(screen: Screen, goal: string): void {
   if (first?.kind === 'talos') {
     chooseTarget(screen, { version: first.to, image: null });
     stepPage(screen, 1);
-    screen.tell(`Kubernetes ${goal} needs a newer Talos, so Talos ${first.to} comes first`);
+    screen.showNote(`Kubernetes ${goal} needs a newer Talos, so Talos ${first.to} comes first`);
     return;
   }
   const blocker = findKubernetesBlocker(screen);
   if (blocker === null) openKubernetes(screen, upgradeTowards(screen, goal));
-  else screen.tell(blocker);
+  else screen.showNote(blocker);
 }
 
 /** Returns false if the selected row is a Talos target. */

@@ -56,10 +56,10 @@ function standingLines(screen: Screen, columns: number): readonly Line[] {
 
 function content(screen: Screen, columns: number): PageContent {
   const { lines, question, end } = progressOf(screen);
-  const said = lines
+  const outputLines = lines
     .filter((line) => end === null || line !== headlines[end])
     .flatMap((line) => hanging(line.startsWith(' ') ? '   ' : ' ', sanitizeLine(line.trim()), columns));
-  const details = [...(question ? questionLines(question, columns) : []), ...said];
+  const details = [...(question ? questionLines(question, columns) : []), ...outputLines];
   const head = [
     lineOf(' Manifests of kube-proxy, CoreDNS and the network', 'bold'),
     blank,

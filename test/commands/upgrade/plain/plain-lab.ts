@@ -32,7 +32,7 @@ export interface PlainTerminal {
 /** A terminal by a fake clock: `vi.useFakeTimers` must be on. */
 export function plainTerminal(): PlainTerminal {
   const printed: string[] = [];
-  let told = 0;
+  let reported = 0;
   let flushes = 0;
   let hasEnded = false;
   let onChunk: (chunk: string) => void = () => undefined;
@@ -63,8 +63,8 @@ export function plainTerminal(): PlainTerminal {
     dialogue,
     lines: () => printed,
     news: () => {
-      const news = printed.slice(told);
-      told = printed.length;
+      const news = printed.slice(reported);
+      reported = printed.length;
       return news;
     },
     send: (chunk) => onChunk(chunk),

@@ -8,7 +8,7 @@ import { before, exit, newVersion, rolledBack, silent, unchanged, upgraded } fro
 const unknown: StepEnd = { kind: 'unknown' };
 const ended: PowerStanding = { end: exit(0), isRefused: false, isSequenceDone: false };
 const running: PowerStanding = { ...ended, end: null };
-const told: PowerStanding = { ...running, isSequenceDone: true };
+const reported: PowerStanding = { ...running, isSequenceDone: true };
 const lost: PowerStanding = { ...ended, end: unknown };
 const refused: PowerStanding = { ...ended, end: exit(1), isRefused: true };
 
@@ -45,7 +45,7 @@ describe('a reboot', () => {
 
 describe('a shutdown', () => {
   it.each([
-    ['away, as talosctl has told', silent, told, 'shut down', true],
+    ['away, as talosctl has told', silent, reported, 'shut down', true],
     ['away, talosctl has ended well', silent, ended, 'shut down', true],
     ['away, nobody has told anything yet', silent, running, 'on its way', false],
     ['away, talosctl is lost', silent, lost, 'does not answer', false],
@@ -58,7 +58,7 @@ describe('a shutdown', () => {
 
   it('that was one is called so, also where the machine was switched on again before anybody looked', () => {
     const words = 'was shut down, but has booted since: someone powered it on, or it starts on its own';
-    for (const step of [ended, told]) expect(verdict(shutdown, back, step).reasons).toEqual([words]);
+    for (const step of [ended, reported]) expect(verdict(shutdown, back, step).reasons).toEqual([words]);
     expect(verdict(shutdown, back, lost).reasons).toEqual(['has rebooted and is still a node of this cluster']);
   });
 });
@@ -99,12 +99,12 @@ describe('a rollback', () => {
 
 describe('a reset', () => {
   it.each([
-    ['away, and its member left', gone, told, 'reset', true],
-    ['away, its member still listed', { ...silent, member: 'behind' }, told, 'not well', false],
-    ['away, its member not known', { ...silent, member: 'not known' }, told, 'not well', false],
+    ['away, and its member left', gone, reported, 'reset', true],
+    ['away, its member still listed', { ...silent, member: 'behind' }, reported, 'not well', false],
+    ['away, its member not known', { ...silent, member: 'not known' }, reported, 'not well', false],
     ['away before talosctl told it', gone, running, 'on its way', false],
     ['away, talosctl is lost', gone, lost, 'does not answer', false],
-    ['a node of this cluster again', back, told, 'not as planned', true],
+    ['a node of this cluster again', back, reported, 'not as planned', true],
     ['still there, turned down', unchanged, refused, 'untouched', true],
   ] as const)('%s', (_, now, step, condition, isFinal) => {
     expect(verdict(reset, now as Observation, step)).toMatchObject({ condition, isFinal });
@@ -113,15 +113,15 @@ describe('a reset', () => {
   it('that is not graceful leaves its member in the list', () => {
     const task: PowerTask = { ...reset, kind: 'reset', graceful: false } as PowerTask;
     const listed: Observation = { ...silent, member: 'behind' };
-    expect(verdict(task, listed, told)).toMatchObject({ condition: 'reset', isFinal: true });
+    expect(verdict(task, listed, reported)).toMatchObject({ condition: 'reset', isFinal: true });
   });
 
   it('that keeps the configuration is one once the node is back and well', () => {
-    expect(verdict(resetVar, back, told)).toMatchObject({ condition: 'reset', isFinal: true });
-    expect(verdict(resetVar, { ...back, member: 'gone' }, told)).toMatchObject({ condition: 'not well' });
+    expect(verdict(resetVar, back, reported)).toMatchObject({ condition: 'reset', isFinal: true });
+    expect(verdict(resetVar, { ...back, member: 'gone' }, reported)).toMatchObject({ condition: 'not well' });
     expect(verdict(resetVar, back, running)).toMatchObject({ condition: 'on its way' });
     expect(verdict(resetVar, back, lost)).toMatchObject({ condition: 'not as planned', isFinal: true });
-    expect(verdict(resetVar, { ...back, version: newVersion }, told).condition).toBe('reset');
+    expect(verdict(resetVar, { ...back, version: newVersion }, reported).condition).toBe('reset');
   });
 });
 
@@ -142,9 +142,9 @@ describe('one that has come half the way', () => {
     ['its services were stopped', { ...unchanged, servicesDown: ['kubelet'] }, shutdown, 'kubelet'],
     ['it is not ready', { ...unchanged, ready: false }, reboot, 'not ready'],
   ] as const)('is not untouched: %s', (_, now, task, words) => {
-    const told = verdict(task, now as Observation, failed);
-    expect(told).toMatchObject({ condition: 'not well', isFinal: false });
-    expect(told.reasons.join()).toContain(words);
+    const reported = verdict(task, now as Observation, failed);
+    expect(reported).toMatchObject({ condition: 'not well', isFinal: false });
+    expect(reported.reasons.join()).toContain(words);
   });
 
   it('is untouched where nothing is wrong with it, or the server turned it down', () => {

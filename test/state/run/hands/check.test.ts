@@ -28,7 +28,7 @@ async function prepared(odd = createAddresses()): Promise<{ readonly lab: HandsL
 }
 
 const check = (lab: HandsLab, state: RunState, action: Action = 'upgrade', signal = never) =>
-  passUntil(lab.hands.check(state, nodeNamed(state, 'intel'), action, lab.tell, signal));
+  passUntil(lab.hands.check(state, nodeNamed(state, 'intel'), action, lab.notify, signal));
 
 /** What went to the cluster since, by its first words. */
 const since = (lab: HandsLab, at: number, words: string) =>
@@ -222,7 +222,7 @@ describe('what is not answered in time', () => {
   it('settles at once where nobody waits for it', async () => {
     const { lab, state } = await prepared();
     const abort = new AbortController();
-    const work = lab.hands.check(state, nodeNamed(state, 'intel'), 'upgrade', lab.tell, abort.signal);
+    const work = lab.hands.check(state, nodeNamed(state, 'intel'), 'upgrade', lab.notify, abort.signal);
     await vi.advanceTimersByTimeAsync(50);
     const at = Date.now();
     abort.abort();

@@ -29,7 +29,7 @@ async function drain(evictPods: HandsOptions['evictPods'], cordoned = false) {
     lab.hands.drain(
       state,
       node,
-      { tell: lab.tell, warn: () => {}, blocker: async () => null },
+      { notify: lab.notify, warn: () => {}, blocker: async () => null },
       new AbortController().signal,
     ),
     1000,

@@ -139,7 +139,7 @@ describe('a machine that comes back with another address', () => {
       kubernetesReady: true,
       member: 'healthy',
     });
-    const checked = await passUntil(lab.hands.check(state, nodeNamed(state, 'intel'), 'reboot', lab.tell, never));
+    const checked = await passUntil(lab.hands.check(state, nodeNamed(state, 'intel'), 'reboot', lab.notify, never));
     expect(checked).toMatchObject({ blocked: [], found: { command: { node: moved } } });
   });
 });

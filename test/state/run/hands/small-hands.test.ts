@@ -150,7 +150,7 @@ describe('the gate', () => {
   async function gate(lab: HandsLab, plan: { soak?: number; gateCommand?: readonly string[] | null }) {
     const state = lab.begin(plan);
     const at = Date.now();
-    const reason = await passUntil(lab.hands.gate(state.plan, nodeNamed(state, 'intel'), lab.tell, never));
+    const reason = await passUntil(lab.hands.gate(state.plan, nodeNamed(state, 'intel'), lab.notify, never));
     return { why: reason, seconds: (Date.now() - at) / 1000 };
   }
 
@@ -216,7 +216,7 @@ describe('the gate', () => {
     const lab = await startHandsLab();
     const state = lab.begin({ soak: 3600, gateCommand: command });
     const abort = new AbortController();
-    const work = lab.hands.gate(state.plan, nodeNamed(state, 'intel'), lab.tell, abort.signal);
+    const work = lab.hands.gate(state.plan, nodeNamed(state, 'intel'), lab.notify, abort.signal);
     await vi.advanceTimersByTimeAsync(1000);
     abort.abort();
     expect(await work).not.toBeNull();

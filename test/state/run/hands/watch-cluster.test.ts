@@ -44,14 +44,14 @@ function startWatch(phase: Phase = 'checking', task: RunTask = { kind: 'upgrade'
     m1mac: homelabNode('m1mac'),
   };
   const store = createClusterStore(clusterOf(Object.values(nodes)));
-  const told: string[] = [];
+  const reported: string[] = [];
   const stop = watchCluster(
     { cluster: store },
     () => state,
-    (reasons) => void told.push(...reasons),
+    (reasons) => void reported.push(...reasons),
   );
   return {
-    told,
+    told: reported,
     stop,
     go(next: Phase, at = state.at) {
       state = { ...state, phase: next, at };
@@ -126,31 +126,31 @@ describe('what disturbs a run', () => {
   });
 
   it('is told once, until it has gone away', () => {
-    const { told, set, pass } = startWatch();
+    const { told: reported, set, pass } = startWatch();
     set('ryzen', cordoned('ryzen'));
-    expect(told).toEqual([]);
+    expect(reported).toEqual([]);
     pass();
-    expect(told).toEqual([expect.stringContaining('ryzen was cordoned')]);
+    expect(reported).toEqual([expect.stringContaining('ryzen was cordoned')]);
     set('ryzen', { ...cordoned('ryzen'), ...booted('2026-11-21T01:00:00Z') });
     pass();
-    expect(told).toHaveLength(1);
+    expect(reported).toHaveLength(1);
     set('ryzen');
     pass();
     set('ryzen', cordoned('ryzen'));
     pass();
-    expect(told).toHaveLength(2);
+    expect(reported).toHaveLength(2);
   });
 
   it('is looked at once for many changes', () => {
-    const { told, set, pass } = startWatch();
+    const { told: reported, set, pass } = startWatch();
     set('ryzen', cordoned('ryzen'));
     set('ryzen');
     pass();
-    expect(told).toEqual([]);
+    expect(reported).toEqual([]);
   });
 
   it('is nothing that happens to the node at work', () => {
-    const { told, set, pass, go } = startWatch('working');
+    const { told: reported, set, pass, go } = startWatch('working');
     set('intel', cordoned('intel'));
     pass();
     set('intel', {}, { contact: failingContact(4) });
@@ -160,97 +160,97 @@ describe('what disturbs a run', () => {
     go('failed');
     set('intel', cordoned('intel'));
     pass();
-    expect(told).toEqual([]);
+    expect(reported).toEqual([]);
     set('m1mac', booted('after'));
     pass();
-    expect(told).toEqual([expect.stringContaining('m1mac has rebooted')]);
+    expect(reported).toEqual([expect.stringContaining('m1mac has rebooted')]);
   });
 
   it('is nothing that has happened to it before it was done, and all after that', () => {
-    const { told, set, pass, go } = startWatch('working');
+    const { told: reported, set, pass, go } = startWatch('working');
     // Its last news comes together with its verdict.
     set('intel', { ...booted('after'), ...cordoned('intel') });
     go('checking', 1);
     pass();
-    expect(told).toEqual([]);
+    expect(reported).toEqual([]);
     go('working', 1);
     set('intel', booted('again'));
     pass();
-    expect(told).toEqual([expect.stringContaining('intel has rebooted')]);
+    expect(reported).toEqual([expect.stringContaining('intel has rebooted')]);
   });
 
   it('is no reboot by the run, also where its whole turn has passed before anybody looked', () => {
-    const { told, set, pass, go, rebooted } = startWatch('working');
+    const { told: reported, set, pass, go, rebooted } = startWatch('working');
     set('intel', booted('first'));
     go('checking', 1);
     pass();
     rebooted(0, 'first', 'second');
     set('intel', booted('second'));
     pass();
-    expect(told).toEqual([]);
+    expect(reported).toEqual([]);
     set('intel', booted('third'));
     pass();
-    expect(told).toEqual([expect.stringContaining('intel has rebooted')]);
+    expect(reported).toEqual([expect.stringContaining('intel has rebooted')]);
   });
 
   it('is still seen where it came together with the verdict of the node at work', () => {
-    const { told, set, pass, go } = startWatch('working');
+    const { told: reported, set, pass, go } = startWatch('working');
     set('intel', booted('after'));
     set('ryzen', cordoned('ryzen'));
     go('checking', 1);
     pass();
-    expect(told).toEqual([expect.stringContaining('ryzen was cordoned')]);
+    expect(reported).toEqual([expect.stringContaining('ryzen was cordoned')]);
   });
 
   it('is nothing that was there when a pause was continued', () => {
-    const { told, set, pass, go } = startWatch();
+    const { told: reported, set, pass, go } = startWatch();
     set('ryzen', cordoned('ryzen'));
     pass();
     go('paused');
     set('m1mac', cordoned('m1mac'));
     pass();
-    expect(told).toHaveLength(2);
+    expect(reported).toHaveLength(2);
     go('checking');
     set('m1mac', { ...cordoned('m1mac'), hostname: 'm1mac' });
     pass();
-    expect(told).toHaveLength(2);
+    expect(reported).toHaveLength(2);
     set('ryzen', { ...cordoned('ryzen'), ...booted('after') });
     pass();
-    expect(told.at(-1)).toContain('ryzen has rebooted');
+    expect(reported.at(-1)).toContain('ryzen has rebooted');
   });
 
   it('is a node that was silent in the beginning, came back, and is silent again', () => {
-    const { told, set, pass } = startWatch('paused');
+    const { told: reported, set, pass } = startWatch('paused');
     set('ryzen', {}, { contact: failingContact(4) });
     pass();
     set('ryzen');
     pass();
-    told.splice(0);
+    reported.splice(0);
     set('ryzen', {}, { contact: failingContact(4) });
     pass();
-    expect(told.join()).toContain('ryzen stopped responding');
+    expect(reported.join()).toContain('ryzen stopped responding');
   });
 
   it('is a cordon of a node whose cordon was not known in the beginning', () => {
-    const { told, set, pass } = startWatch();
+    const { told: reported, set, pass } = startWatch();
     set('ryzen', { kubernetes: { status: 'loading' } });
     pass();
     set('ryzen');
     pass();
     set('ryzen', cordoned('ryzen'));
     pass();
-    expect(told).toEqual([expect.stringContaining('ryzen was cordoned')]);
+    expect(reported).toEqual([expect.stringContaining('ryzen was cordoned')]);
   });
 
   it('is the quorum, when members beside the node at work are lost', () => {
-    const { told, set, pass } = startWatch('working');
+    const { told: reported, set, pass } = startWatch('working');
     const lost = { contact: failingContact(4) };
     set('intel', {}, lost);
     pass();
-    expect(told).toEqual([]);
+    expect(reported).toEqual([]);
     set('ryzen', {}, lost);
     pass();
-    expect(told).toEqual(
+    expect(reported).toEqual(
       expect.arrayContaining([
         expect.stringMatching(/etcd has lost its quorum|etcd members could be read/),
         expect.stringContaining('ryzen stopped responding'),
@@ -260,13 +260,13 @@ describe('what disturbs a run', () => {
 });
 
 it('nothing is told any more after the end', () => {
-  const { told, set, stop, pass } = startWatch();
+  const { told: reported, set, stop, pass } = startWatch();
   set('ryzen', cordoned('ryzen'));
   stop();
   pass();
   set('m1mac', cordoned('m1mac'));
   pass();
-  expect(told).toEqual([]);
+  expect(reported).toEqual([]);
 });
 
 describe('a run that switches nodes off', () => {
