@@ -10,14 +10,14 @@ import { replaceFile } from './private-file.ts';
 import { addTrust, trustIn } from './trust.ts';
 
 /** Stores `configPatches` in config.json. The file is read each time, so a change needs no restart. */
-export interface AnswerStore {
+export interface PatchAnswerStore {
   read(folder: string): Promise<PatchAnswers>;
   /** Returns the path of config.json. @throws AppError if that file is invalid, or a file system error */
   keep(folder: string, answers: PatchAnswers): Promise<string>;
 }
 
 /** `configPath` is the config.json in use, or null if there is none yet. */
-export function answerStore(places: Places, named: string | null): AnswerStore {
+export function createPatchAnswerStore(places: Places, named: string | null): PatchAnswerStore {
   // The default search comes first, because only it marks the working directory's file as needing trust.
   async function find(): Promise<ConfigFile | null> {
     const usual = await findConfigFile(places, undefined).catch(() => null);

@@ -68,8 +68,8 @@ const silent: Standing = { standing: 'not known', reason: 'is not responding', l
 function ownStanding(node: NodeRecord, { summary }: Known): Standing {
   const { etcdStatus } = node.facts;
   if (isNotAllowed(etcdStatus)) return { standing: 'not allowed', reason: 'not allowed' };
-  const mayAnswer = node.contact.failures < triesUntilUnhealthy;
-  if (etcdStatus.status === 'loading' && mayAnswer && summary.isPending) {
+  const canRespond = node.contact.failures < triesUntilUnhealthy;
+  if (etcdStatus.status === 'loading' && canRespond && summary.isPending) {
     return { standing: 'reading', reason: 'is still loading', label: 'still loading' };
   }
   const status = freshStatus(node);
@@ -185,7 +185,10 @@ const byFitness: readonly ((view: MemberView) => boolean)[] = [
  * Picks the member for cluster-wide etcd commands and snapshots: `preferred` if it is in the best tier, else that
  * tier's first member, else undefined. Learners are skipped because they may lag far behind.
  */
-export function memberToAsk(views: readonly MemberView[], preferred: MemberView | undefined): MemberView | undefined {
+export function pickMemberToQuery(
+  views: readonly MemberView[],
+  preferred: MemberView | undefined,
+): MemberView | undefined {
   const voters = views.filter(({ address, role }) => address !== null && role !== 'learner');
   const fittest = byFitness.map((isFit) => voters.filter(isFit)).find((fit) => fit.length > 0) ?? [];
   return fittest.find(({ key }) => key === preferred?.key) ?? fittest[0];

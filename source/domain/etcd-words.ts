@@ -82,7 +82,7 @@ export const adviceOnAlarm = (raised: EtcdAlarm, etcd: EtcdSummary): string =>
     : alarmAdvice(raised.alarm, !isOfNoMember(raised));
 
 /** Returns true if the user named only some nodes and there are etcd members on others. */
-function isPartlyAsked(etcd: EtcdSummary): boolean {
+function isPartlyRead(etcd: EtcdSummary): boolean {
   const { members, memberCount, notAllowed, isPending, error } = etcd;
   return members === null && memberCount !== null && !notAllowed && !isPending && error === null;
 }
@@ -91,7 +91,7 @@ export function unknownEtcd(etcd: EtcdSummary): string {
   const { notAllowed, isPending, error } = etcd;
   if (notAllowed) return 'this talosconfig is not allowed to read the etcd status';
   if (isPending) return 'still reading the etcd status';
-  const partly = isPartlyAsked(etcd) ? 'not every member is on a known node' : null;
+  const partly = isPartlyRead(etcd) ? 'not every member is on a known node' : null;
   const reason = error?.message ?? partly;
   return `the etcd status is unknown${reason === null ? '' : `: ${reason}`}`;
 }

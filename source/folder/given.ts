@@ -5,7 +5,7 @@ import type { LeftToNode } from '../domain/drift/left-to-node.ts';
 import { parseImage } from '../domain/image-reference.ts';
 import { minorOf } from '../domain/minors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
-import type { Given, NodeAnswer, WrittenValues } from './running.ts';
+import type { Given, NodeConfigReport, WrittenValues } from './running.ts';
 import type { PlainFolder } from './written-values.ts';
 
 type Documents = readonly ConfigurationDocument[];
@@ -76,7 +76,7 @@ const endpoint = (documents: Documents): string | null =>
   textAt(documents, ['v1alpha1', 'cluster', 'controlPlane', 'endpoint'], ['KubeClusterConfig', 'endpoint']);
 
 /** Returns a `missing` message instead if the node does not report one of the values. */
-export function givenBy({ documents, talos, kubernetes }: NodeAnswer): Given | { readonly missing: string } {
+export function givenBy({ documents, talos, kubernetes }: NodeConfigReport): Given | { readonly missing: string } {
   const { kubeletImage, installImage } = factsOf(documents);
   const found = {
     clusterName: clusterName(documents),

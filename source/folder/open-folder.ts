@@ -1,4 +1,4 @@
-import type { AnswerStore } from '../config/patch-answers.ts';
+import type { PatchAnswerStore } from '../config/patch-answers.ts';
 import { readTextFile } from '../config/read-file.ts';
 import type { PatchAnswers } from '../domain/drift/assignment.ts';
 import type { FolderNote, FolderReading } from '../domain/drift/drift-state.ts';
@@ -38,7 +38,7 @@ export interface FolderOptions {
   readonly command: readonly string[] | null;
   readonly trust: CommandTrust;
   /** This stores which nodes get which patch. A practice cluster has no store. */
-  readonly answers?: AnswerStore;
+  readonly answers?: PatchAnswerStore;
   /** This is the talosctl on this computer. */
   readonly talosctl: Program;
   readonly run: RunProgram;
@@ -48,7 +48,7 @@ export interface FolderOptions {
   readonly isWanted: boolean;
 }
 
-export interface AskedCommand {
+export interface UntrustedCommand {
   readonly folder: string;
   readonly command: readonly string[];
 }
@@ -70,10 +70,10 @@ export interface OpenFolder {
    */
   assign(folder: string, answers: PatchAnswers): Promise<string>;
   /** Allows the command to run. Throws an AppError if that cannot be saved. */
-  trust(asked: AskedCommand): Promise<void>;
+  trust(untrusted: UntrustedCommand): Promise<void>;
 }
 
-const noAnswers: AnswerStore = {
+const noAnswers: PatchAnswerStore = {
   read: async () => ({}),
   keep: () => Promise.reject(new AppError('configuration', 'a practice cluster does not use config.json')),
 };
@@ -247,8 +247,8 @@ export function openFolder(options: FolderOptions): OpenFolder {
       return writeValues(found, values);
     },
     assign: (folder, answers) => (options.answers ?? noAnswers).keep(folder, answers),
-    async trust(asked) {
-      await trust.add(asked.folder, asked.command);
+    async trust(untrusted) {
+      await trust.add(untrusted.folder, untrusted.command);
       isWanted = true;
     },
   };

@@ -36,7 +36,7 @@ async function runTalosctl(
   what: string,
   { talosctl, run, signal }: RenderTools,
 ): Promise<string> {
-  const answer = await run({
+  const result = await run({
     file: talosctl.file,
     arguments: [...talosctl.leadingArguments, ...args],
     environment: talosctl.environment,
@@ -44,10 +44,10 @@ async function runTalosctl(
     timeoutMs,
     signal,
   });
-  const failure = getRendererError(answer);
-  if (failure === null) return answer.stdout;
+  const failure = getRendererError(result);
+  if (failure === null) return result.stdout;
   const hint = 'This talosctl does not know that document yet: use one that is as new as the cluster.';
-  throw new AppError('other', `${what}: ${failure}`, namesUnknownKind(answer.stderr) ? hint : null);
+  throw new AppError('other', `${what}: ${failure}`, namesUnknownKind(result.stderr) ? hint : null);
 }
 
 /**

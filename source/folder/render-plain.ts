@@ -22,7 +22,7 @@ import { findRefused, forNobody, type PatchFile, patchesFor, refusedPatch } from
 import { generateCommand, missingPatch, openPatches, openSecrets, type Secrets, type SecretTools } from './plain.ts';
 import { generateSecrets } from './render-machine.ts';
 import { getRendererError, type Rendered } from './renderer.ts';
-import type { Given, NodeAnswer, RunningCluster, RunningNode, WrittenValues } from './running.ts';
+import type { Given, NodeConfigReport, RunningCluster, RunningNode, WrittenValues } from './running.ts';
 import { withoutSignature } from './sops.ts';
 import { correctIt, type Entries, missingBy, placeInPatches, withoutDocuments } from './whole.ts';
 import type { PlainFolder } from './written-values.ts';
@@ -164,7 +164,7 @@ function createRender(
           timeoutMs,
         },
         state: [state, ...own.map((patch) => patch.state)].join(),
-        getFailureReason: (answer) => getRendererError(answer, hidden),
+        getFailureReason: (response) => getRendererError(response, hidden),
         decrypted: [{ path, text: accepted ?? secrets.text }, ...own].flatMap(({ path: file, text }) =>
           typeof text === 'string' ? [{ path: file, text }] : [],
         ),
@@ -177,13 +177,13 @@ function createRender(
 }
 
 /** Combines the values that the nodes report with those in `cluster.yaml`. */
-async function askCluster(folder: PlainFolder, cluster: RunningCluster, signal: AbortSignal) {
-  const answer: NodeAnswer | { readonly problem: string } = await cluster.ask(signal);
-  const isKnown = 'documents' in answer;
+async function readClusterInputs(folder: PlainFolder, cluster: RunningCluster, signal: AbortSignal) {
+  const response: NodeConfigReport | { readonly problem: string } = await cluster.ask(signal);
+  const isKnown = 'documents' in response;
   return {
-    given: withWritten(isKnown ? givenBy(answer) : { missing: answer.problem }, folder.written),
-    notes: isKnown ? contractNotes(folder, answer.documents) : [],
-    documents: isKnown ? answer.documents : [],
+    given: withWritten(isKnown ? givenBy(response) : { missing: response.problem }, folder.written),
+    notes: isKnown ? contractNotes(folder, response.documents) : [],
+    documents: isKnown ? response.documents : [],
   };
 }
 
@@ -220,7 +220,7 @@ export async function renderPlain(
   const folder = { ...found, patches };
   const closed = 'missing' in secrets ? secrets.missing : null;
   const { asks, note } = 'missing' in secrets && !folder.secrets.isAbsent ? secrets : { ...closedPatch };
-  const { given, notes, documents: running } = await askCluster(folder, cluster, signal);
+  const { given, notes, documents: running } = await readClusterInputs(folder, cluster, signal);
   const used = 'documents' in secrets ? secrets : await otherSecrets(running, tools, signal);
   const render = used && !('missing' in given) ? createRender(folder, used, given, tools, signal) : null;
 

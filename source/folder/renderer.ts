@@ -6,7 +6,7 @@ import { isSecretText } from '../domain/tabs/resources.ts';
 import type { LocalProgram, RunProgram } from '../talosctl/child.ts';
 import { readDocuments } from '../talosctl/parse/configuration-documents.ts';
 import { inPrivateFolder } from '../talosctl/private-file.ts';
-import type { Answer } from '../talosctl/runner.ts';
+import type { CallResult } from '../talosctl/runner.ts';
 import { sanitizeLine, sanitizeText } from '../text/sanitize.ts';
 import { clip } from '../text/width.ts';
 
@@ -50,7 +50,7 @@ interface Rendering {
   /** This identifies the state of all inputs. The program is not run again while it stays the same. */
   readonly state: string;
   /** Returns the reason why the program failed, or null if it succeeded. */
-  readonly getFailureReason: (answer: Answer) => string | null;
+  readonly getFailureReason: (response: CallResult) => string | null;
   /** The program reads these texts from a private folder instead of the encrypted files in its arguments. */
   readonly decrypted?: readonly DecryptedFile[];
 }
@@ -85,7 +85,7 @@ export function createRenderer(run: RunProgram): Renderer {
   const failed = new Set<string>();
   const turn = pLimit(atOnce);
 
-  function answerOf({ program, decrypted = [] }: Rendering, signal: AbortSignal): Promise<Answer> {
+  function runProgram({ program, decrypted = [] }: Rendering, signal: AbortSignal): Promise<CallResult> {
     return withTexts(decrypted, (pathOf) => {
       // The path of a patch is prefixed with "@".
       const words = program.arguments.map((word) =>
@@ -96,17 +96,17 @@ export function createRenderer(run: RunProgram): Renderer {
   }
 
   async function start(rendering: Rendering, signal: AbortSignal): Promise<Rendered> {
-    const answer = await answerOf(rendering, signal);
-    const reason = rendering.getFailureReason(answer);
+    const response = await runProgram(rendering, signal);
+    const reason = rendering.getFailureReason(response);
     if (reason !== null) {
       return {
         reason,
         line: null,
-        isRefusal: answer.failure === null,
-        unknownField: unknownField(sanitizeText(answer.stderr)),
+        isRefusal: response.failure === null,
+        unknownField: unknownField(sanitizeText(response.stderr)),
       };
     }
-    const read = readDocuments(answer.stdout);
+    const read = readDocuments(response.stdout);
     return 'documents' in read ? read : { ...read, reason: `its output: ${read.reason}` };
   }
 
@@ -197,7 +197,7 @@ function extractSafeErrorLine(stderr: string, secrets: readonly string[] = []): 
 /** Matches the errors that age, GnuPG and similar programs print when they have no terminal. */
 const noTerminal = /\/dev\/tty|standard input is not a terminal|inappropriate ioctl for device/i;
 
-export const wantsPassphrase = ({ failure, exitCode, stderr }: Answer): boolean =>
+export const wantsPassphrase = ({ failure, exitCode, stderr }: CallResult): boolean =>
   !failure && exitCode !== 0 && noTerminal.test(stderr);
 
 /** Programs get no terminal, because talos-tui draws on it and several of them may run at once. */
@@ -205,14 +205,14 @@ export const passphraseNeeded =
   'it asks for a passphrase, which it cannot read here: unlock the key first, e.g. with an agent';
 
 /** Returns the reason why a program printed no configuration, or null if it succeeded. */
-export function getRendererError(answer: Answer, secrets?: readonly string[]): string | null {
-  const { failure, exitCode, stderr } = answer;
+export function getRendererError(response: CallResult, secrets?: readonly string[]): string | null {
+  const { failure, exitCode, stderr } = response;
   if (failure) return failure.message;
   if (exitCode === 0) return null;
-  if (wantsPassphrase(answer)) return passphraseNeeded;
+  if (wantsPassphrase(response)) return passphraseNeeded;
   return extractSafeErrorLine(stderr, secrets) ?? `it exited with code ${exitCode}`;
 }
 
 /** Also checks stderr, because part of a pipeline may have failed even though its last program succeeded. */
-export const getPipelineError = (answer: Answer): string | null =>
-  getRendererError(answer) ?? (/^error:/im.test(answer.stderr) ? extractSafeErrorLine(answer.stderr) : null);
+export const getPipelineError = (response: CallResult): string | null =>
+  getRendererError(response) ?? (/^error:/im.test(response.stderr) ? extractSafeErrorLine(response.stderr) : null);

@@ -10,7 +10,7 @@ export interface RunningNode {
   readonly addresses?: readonly string[];
 }
 
-export interface NodeAnswer {
+export interface NodeConfigReport {
   readonly documents: readonly ConfigurationDocument[];
   /** These are the versions that the node runs. Each is null if unknown. */
   readonly talos: string | null;
@@ -23,9 +23,9 @@ export interface RunningCluster {
   /** This value changes when the user asks for everything to be read again. */
   readonly refreshed: number;
   /** Reads the configuration of one of the nodes, or returns the reason why that failed. */
-  ask(signal: AbortSignal): Promise<NodeAnswer | { readonly problem: string }>;
+  ask(signal: AbortSignal): Promise<NodeConfigReport | { readonly problem: string }>;
   /** Reads the configurations of all nodes that respond, keyed by address. */
-  askAll?(signal: AbortSignal): Promise<ReadonlyMap<string, readonly ConfigurationDocument[]>>;
+  readFromNodes?(signal: AbortSignal): Promise<ReadonlyMap<string, readonly ConfigurationDocument[]>>;
 }
 
 /** Returns the name by which patches and config.json refer to the node. */

@@ -50,10 +50,10 @@ export async function decrypt(
   file: string,
   tools: SopsTools,
 ): Promise<{ readonly text: string } | { readonly reason: string; readonly next?: string }> {
-  const answer = await sops(file, ['--decrypt'], tools);
-  const failure = getRendererError(answer);
-  if (failure === null) return { text: answer.stdout };
-  const isKeyMissing = !wantsPassphrase(answer) && lacksKey(answer.stderr);
+  const result = await sops(file, ['--decrypt'], tools);
+  const failure = getRendererError(result);
+  if (failure === null) return { text: result.stdout };
+  const isKeyMissing = !wantsPassphrase(result) && lacksKey(result.stderr);
   return isKeyMissing ? keyMissing : { reason: `cannot be decrypted: ${failure}` };
 }
 

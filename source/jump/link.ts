@@ -33,17 +33,17 @@ export interface SshLink extends Pick<StoreApi<LinkState>, 'getState' | 'subscri
 
 const pauses = [1, 2, 4, 8, 15, 30] as const;
 const pingIntervalMs = 15_000;
-const answerMs = 10_000;
+const pingTimeoutMs = 10_000;
 
 /** The result for a caller that waits for the connection; null while it must keep waiting. */
-function answerOf(state: LinkState): 'up' | Failure | null {
+function getWaitResult(state: LinkState): 'up' | Failure | null {
   if (state.kind === 'up') return 'up';
   return state.kind === 'lost' && state.retryInSeconds === null ? state.failure : null;
 }
 
 async function waitForUp(store: StoreApi<LinkState>, signal: AbortSignal): Promise<'up' | Failure | null> {
-  const state = await whenIs(store, (now) => answerOf(now) !== null, signal);
-  return signal.aborted ? null : answerOf(state);
+  const state = await whenIs(store, (now) => getWaitResult(now) !== null, signal);
+  return signal.aborted ? null : getWaitResult(state);
 }
 
 async function nextState(store: StoreApi<LinkState>, signal: AbortSignal): Promise<void> {
@@ -92,18 +92,18 @@ export function createLink(wire: SshTarget, runsThere: boolean): SshLink {
     clearTimeout(timer);
     set({ kind: 'connecting' });
     // The first response has no timeout, because the user may be typing a password and ssh has its own limits.
-    let asked: number | null = null;
+    let pingedAt: number | null = null;
     const events: MasterEvents = {
       onAnswer() {
         const { isTimed } = started;
-        const roundTripMs = asked === null || !isTimed ? null : Math.round(performance.now() - asked);
+        const roundTripMs = pingedAt === null || !isTimed ? null : Math.round(performance.now() - pingedAt);
         tries = 0;
         wasUp = true;
         check = () => {
           check = null;
-          asked = performance.now();
+          pingedAt = performance.now();
           started.ask();
-          later(answerMs, started.kill);
+          later(pingTimeoutMs, started.kill);
         };
         later(roundTripMs === null && isTimed ? 0 : pingIntervalMs, check);
         set({ kind: 'up', roundTripMs });

@@ -1,7 +1,7 @@
 import { StringDecoder } from 'node:string_decoder';
 import {
-  type Answer,
   type Call,
+  type CallResult,
   cancelled,
   type Ending,
   failureOfEnding,
@@ -89,7 +89,7 @@ export function createRunnerThere(
     };
   }
 
-  async function run(call: Call): Promise<Answer> {
+  async function run(call: Call): Promise<CallResult> {
     const { onOutput } = call;
     const stdout = collector(onOutput ? 0 : outputLimit.stdout);
     const stderr = collector(outputLimit.stderr);

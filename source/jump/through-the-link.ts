@@ -4,7 +4,7 @@ import pLimit from 'p-limit';
 import type { Failure } from '../domain/failure.ts';
 import { isMutating } from '../talosctl/commands.ts';
 import { fileArgument } from '../talosctl/private-file.ts';
-import type { Answer, Call, Runner, StreamCall } from '../talosctl/runner.ts';
+import type { Call, CallResult, Runner, StreamCall } from '../talosctl/runner.ts';
 import { sanitizeLine, sanitizeMessage } from '../text/sanitize.ts';
 import { sshFailure } from './failures.ts';
 import type { SshLink } from './link.ts';
@@ -98,22 +98,22 @@ export function heldByLink(inner: Runner, link: SshLink, apart: Runner | null): 
   const limit = pLimit(callsAtOnce);
   const follow = apart ? createStreams(inner, apart, link.wire.host.destination) : inner.follow;
 
-  async function ask(call: Call, tries = 1): Promise<Answer> {
+  async function request(call: Call, tries = 1): Promise<CallResult> {
     const signal = call.signal ?? new AbortController().signal;
     const isUp = await link.whenUp(signal);
     if (isUp !== 'up') return { ...neverRun, stdout: '', failure: isUp ?? cancelled };
-    const answer = await limit(() => inner.run(call));
-    const isLost = answer.exitCode === sshFailed || (answer.exitCode !== 0 && link.getState().kind !== 'up');
-    if (!isLost || answer.failure) return answer;
+    const response = await limit(() => inner.run(call));
+    const isLost = response.exitCode === sshFailed || (response.exitCode !== 0 && link.getState().kind !== 'up');
+    if (!isLost || response.failure) return response;
     if (isMutating(call.command) || call.onOutput !== undefined || tries >= maxCallAttempts)
-      return { ...answer, exitCode: null, failure: lost };
+      return { ...response, exitCode: null, failure: lost };
     // Without this check, all attempts could fail before the link notices that it is lost.
     await link.check(signal);
-    return ask(call, tries + 1);
+    return request(call, tries + 1);
   }
 
   return {
-    run: (call) => ask(call),
+    run: (call) => request(call),
     async follow(call) {
       const isUp = await link.whenUp(call.signal);
       if (isUp !== 'up') return { ...neverRun, failure: isUp ?? cancelled };
@@ -129,26 +129,28 @@ export function heldByLink(inner: Runner, link: SshLink, apart: Runner | null): 
 /** Copies the files that a remote talosctl reads or writes. `runner` comes from `withReconnectRetry`. */
 export function bringingFiles(held: Runner, link: SshLink): Runner {
   /** @param file - the local path, as the command names it */
-  async function askForFile(call: Call, file: string): Promise<Answer> {
+  async function runAndFetchFile(call: Call, file: string): Promise<CallResult> {
     const there = nameThere();
-    const answer = await held.run(writingTo(call, file, there));
-    if (answer.exitCode !== 0) return answer;
+    const response = await held.run(writingTo(call, file, there));
+    if (response.exitCode !== 0) return response;
     const failure = await fetchFile(link, there, file);
-    const stdout = answer.stdout.replaceAll(there, file);
-    return failure ? { ...answer, stdout, exitCode: null, failure } : { ...answer, stdout };
+    const stdout = response.stdout.replaceAll(there, file);
+    return failure ? { ...response, stdout, exitCode: null, failure } : { ...response, stdout };
   }
 
   /** This handles output that must not be stored locally. It is briefly kept in the private remote folder. */
-  async function askForText({ file: _, ...call }: Call): Promise<Answer> {
+  async function runAndFetchText({ file: _, ...call }: Call): Promise<CallResult> {
     const there = nameThere();
-    const answer = await held.run(writingTo(call, fileArgument, there));
-    if (answer.exitCode !== 0) return answer;
+    const response = await held.run(writingTo(call, fileArgument, there));
+    if (response.exitCode !== 0) return response;
     const { exitCode, stdout, stderr } = await runThere(link.wire, fetchLine(there));
-    return exitCode === 0 ? { ...answer, file: stdout } : { ...answer, exitCode: null, failure: notFetched(stderr) };
+    return exitCode === 0
+      ? { ...response, file: stdout }
+      : { ...response, exitCode: null, failure: notFetched(stderr) };
   }
 
   /** The command's input is briefly kept in the private remote folder. */
-  async function askWithInput({ input = '', ...call }: Call): Promise<Answer> {
+  async function runWithInput({ input = '', ...call }: Call): Promise<CallResult> {
     const there = nameThere();
     const { exitCode, stderr } = await runThere(link.wire, storeLine(there), { input: fileLines(input) });
     if (exitCode !== 0) {
@@ -164,16 +166,18 @@ export function bringingFiles(held: Runner, link: SshLink): Runner {
 
   const nameThere = (): string => `${link.folder}/${randomUUID()}`;
 
-  function ask(call: Call): Promise<Answer> {
-    if (call.input !== undefined) return askWithInput(call);
-    if (call.file) return askForText(call);
-    return call.writes === undefined ? held.run(call) : askForFile(call, call.writes);
+  function request(call: Call): Promise<CallResult> {
+    if (call.input !== undefined) return runWithInput(call);
+    if (call.file) return runAndFetchText(call);
+    return call.writes === undefined ? held.run(call) : runAndFetchFile(call, call.writes);
   }
 
   return {
     async run(call) {
-      const answer = await ask(call);
-      return notStarted.includes(answer.exitCode ?? 0) ? { ...answer, exitCode: null, failure: missingThere } : answer;
+      const response = await request(call);
+      return notStarted.includes(response.exitCode ?? 0)
+        ? { ...response, exitCode: null, failure: missingThere }
+        : response;
     },
     follow: held.follow,
     stop: held.stop,

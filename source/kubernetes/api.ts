@@ -1,9 +1,9 @@
 import { kubectlLine } from '../domain/command-line.ts';
 import { AppError } from '../text/errors.ts';
 import { sanitizeMessage } from '../text/sanitize.ts';
-import { answerFailure, apiFailure, changeFailure, connectionFailure, unreadable } from './failures.ts';
+import { apiFailure, changeFailure, connectionFailure, toHttpStatusError, unreadable } from './failures.ts';
 import { type ApiConnection, readKubeconfig } from './kubeconfig.ts';
-import { type ApiAnswer, type Limits, openRequests, type Requests } from './requests.ts';
+import { type ApiResponse, type Limits, openRequests, type Requests } from './requests.ts';
 import { isAdmissionDenial, jsonOrNothing, statusCause, statusMessage } from './status.ts';
 
 export type { Dial, Limits } from './requests.ts';
@@ -57,7 +57,7 @@ const evicted = [200, 201, 202, 404];
  * that is being deleted, whose controller soon removes the pod. An admission denial may have any code. kubectl gives up
  * on it, but operators such as Strimzi deny an eviction in order to move the pod themselves, so our drain waits.
  */
-function evictionRefusal({ status, text }: ApiAnswer): string | null {
+function evictionRefusal({ status, text }: ApiResponse): string | null {
   const isTerminating = status === 403 && statusCause(text, 'NamespaceTerminating') !== null;
   if (status !== 429 && status !== 500 && !isTerminating && !isAdmissionDenial(text)) return null;
   // Only the status cause names the disruption budget.
@@ -65,9 +65,9 @@ function evictionRefusal({ status, text }: ApiAnswer): string | null {
   return sanitizeMessage(cause || statusMessage(text)) || `returned ${status}`;
 }
 
-function understood(connection: ApiConnection, resource: string, { status, headers, text }: ApiAnswer): unknown {
+function understood(connection: ApiConnection, resource: string, { status, headers, text }: ApiResponse): unknown {
   if (status === 410) return null;
-  if (status !== 200) throw answerFailure(connection, resource, status, statusMessage(text));
+  if (status !== 200) throw toHttpStatusError(connection, resource, status, statusMessage(text));
   const value = jsonOrNothing(text);
   if (value !== undefined) return value;
   const isPage = /html/i.test(headers['content-type'] ?? '') || text.trimStart().startsWith('<');
@@ -77,39 +77,39 @@ function understood(connection: ApiConnection, resource: string, { status, heade
 /** @param signal - aborts all requests; if its reason is an AppError, they fail with that error */
 function openApi(connection: ApiConnection, { request }: Requests, signal: AbortSignal): Api {
   let serverTime: number | null = null;
-  const ask: Requests['request'] = async (...args) => {
-    const answer = await request(...args).catch((error: unknown) => {
+  const send: Requests['request'] = async (...args) => {
+    const response = await request(...args).catch((error: unknown) => {
       throw signal.aborted ? reasonOf(signal) : connectionFailure(connection, error);
     });
-    serverTime = Date.parse(answer.headers.date ?? '') || serverTime;
-    return answer;
+    serverTime = Date.parse(response.headers.date ?? '') || serverTime;
+    return response;
   };
-  const notChanged = (resource: string, { status, text }: ApiAnswer): AppError =>
+  const notChanged = (resource: string, { status, text }: ApiResponse): AppError =>
     changeFailure(connection, resource, status, statusMessage(text));
   return {
     connection,
     now: () => serverTime ?? Date.now(),
-    get: async (path, resource) => understood(connection, resource, await ask('GET', path)),
+    get: async (path, resource) => understood(connection, resource, await send('GET', path)),
     async text(path, resource) {
-      const { status, text } = await ask('GET', path);
+      const { status, text } = await send('GET', path);
       if (status === 404) return null;
       if (status === 200) return text;
-      throw answerFailure(connection, resource, status, statusMessage(text));
+      throw toHttpStatusError(connection, resource, status, statusMessage(text));
     },
     async patch(path, resource, value) {
-      const answer = await ask('PATCH', path, { type: 'application/strategic-merge-patch+json', value });
-      if (answer.status !== 200) throw notChanged(resource, answer);
+      const response = await send('PATCH', path, { type: 'application/strategic-merge-patch+json', value });
+      if (response.status !== 200) throw notChanged(resource, response);
     },
     async evict(path, resource, value) {
-      const answer = await ask('POST', path, { type: 'application/json', value });
-      if (evicted.includes(answer.status)) return null;
-      const refusal = evictionRefusal(answer);
-      if (refusal === null) throw notChanged(resource, answer);
+      const response = await send('POST', path, { type: 'application/json', value });
+      if (evicted.includes(response.status)) return null;
+      const refusal = evictionRefusal(response);
+      if (refusal === null) throw notChanged(resource, response);
       return refusal;
     },
     async remove(path, resource) {
-      const answer = await ask('DELETE', path);
-      if (!deleted.includes(answer.status)) throw notChanged(resource, answer);
+      const response = await send('DELETE', path);
+      if (!deleted.includes(response.status)) throw notChanged(resource, response);
     },
   };
 }

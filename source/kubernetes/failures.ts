@@ -140,11 +140,11 @@ export function changeFailure(
     const hint = `check the name with \`${kubectlLine('get', 'nodes')}\``;
     return apiFailure(connection, 'unimplemented', `does not know ${resource}${suffix}`, hint);
   }
-  return answerFailure(connection, resource, status, serverMessage);
+  return toHttpStatusError(connection, resource, status, serverMessage);
 }
 
 /** Explains a status other than 200 for `resource`, e.g. "pods". `serverMessage` may be empty. */
-export function answerFailure(
+export function toHttpStatusError(
   connection: ApiConnection,
   resource: string,
   status: number,

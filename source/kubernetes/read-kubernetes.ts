@@ -51,9 +51,9 @@ async function readPages<T extends z.ZodType>(api: Api, list: List<T>): Promise<
   const items: z.output<T>[] = [];
   let next = '';
   for (let page = 0; page < maxPages; page += 1) {
-    const answer = await api.get(`${path}?${query(list, next)}`, resource);
-    if (answer === null) return null;
-    const { success, data } = schema.safeParse(answer);
+    const response = await api.get(`${path}?${query(list, next)}`, resource);
+    if (response === null) return null;
+    const { success, data } = schema.safeParse(response);
     if (!success) throw unreadable(api.connection, resource, false);
     for (const one of data.items ?? []) items.push(one);
     next = data.metadata?.continue ?? '';

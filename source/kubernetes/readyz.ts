@@ -4,7 +4,7 @@ import { connect } from 'node:tls';
 import type { Readyz } from '../domain/upgrade-k8s/serving.ts';
 import { AppError } from '../text/errors.ts';
 import type { Limits } from './api.ts';
-import { answerFailure, apiFailure, connectionFailure } from './failures.ts';
+import { apiFailure, connectionFailure, toHttpStatusError } from './failures.ts';
 import { type ApiConnection, readKubeconfig } from './kubeconfig.ts';
 import { bareHost, urlPort } from './proxy.ts';
 import { detourTo } from './requests.ts';
@@ -43,7 +43,7 @@ function request(connection: ApiConnection, own: URL, { signal, dial }: Limits):
   return https.request({ ...options, createConnection });
 }
 
-async function answerOf(sent: http.ClientRequest): Promise<{ readonly status: number; readonly text: string }> {
+async function readResponse(sent: http.ClientRequest): Promise<{ readonly status: number; readonly text: string }> {
   const response = await new Promise<http.IncomingMessage>((resolve, reject) => {
     sent.on('response', resolve).on('error', reject).end();
   });
@@ -59,7 +59,7 @@ async function answerOf(sent: http.ClientRequest): Promise<{ readonly status: nu
 const failedChecks = (text: string): readonly string[] =>
   [...text.matchAll(/^\[-\]([\w./-]{1,100}) failed/gm)].flatMap(([, name]) => name ?? []);
 
-async function ask(connection: ApiConnection, own: URL, limits: ReadyzLimits): Promise<Readyz> {
+async function requestReadyz(connection: ApiConnection, own: URL, limits: ReadyzLimits): Promise<Readyz> {
   const named = { ...connection, url: own };
   const over = new AbortController();
   const giveUpAfter = (ms: number) => setTimeout(() => over.abort(ms), ms);
@@ -69,10 +69,10 @@ async function ask(connection: ApiConnection, own: URL, limits: ReadyzLimits): P
     const signal = AbortSignal.any([limits.signal, over.signal]);
     const sent = request(connection, own, { ...limits, signal });
     sent.once('socket', (socket) => socket.once('secureConnect', () => clearTimeout(connecting)));
-    const { status, text } = await answerOf(sent);
+    const { status, text } = await readResponse(sent);
     if (status === 200) return { kind: 'serving' };
     if (status >= 500) return { kind: 'failing', checks: failedChecks(text) };
-    return { kind: 'unasked', problem: answerFailure(named, '/readyz', status, '').message };
+    return { kind: 'unasked', problem: toHttpStatusError(named, '/readyz', status, '').message };
   } catch (error) {
     const { kind, message } = over.signal.aborted
       ? apiFailure(named, 'timeout', `did not respond within ${over.signal.reason / 1000} s`, '')
@@ -90,7 +90,7 @@ async function ask(connection: ApiConnection, own: URL, limits: ReadyzLimits): P
  * @param kubeconfig - from `talosctl kubeconfig`, because Talos allows no anonymous requests; it is never stored
  * @param server - the machine's own address, and the local port of its API server
  */
-export async function askReadyz(
+export async function checkReadyz(
   kubeconfig: string,
   { host, port }: { readonly host: string; readonly port: number },
   limits: ReadyzLimits,
@@ -98,7 +98,7 @@ export async function askReadyz(
   const own = URL.parse(`https://${host.includes(':') ? `[${host}]` : host}:${port}`);
   if (own === null) return { kind: 'unasked', problem: 'its address is not valid' };
   try {
-    return await ask(readKubeconfig(kubeconfig), own, limits);
+    return await requestReadyz(readKubeconfig(kubeconfig), own, limits);
   } catch (error) {
     if (error instanceof AppError) return { kind: 'unasked', problem: error.message };
     throw error;

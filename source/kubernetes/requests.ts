@@ -96,7 +96,7 @@ async function textOf(connection: ApiConnection, response: http.IncomingMessage)
   return Buffer.concat(pieces).toString();
 }
 
-export interface ApiAnswer {
+export interface ApiResponse {
   readonly status: number;
   readonly headers: http.IncomingHttpHeaders;
   readonly text: string;
@@ -109,7 +109,7 @@ const maxRetries = 10;
  * Returns the server's Retry-After delay, or null if the response is final. A disruption budget's refusal counts as
  * final, because the drain displays it and retries on its own.
  */
-function retryAfterMs({ status, headers, text }: ApiAnswer): number | null {
+function retryAfterMs({ status, headers, text }: ApiResponse): number | null {
   const seconds = headers['retry-after'] ?? '';
   if ((status !== 429 && status < 500) || !/^\d+$/.test(seconds) || isBudgetRefusal(text)) return null;
   return Number(seconds) * 1000;
@@ -126,7 +126,7 @@ export interface Requests {
    * requests are safe to repeat.
    * @throws AppError or a Node.js error
    */
-  readonly request: (method: string, path: string, body?: Body) => Promise<ApiAnswer>;
+  readonly request: (method: string, path: string, body?: Body) => Promise<ApiResponse>;
   /** Closes the remaining connections. */
   readonly close: () => void;
 }
@@ -139,7 +139,7 @@ export function openRequests(connection: ApiConnection, limits: Limits): Request
   const agent = agentFor(connection, limits);
   const base = url.pathname.replace(/\/+$/, '');
 
-  async function once(method: string, path: string, body?: Body): Promise<ApiAnswer> {
+  async function once(method: string, path: string, body?: Body): Promise<ApiResponse> {
     const headers = {
       accept: 'application/json',
       'user-agent': 'talos-tui',
@@ -156,9 +156,9 @@ export function openRequests(connection: ApiConnection, limits: Limits): Request
     close: () => agent.destroy(),
     async request(method, path, body) {
       for (let retries = 0; ; retries += 1) {
-        const answer = await once(method, path, body);
-        const wait = retryAfterMs(answer);
-        if (wait === null || retries === maxRetries || Date.now() + wait >= deadline) return answer;
+        const result = await once(method, path, body);
+        const wait = retryAfterMs(result);
+        if (wait === null || retries === maxRetries || Date.now() + wait >= deadline) return result;
         await sleep(wait, undefined, { signal });
       }
     },

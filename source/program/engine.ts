@@ -163,13 +163,13 @@ function openStorage(store: ClusterStore, { way, settings, showsHealth, readsSto
   const readStorage = (kubeconfig: string): void => {
     if (showsHealth || readsStorage) void storage.read(kubeconfig, storageMs);
   };
-  const askReadyz: ReturnType<typeof readyzThrough> = async (kubeconfig, ...rest) => {
+  const requestReadyz: ReturnType<typeof readyzThrough> = async (kubeconfig, ...rest) => {
     const response = await readyzThrough(way)(kubeconfig, ...rest);
     // If the user has named the nodes, the Node objects are never listed.
     if (settings.nodesFrom === 'configuration' && response.kind === 'serving') readStorage(kubeconfig);
     return response;
   };
-  return { storage, readStorage, askReadyz };
+  return { storage, readStorage, requestReadyz };
 }
 
 /** @param shouldCache - reuses the first kubeconfig, for a command that reads the cluster only once */
@@ -229,7 +229,7 @@ export function startEngine(options: EngineOptions): Engine {
   const { log, archive, logTail } = openLogs(settings, store, feed, client);
   const { survey, surveyStore } = openSurvey({ ...options, opened, cluster: store, channel: feed });
   const readKubeconfig = openKubeconfigs(survey, store, !keepUp);
-  const { storage, readStorage, askReadyz } = openStorage(store, options);
+  const { storage, readStorage, requestReadyz } = openStorage(store, options);
   const kubernetesNodes = createKubernetesNodes({
     cluster: store,
     feed,
@@ -246,12 +246,12 @@ export function startEngine(options: EngineOptions): Engine {
   const apiServers = watchApiServers({
     cluster: store,
     client,
-    askAll: feed.askAll,
-    askServers: createServerAsker({
+    readFromNodes: feed.readFromNodes,
+    probeApiServers: createServerAsker({
       client,
-      askAll: feed.askAll,
+      readFromNodes: feed.readFromNodes,
       readKubeconfig,
-      askReadyz,
+      requestReadyz,
       timeoutMs: keepUp ? readyzMs.usual : readyzMs.snapshot,
     }),
     fixedNodes: settings.nodesFrom === 'configuration',
@@ -306,11 +306,11 @@ export async function whenWhole(
   const until = performance.now() + deadlineMs;
   const settled = whenSettled(store, deadlineMs);
   // Kubernetes is read early rather than last, because it may be reached through a machine that is off.
-  const mayAskKubernetes = whenSettled(
+  const kubernetesReady = whenSettled(
     store,
     deadlineMs,
     (state) => isSettled(state) || (selectControlPlanesToTry(state) ?? []).length > 0,
   );
-  const [wasSettled] = await Promise.all([settled, mayAskKubernetes.then(() => kubernetesNodes.read())]);
+  const [wasSettled] = await Promise.all([settled, kubernetesReady.then(() => kubernetesNodes.read())]);
   return (await whenSettled(store, Math.max(0, until - performance.now()))) && wasSettled;
 }

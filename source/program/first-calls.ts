@@ -2,19 +2,19 @@ import { setImmediate } from 'node:timers/promises';
 import type { Settings } from '../config/settings.ts';
 import { dialledMs } from '../state/channel.ts';
 import { createEndpoints } from '../state/endpoints.ts';
-import { askedFirst } from '../state/opening.ts';
-import type { Answer, Call, Runner } from '../talosctl/runner.ts';
+import { planFirstReads } from '../state/opening.ts';
+import type { Call, CallResult, Runner } from '../talosctl/runner.ts';
 import { startNodes, type Transport } from './way.ts';
 
 /** Lists the first calls that an engine with these settings makes (state/opening.ts). */
 export function firstCalls(settings: Settings): readonly [Call, ...Call[]] {
   const { nodes } = startNodes(settings);
-  const { machineStatus, services, members } = askedFirst(nodes);
+  const { machineStatus, services, members } = planFirstReads(nodes);
   const endpoints = createEndpoints(settings.endpoints);
-  const call = (command: readonly string[], asked: readonly string[], timeoutMs = dialledMs): Call => ({
+  const call = (command: readonly string[], targets: readonly string[], timeoutMs = dialledMs): Call => ({
     command,
-    nodes: asked,
-    endpoint: endpoints.for(asked[0] ?? ''),
+    nodes: targets,
+    endpoint: endpoints.for(targets[0] ?? ''),
     timeoutMs,
   });
   // A call to a single node has its own timeout.
@@ -33,18 +33,18 @@ export interface Started {
   /** The first use of a prefetched call gets its response. Any other call runs as usual. */
   readonly runner: Runner;
   /** This is the response to the first call. */
-  readonly firstAnswer: Promise<Answer>;
+  readonly firstAnswer: Promise<CallResult>;
 }
 
 export function startCalls(runner: Runner, calls: readonly [Call, ...Call[]]): Started {
-  const started = new Map<string, { readonly answer: Promise<Answer>; readonly abort: AbortController }>();
+  const started = new Map<string, { readonly answer: Promise<CallResult>; readonly abort: AbortController }>();
   const answers = calls.map((call) => {
     const abort = new AbortController();
-    const answer = runner.run({ ...call, signal: abort.signal });
+    const response = runner.run({ ...call, signal: abort.signal });
     // A rejected call is forgotten, because it will be rejected again when it is really made.
-    answer.catch(() => started.delete(keyOf(call)));
-    started.set(keyOf(call), { answer, abort });
-    return answer;
+    response.catch(() => started.delete(keyOf(call)));
+    started.set(keyOf(call), { answer: response, abort });
+    return response;
   });
   const taking: Runner = {
     ...runner,
@@ -58,17 +58,17 @@ export function startCalls(runner: Runner, calls: readonly [Call, ...Call[]]): S
       return known.answer.finally(() => call.signal?.removeEventListener('abort', stop));
     },
   };
-  return { runner: taking, firstAnswer: answers[0] as Promise<Answer> };
+  return { runner: taking, firstAnswer: answers[0] as Promise<CallResult> };
 }
 
 /** Holds the transport for one engine, and the pending machine status response. */
-export interface FirstAsked {
+export interface StartupPrefetch {
   readonly way: Transport;
-  readonly machineStatus: Promise<Answer>;
+  readonly machineStatus: Promise<CallResult>;
 }
 
 /** Starts the first talosctl calls while the rest of the program loads, which takes longer. */
-export async function askFirst(way: Transport, settings: Settings): Promise<FirstAsked> {
+export async function prefetchStartupCalls(way: Transport, settings: Settings): Promise<StartupPrefetch> {
   const calls = firstCalls(settings);
   const { runner, firstAnswer } = startCalls(way.open(settings.talosctlPath), calls);
   let first: Runner | null = runner;

@@ -42,7 +42,10 @@ function listEndpointNodePairs({ settings, remembered }: NameSources): readonly 
 }
 
 /** Returns the first response, because every control plane has the same lists. */
-async function ask<T>(sources: NameSources, read: (node: string, via: Via) => Promise<Reading<T>>): Promise<T | null> {
+async function readFromAnyNode<T>(
+  sources: NameSources,
+  read: (node: string, via: Via) => Promise<Reading<T>>,
+): Promise<T | null> {
   const done = new AbortController();
   const answers = listEndpointNodePairs(sources).map(async ([endpoint, node], index) => {
     await pause(index * nextMs, done.signal);
@@ -59,7 +62,7 @@ async function ask<T>(sources: NameSources, read: (node: string, via: Via) => Pr
 async function readKubernetes(client: Client, sources: NameSources): Promise<readonly KubernetesMachine[] | null> {
   const { settings, way } = sources;
   if (settings.roles?.includes('os:admin') === false) return null;
-  const kubeconfig = await ask(sources, (node, via) => client.readKubeconfig(node, 'file', via));
+  const kubeconfig = await readFromAnyNode(sources, (node, via) => client.readKubeconfig(node, 'file', via));
   if (kubeconfig === null) return null;
   const { listMachines } = await import('../kubernetes/read-kubernetes.ts');
   const limits = { signal: AbortSignal.timeout(requestTimeoutMs), timeoutMs: requestTimeoutMs };
@@ -68,8 +71,8 @@ async function readKubernetes(client: Client, sources: NameSources): Promise<rea
 
 /** A machine's name in this computer's DNS may differ from its own host name. */
 async function resolveByDns(name: string): Promise<string | null> {
-  const answer = lookup(hostOf(name)).catch(() => null);
-  return (await Promise.race([answer, pause(dnsTimeoutMs)]))?.address ?? null;
+  const pending = lookup(hostOf(name)).catch(() => null);
+  return (await Promise.race([pending, pause(dnsTimeoutMs)]))?.address ?? null;
 }
 
 function machinesOf(lists: Lists, { endpoints }: Settings): readonly NodeRecord[] {
@@ -127,13 +130,13 @@ export async function findMachines(names: readonly string[], sources: NameSource
   const runner = way.open(settings.talosctlPath);
   const client = createClient(runner);
   try {
-    const members = await ask(sources, client.readMembers);
+    const members = await readFromAnyNode(sources, client.readMembers);
     machines = members === null ? [] : machinesOf({ members, etcdMembers: null }, settings);
     await note(listed);
     if (way.link === null && !way.isPractice) await note(resolveByDns);
     if (missing().length > 0 && members !== null) {
       const [etcdMembers, kubernetes] = await Promise.all([
-        ask(sources, client.readEtcdMembers),
+        readFromAnyNode(sources, client.readEtcdMembers),
         readKubernetes(client, sources),
       ]);
       machines = machinesOf({ members, etcdMembers, kubernetes }, settings);

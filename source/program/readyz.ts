@@ -3,6 +3,6 @@ import { dialled, type Transport } from './way.ts';
 
 /** Checks whether one API server is ready, through the jump host if any. TLS and HTTP load on first use. */
 export const readyzThrough =
-  (way: Transport): ServerAskerOptions['askReadyz'] =>
+  (way: Transport): ServerAskerOptions['requestReadyz'] =>
   async (kubeconfig, server, limits) =>
-    (await import('../kubernetes/readyz.ts')).askReadyz(kubeconfig, server, dialled(way, limits));
+    (await import('../kubernetes/readyz.ts')).checkReadyz(kubeconfig, server, dialled(way, limits));

@@ -43,7 +43,7 @@ export function readPs(output: string): string | 'gone' {
 }
 
 /** This is the fallback for systems without /proc. */
-export function askPs(pid: number): string | 'gone' {
+export function readStartTimeFromPs(pid: number): string | 'gone' {
   try {
     // The user's language and time zone would change the output.
     const env = { LC_ALL: 'C', TZ: 'UTC' };
@@ -69,7 +69,7 @@ function thisMachine(): string {
   }
 }
 
-const startOf = (pid: number): string | 'gone' => startFromProc(pid) ?? askPs(pid);
+const startOf = (pid: number): string | 'gone' => startFromProc(pid) ?? readStartTimeFromPs(pid);
 
 /** Returns null if the process has exited or never existed. */
 export function processIdentityOf(pid: number): ProcessIdentity | null {

@@ -199,7 +199,7 @@ export function nodeError({ world }: Call, target: string, error: string, older:
   return isTalosctlFrom(14, world.scenario) ? `error from node ${target}: ${error}` : older;
 }
 
-export interface Answer<T> {
+export interface NodeResponse<T> {
   /** This is the value passed to `-n`, which the NODE column echoes. */
   readonly target: string;
   readonly state: NodeState;
@@ -210,23 +210,23 @@ export interface Answer<T> {
  * Sends one RPC to all nodes at once, as the endpoint's proxy does. If some nodes fail, a WARNING is printed. If all
  * fail, or the endpoint does, the error goes to stderr after any `prefix` and the result is null.
  */
-export async function askAll<T>(
+export async function requestAllNodes<T>(
   call: Call,
   prefix: string,
-  answer: (state: NodeState) => T | { readonly error: string },
-): Promise<readonly Answer<T>[] | null> {
-  if (isTalosctlFrom(14, call.world.scenario)) return askEach(call, prefix, answer);
+  respond: (state: NodeState) => T | { readonly error: string },
+): Promise<readonly NodeResponse<T>[] | null> {
+  if (isTalosctlFrom(14, call.world.scenario)) return requestEachNode(call, prefix, respond);
   const problem = clientProblem(call);
   if (problem) return failed(call, problem);
   const unreachable = await dialEndpoint(call);
   const named = (message: string) => (prefix === '' ? message : `${prefix}: ${message}`);
   if (unreachable) return failed(call, named(unreachable));
-  const answers: Answer<T>[] = [];
+  const answers: NodeResponse<T>[] = [];
   const errors: string[] = [];
   await waitForDials(call, targets(call));
   for (const target of targets(call)) {
     const state = reach(call.world, target);
-    const value = 'error' in state ? state : answer(state);
+    const value = 'error' in state ? state : respond(state);
     if ('error' in state || isError(value)) errors.push(`${target}: ${(value as { error: string }).error}`);
     else answers.push({ target, state, value: value as T });
   }
@@ -250,14 +250,14 @@ export async function reachEach(call: Call, problem: string | null): Promise<rea
 }
 
 /** talosctl 1.14 makes one request per node and prints one error per node. */
-async function askEach<T>(
+async function requestEachNode<T>(
   call: Call,
   prefix: string,
-  answer: (state: NodeState) => T | { readonly error: string },
-): Promise<readonly Answer<T>[]> {
+  respond: (state: NodeState) => T | { readonly error: string },
+): Promise<readonly NodeResponse<T>[]> {
   const reached = await reachEach(call, clientProblem(call) ?? (await dialEndpoint(call)));
   return reached.flatMap(({ target, state }) => {
-    const value = 'error' in state ? state : answer(state);
+    const value = 'error' in state ? state : respond(state);
     if (!('error' in state) && !isError(value)) return [{ target, state, value }];
     const { error } = value as { readonly error: string };
     call.stderr(`${prefix === 'error getting version' ? prefix : 'error'} from node ${target}: ${error}\n`);

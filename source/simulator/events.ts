@@ -129,14 +129,14 @@ const waysDown = [
 
 /** A shutdown comes from one of the `shutdownKinds` faults. A boot without one implies a reboot just before it. */
 function shutdowns({ history }: World, address: string): readonly WayDown[] {
-  const asked = waysDown.flatMap(({ fault, ...way }) =>
+  const requested = waysDown.flatMap(({ fault, ...way }) =>
     stretches(history, fault, address).map((stretch) => ({ ...way, ...stretch })),
   );
   const sudden = stretches(history, 'booting', address).filter(
-    ({ from }) => !asked.some((stretch) => stretch.from < from && from < stretch.to),
+    ({ from }) => !requested.some((stretch) => stretch.from < from && from < stretch.to),
   );
   return [
-    ...asked.map(({ from: at, sequence, stage }) => ({ at, sequence, stage })),
+    ...requested.map(({ from: at, sequence, stage }) => ({ at, sequence, stage })),
     ...sudden.map(({ from: at }) => ({ at, sequence: 'reboot', stage: 'REBOOTING' })),
   ];
 }

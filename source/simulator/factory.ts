@@ -2,7 +2,7 @@ import { appendAction } from './folder.ts';
 import { officialExtensions, schematicIdOf } from './schematics.ts';
 
 /** Responds like an Image Factory, without a network. The nodes can then install any posted schematic. */
-export function answerAsFactory(
+export function simulateImageFactory(
   directory: string,
   url: string,
   body?: string,

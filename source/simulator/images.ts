@@ -1,4 +1,4 @@
-import { askAll, type Call, fail, notAuthorized, reachOne, roleOf, targets } from './call.ts';
+import { type Call, fail, notAuthorized, reachOne, requestAllNodes, roleOf, targets } from './call.ts';
 import { sha256 } from './checksums.ts';
 import { containersOf } from './containers.ts';
 import { holds } from './faults.ts';
@@ -110,7 +110,9 @@ export async function image(call: Call): Promise<number> {
 }
 
 async function list(call: Call, namespace: ImageNamespace): Promise<number> {
-  const answers = await askAll(call, 'error listing images', (state) => imagesOf(call.world, state, namespace));
+  const answers = await requestAllNodes(call, 'error listing images', (state) =>
+    imagesOf(call.world, state, namespace),
+  );
   if (!answers) return 1;
   const hasLabels = isModern(call);
   const header = ['NODE', 'IMAGE', 'DIGEST', 'SIZE', ...(hasLabels ? ['LABELS'] : []), 'CREATED'];

@@ -75,7 +75,7 @@ async function serve(getContext: () => Surroundings, plane: string | null) {
     const host = URL.parse(`http://${request.headers.host}`)?.hostname.replace(/^\[|\]$/g, '');
     const own = world.nodes.find(({ node }) => node.address === (plane ?? host));
     if (own && !servesKubernetes(own, world)) request.socket.resetAndDestroy();
-    else void answer(request, response, surroundings);
+    else void handleRequest(request, response, surroundings);
   });
   // Idle connections stay open. A request that raced with a close would be reset, and look like an outage.
   server.keepAliveTimeout = 0;
@@ -119,7 +119,7 @@ interface Surroundings {
   readonly record: (action: Action) => void;
 }
 
-async function answer(
+async function handleRequest(
   request: IncomingMessage,
   response: ServerResponse,
   { world, token, record }: Surroundings,
@@ -152,7 +152,7 @@ async function bodyOf(request: IncomingMessage): Promise<string> {
   return Buffer.concat(chunks).toString('utf8');
 }
 
-interface Answer {
+interface ApiResponse {
   readonly code: number;
   readonly value: object | string;
 }
@@ -162,7 +162,7 @@ function found(
   body: string,
   world: World,
   record: Surroundings['record'],
-): Answer {
+): ApiResponse {
   const url = new URL(path ?? '/', 'http://127.0.0.1');
   if (method === 'PATCH') return patched(url.pathname, body, world, record);
   if (method === 'DELETE') return deleted(url.pathname, world, record);
@@ -191,7 +191,7 @@ function groupList(world: World): object {
   return { kind: 'APIGroupList', apiVersion: 'v1', groups };
 }
 
-function customList({ pathname, searchParams }: URL, world: World): Answer {
+function customList({ pathname, searchParams }: URL, world: World): ApiResponse {
   const [, group, version, resource = ''] = /^\/apis\/([^/]+)\/([^/]+)\/([^/]+)$/.exec(pathname) ?? [];
   const api = `${group}/${version}`;
   if (!storageApis(world).includes(api)) return refusal(404, 'the server could not find the requested resource');
@@ -203,7 +203,7 @@ function customList({ pathname, searchParams }: URL, world: World): Answer {
 }
 
 /** Accepts either kind of merge patch that sets `spec.unschedulable` to true, false or null. */
-function patched(path: string, body: string, world: World, record: Surroundings['record']): Answer {
+function patched(path: string, body: string, world: World, record: Surroundings['record']): ApiResponse {
   const state = nodeAt(path, world);
   if ('code' in state) return state;
   const wanted = unschedulableOf(body);
@@ -214,14 +214,14 @@ function patched(path: string, body: string, world: World, record: Surroundings[
 }
 
 /** Returns the node that the path names, or a 404 response. */
-function nodeAt(path: string, { nodes }: World): NodeState | Answer {
+function nodeAt(path: string, { nodes }: World): NodeState | ApiResponse {
   const name = /^\/api\/v1\/nodes\/([^/]+)$/.exec(path)?.[1];
   const state = nodes.find(({ hostname, nodeDeleted }) => hostname === name && !nodeDeleted);
   return state ?? refusal(404, `nodes "${name ?? ''}" not found`);
 }
 
 /** Deletes the Node object and its cordon. The kubelet recreates the object when it next starts. */
-function deleted(path: string, world: World, record: Surroundings['record']): Answer {
+function deleted(path: string, world: World, record: Surroundings['record']): ApiResponse {
   const state = nodeAt(path, world);
   if ('code' in state) return state;
   const { address: node } = state.node;
@@ -232,7 +232,7 @@ function deleted(path: string, world: World, record: Surroundings['record']): An
 }
 
 /** Evicts a pod unless its disruption budget forbids that. The pod takes a moment to stop. */
-function evicted(path: string, world: World, record: Surroundings['record']): Answer {
+function evicted(path: string, world: World, record: Surroundings['record']): ApiResponse {
   const [, namespace, name] = /^\/api\/v1\/namespaces\/([^/]+)\/pods\/([^/]+)\/eviction$/.exec(path) ?? [];
   for (const state of world.nodes) {
     const pod = evictablePods(world, state).find((one) => one.name === `${namespace}/${name}`);
@@ -283,6 +283,6 @@ function page(listed: readonly object[], query: URLSearchParams): object {
   };
 }
 
-function refusal(code: number, message: string, details?: object): Answer {
+function refusal(code: number, message: string, details?: object): ApiResponse {
   return { code, value: { kind: 'Status', apiVersion: 'v1', status: 'Failure', message, details, code } };
 }

@@ -10,7 +10,7 @@ export function serve(directory: string, scenario: Scenario, explain: (error: un
   const calls = new Map<number, AbortController>();
   const isThere = (): boolean => existsSync(folderFiles(directory).scenario);
 
-  async function answer(call: number, argv: readonly string[]): Promise<void> {
+  async function handleCall(call: number, argv: readonly string[]): Promise<void> {
     const send = (what: string, value: Buffer | number): void => void process.send?.([call, what, value]);
     const ending = new AbortController();
     calls.set(call, ending);
@@ -29,7 +29,7 @@ export function serve(directory: string, scenario: Scenario, explain: (error: un
   }
 
   process.on('message', ([call, argv]: [number, readonly string[] | undefined]) => {
-    if (argv) void answer(call, argv);
+    if (argv) void handleCall(call, argv);
     else calls.get(call)?.abort();
   });
   process.on('disconnect', () => process.exit());

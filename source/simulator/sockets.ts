@@ -1,4 +1,4 @@
-import { askAll, type Call } from './call.ts';
+import { type Call, requestAllNodes } from './call.ts';
 import { pidOf } from './commands/processes.ts';
 import { table } from './go-format.ts';
 import { seeded } from './seeded.ts';
@@ -151,7 +151,7 @@ function socketsOf(state: NodeState, world: World, isAll: boolean): readonly Soc
 /** Simulates `netstat [--all] [--programs]`. A program is printed as PID/name (cmd/talosctl/cmd/talos/netstat.go). */
 export async function netstat(call: Call): Promise<number> {
   const { all, programs } = call.line;
-  const answers = await askAll(call, '', (state) => socketsOf(state, call.world, all));
+  const answers = await requestAllNodes(call, '', (state) => socketsOf(state, call.world, all));
   if (!answers) return 1;
   const rows = answers.flatMap(({ target, state: node, value }) => {
     const pids = new Map<string, number | null>();

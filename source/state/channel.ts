@@ -27,7 +27,7 @@ export interface Channel {
   /** Runs any other read on one node. */
   ask<T>(node: string, read: (node: string, via: Via) => Promise<Reading<T>>): Promise<Reading<T>>;
   /** Runs a read on several nodes in one call, with a timeout. */
-  askAll<T>(
+  readFromNodes<T>(
     nodes: readonly string[],
     read: (nodes: readonly string[], via: Via) => Promise<Reading<T>>,
     options: { readonly signal: AbortSignal; readonly timeoutMs?: number },
@@ -106,7 +106,7 @@ export function createChannel(client: Client, endpoints: Endpoints, events: Chan
     },
     follow: (nodes, stream) => client.follow({ ...stream, nodes, endpoint: endpoints.for(nodes[0] ?? '') }),
     ask: (node, read) => through(candidatesFor([node]), (endpoint) => read(node, { endpoint, timeoutMs: dialledMs })),
-    askAll: (nodes, read, { signal, timeoutMs = dialledMs }) =>
+    readFromNodes: (nodes, read, { signal, timeoutMs = dialledMs }) =>
       through(candidatesFor(nodes), (endpoint) => read(nodes, { endpoint, timeoutMs, signal }), false),
   };
 }

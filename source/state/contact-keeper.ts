@@ -17,7 +17,7 @@ export interface ContactKeeper {
   /** Reports that a batch could not reach this node, which is read on its own from then on. */
   lost(address: string, error: NodeFailure): void;
   /** Probes a single node, but resolves early if the response is slow. */
-  askOrSlow(address: string): Promise<void>;
+  probeUntilSlow(address: string): Promise<void>;
   /** Records the result of a batch read. Nodes that did not respond will be tried individually. */
   heard(addresses: readonly string[], reading: ProbeResult): void;
   /** Returns whether the node responds, but slowly. */
@@ -25,7 +25,7 @@ export interface ContactKeeper {
   /** Records how long a single-node batch took, which decides whether the node counts as slow. */
   answeredAlone(address: string, durationMs: number): void;
   /** Retries unresponsive nodes now instead of after their delay. */
-  askSilent(): void;
+  retryUnresponsive(): void;
   /** Returns the nodes whose retries were paused while no node could be reached. */
   takeParked(): readonly string[];
   /** Reports that a request to this node, alone or in a batch, has been pending for a long time. */
@@ -131,10 +131,10 @@ export function createContactKeeper(options: ContactKeeperOptions): ContactKeepe
   function noteDuration(address: string, durationMs: number): void {
     if (durationMs > pace.slowQuestion()) slowNodes.add(address);
     else slowNodes.delete(address);
-    pace.noteAnswer(durationMs);
+    pace.recordResponse(durationMs);
   }
 
-  async function askOnce(address: string): Promise<void> {
+  async function probeOnce(address: string): Promise<void> {
     arrivals.expect(address);
     try {
       const result = await prober.probe(address);
@@ -147,7 +147,7 @@ export function createContactKeeper(options: ContactKeeperOptions): ContactKeepe
 
   function ask(address: string): Promise<void> {
     // One request counts as one attempt, however many callers wait for it.
-    const question = asking.get(address) ?? askOnce(address);
+    const question = asking.get(address) ?? probeOnce(address);
     asking.set(address, question);
     return question;
   }
@@ -159,7 +159,7 @@ export function createContactKeeper(options: ContactKeeperOptions): ContactKeepe
       // One outage counts as one failed attempt, however many reads it affected.
       if (node && node.contact.state !== 'failing') fail(node, error);
     },
-    askOrSlow: (address) => Promise.race([ask(address), prober.whenSlow(address)]),
+    probeUntilSlow: (address) => Promise.race([ask(address), prober.whenSlow(address)]),
     heard(addresses, { values, durationMs }) {
       const before = addresses.flatMap((address) => (values.has(address) ? (nodeAt(address) ?? []) : []));
       update(store, (state) => applyReading(state, 'machineStatus', values, new Map(), Date.now()));
@@ -171,7 +171,7 @@ export function createContactKeeper(options: ContactKeeperOptions): ContactKeepe
     },
     isSlow: (address) => slowNodes.has(address),
     answeredAlone: noteDuration,
-    askSilent() {
+    retryUnresponsive() {
       for (const address of retries.takeWaiting()) void ask(address);
     },
     takeParked: retries.takeParked,

@@ -45,9 +45,9 @@ export function createEndpoints(configured: readonly string[]): Endpoints {
   let all = configured;
   let preferred = firstOf(all);
   const distrusted = new Map<string, { readonly since: number; readonly ms: number }>();
-  const lastAnswer = new Map<string, number>();
+  const lastResponseAt = new Map<string, number>();
   let current: string | null = null;
-  let firstAnswerAt: number | null = null;
+  let firstResponseAt: number | null = null;
 
   const rotation = (from: string): readonly string[] => {
     const index = all.indexOf(from);
@@ -75,14 +75,14 @@ export function createEndpoints(configured: readonly string[]): Endpoints {
       const own = ownEndpoint(node);
       return own && own !== tried ? [own, ...others.filter((endpoint) => endpoint !== own)] : others;
     },
-    answeredSince: (endpoint, moment) => (lastAnswer.get(endpoint) ?? -1) >= moment,
+    answeredSince: (endpoint, moment) => (lastResponseAt.get(endpoint) ?? -1) >= moment,
     answered(endpoint, at) {
-      lastAnswer.set(endpoint, at);
+      lastResponseAt.set(endpoint, at);
       // A replaced endpoint may still respond to earlier requests.
       if (!all.includes(endpoint)) return;
-      firstAnswerAt ??= at;
+      firstResponseAt ??= at;
       // Several endpoints are tried at once at start-up. The earliest in the list wins, not the fastest.
-      const isStart = at - firstAnswerAt < startMs && distrusted.size === 0;
+      const isStart = at - firstResponseAt < startMs && distrusted.size === 0;
       const isEarlier = current !== null && all.indexOf(endpoint) < all.indexOf(current);
       if (current === null || (isStart && isEarlier)) current = endpoint;
     },

@@ -66,7 +66,7 @@ export interface Feed {
   readonly follow: Channel['follow'];
   /** One-off reads also use the current endpoint. */
   readonly ask: Channel['ask'];
-  readonly askAll: Channel['askAll'];
+  readonly readFromNodes: Channel['readFromNodes'];
   stop(): void;
 }
 
@@ -81,7 +81,7 @@ interface Parts {
   readonly events: EventFeed;
   readonly announcements: Announcements;
   /** Probes the nodes that have just been discovered. */
-  readonly askNew: () => void;
+  readonly probeNewNodes: () => void;
   readonly stop: () => void;
 }
 
@@ -179,7 +179,7 @@ function assemble(options: FeedOptions): Parts {
     opening,
     events,
     announcements,
-    askNew: afterLists,
+    probeNewNodes: afterLists,
     stop() {
       unwatchEtcdList();
       for (const part of [arrivals, contacts, finder, events, reactions, transitions]) part.stop();
@@ -212,25 +212,25 @@ function withEndpoint(state: ClusterState, endpoint: string | null): ClusterStat
 
 export function createFeed(options: FeedOptions): Feed {
   const parts = assemble(options);
-  const { endpoints, channel, contacts, events, askNew } = parts;
+  const { endpoints, channel, contacts, events, probeNewNodes } = parts;
   const schedule = createSchedule(createTasks({ ...parts, ...options }), options.random ?? Math.random);
 
   const refresh = (): void => {
     update(options.store, (state) => ({ ...state, refreshed: state.refreshed + 1 }));
-    contacts.askSilent();
+    contacts.retryUnresponsive();
     schedule.now();
   };
   const clock = createClock(options.store, refresh);
   const membersWatch = createMembersWatch({
     store: options.store,
     channel,
-    onChange: () => void parts.lists.read('members').then(askNew),
+    onChange: () => void parts.lists.read('members').then(probeNewNodes),
   });
 
   return {
     start() {
       const nodes = unaskedNodes(options.store.getState());
-      askNew();
+      probeNewNodes();
       parts.opening.begin(nodes);
     },
     keepUp() {
@@ -246,7 +246,7 @@ export function createFeed(options: FeedOptions): Feed {
     noteKubernetes(result) {
       const { store, fixedNodes } = options;
       update(store, (state) => applyList(state, 'kubernetesNodes', result, Date.now(), fixedNodes));
-      askNew();
+      probeNewNodes();
     },
     seek: parts.finder.seek,
     replaceEndpoints(all) {
@@ -255,7 +255,7 @@ export function createFeed(options: FeedOptions): Feed {
     },
     follow: channel.follow,
     ask: channel.ask,
-    askAll: channel.askAll,
+    readFromNodes: channel.readFromNodes,
     stop() {
       schedule.stop();
       clock.stop();

@@ -46,7 +46,7 @@ export interface OpeningOptions {
  * Each first read starts with a different node, and so uses a different endpoint, so that a dead endpoint affects only
  * one of them. `nodes` are the unknown nodes, and must not be empty.
  */
-export function askedFirst(nodes: readonly string[]) {
+export function planFirstReads(nodes: readonly string[]) {
   const machineStatus = nodes.slice(0, maxNodesInFirstRead);
   const [first = '', ...others] = machineStatus;
   return { machineStatus, services: [...others, first], members: others.at(-1) ?? first };
@@ -76,7 +76,7 @@ export function createOpening({ client, channel, note, noteMembers }: OpeningOpt
   return {
     begin(nodes) {
       if (nodes.length === 0) return;
-      const { services, members } = askedFirst(nodes);
+      const { services, members } = planFirstReads(nodes);
       reading = Promise.all([readServices(services), readMembers(members)]);
     },
     async take() {

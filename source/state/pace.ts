@@ -4,7 +4,7 @@
  */
 export interface Pace {
   /** Records the duration of a single request. */
-  noteAnswer(durationMs: number): void;
+  recordResponse(durationMs: number): void;
   /** Records the duration of a completed batch of this kind and size. */
   noteBatch(kind: string, durationMs: number, nodes: number): void;
   /** Returns how long a single request may be pending before its node is marked as `waiting`. */
@@ -77,7 +77,7 @@ export function createPace(): Pace {
     return Math.min(nodes, Math.max(each > distantMs ? 1 : minNodesPerBatch, Math.floor(ms / each)));
   };
   return {
-    noteAnswer: answers.note,
+    recordResponse: answers.note,
     noteBatch(kind, durationMs, nodes) {
       if (!isGet(kind)) {
         const median = batches.get(kind) ?? createMedian();

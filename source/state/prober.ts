@@ -50,12 +50,12 @@ export function createProber(options: ProberOptions): Prober {
   const fresh = pLimit(questionsAtOnce);
   const all = pLimit(openQuestions);
 
-  function ask(address: string, endpoint: string | undefined, signal: AbortSignal): Promise<ProbeResult> {
+  function readStatus(address: string, endpoint: string | undefined, signal: AbortSignal): Promise<ProbeResult> {
     const options = { timeoutMs, signal, ...(endpoint ? { endpoint } : {}) };
     return channel.readFact('machineStatus', [address], options);
   }
 
-  async function askAnother(
+  async function probeViaOtherEndpoint(
     address: string,
     silent: string,
     signal: AbortSignal,
@@ -66,7 +66,7 @@ export function createProber(options: ProberOptions): Prober {
     await pause(hedgeAfterMs, settled);
     const [other] = endpoints.alternatives(address, silent);
     if (settled.aborted || !other || endpoints.answeredSince(silent, startedAt)) throw new Error('not asked');
-    const reading = await ask(address, other, signal);
+    const reading = await readStatus(address, other, signal);
     if (reading.values.size > 0) {
       endpoints.failed(silent);
       endpoints.answered(other, Date.now());
@@ -79,8 +79,8 @@ export function createProber(options: ProberOptions): Prober {
     const done = new AbortController();
     const firstSettled = new AbortController();
     const silent = endpoints.for(address);
-    const first = ask(address, undefined, done.signal).finally(() => firstSettled.abort());
-    const second = askAnother(address, silent, done.signal, firstSettled.signal);
+    const first = readStatus(address, undefined, done.signal).finally(() => firstSettled.abort());
+    const second = probeViaOtherEndpoint(address, silent, done.signal, firstSettled.signal);
     try {
       return await Promise.any([good(first), good(second)]);
     } catch {

@@ -17,7 +17,7 @@ export interface ReadNowOptions {
   readonly facts: FactReader;
   readonly lists: ListReader;
   /** Probes the nodes that a list has just revealed. */
-  readonly askNew: () => void;
+  readonly probeNewNodes: () => void;
 }
 
 /** A preflight needs these facts, in addition to the services and the etcd status. */
@@ -56,7 +56,7 @@ function unlessAborted(work: Promise<unknown>, signal: AbortSignal): Promise<unk
  * twice is marked as unresponsive and not read further.
  */
 export function createReadNow(options: ReadNowOptions): (signal: AbortSignal) => Promise<void> {
-  const { store, contacts, facts, lists, askNew } = options;
+  const { store, contacts, facts, lists, probeNewNodes } = options;
 
   const nodeAt = (address: string): NodeRecord | undefined => store.getState().nodes.byId[address];
 
@@ -74,7 +74,7 @@ export function createReadNow(options: ReadNowOptions): (signal: AbortSignal) =>
 
   async function readLists(statuses: Promise<unknown>): Promise<void> {
     await Promise.all([lists.read('members'), readEtcdList(statuses)]);
-    askNew();
+    probeNewNodes();
   }
 
   async function readServicesAndEtcd(nodes: readonly NodeRecord[]): Promise<void> {

@@ -25,7 +25,7 @@ export function whileWaiting(previous: Contact, at: number): Contact {
 }
 
 /** Up to this many silent nodes are retried every 15 s. With more nodes, the interval grows in proportion. */
-const oftenAsked = 8;
+const maxFrequentlyRetriedNodes = 8;
 /** After this many attempts (some minutes), a node is not just restarting, and is retried once a minute. */
 const oftenTries = { usual: 20, restarting: 80 };
 
@@ -37,7 +37,7 @@ const oftenTries = { usual: 20, restarting: 80 };
 export function retryDelay(failures: number, silentNodes: number, random: () => number, isRestarting = false): number {
   const [tries, often] = isRestarting ? [oftenTries.restarting, 4000] : [oftenTries.usual, 15_000];
   const limitMs = failures > tries ? 60_000 : often;
-  const maxDelayMs = limitMs * Math.max(1, silentNodes / oftenAsked);
+  const maxDelayMs = limitMs * Math.max(1, silentNodes / maxFrequentlyRetriedNodes);
   const base = Math.min(maxDelayMs, 1000 * 2 ** Math.min(20, Math.max(0, failures - 1)));
   return Math.round(base * (0.8 + 0.4 * random()));
 }

@@ -112,14 +112,14 @@ export function createRollCall(options: RollCallOptions): RollCall {
 
   /** No limit is needed here, because the prober caps the number of concurrent requests. */
   async function eachAlone(addresses: readonly string[]): Promise<void> {
-    await Promise.all(addresses.map((address) => contacts.askOrSlow(address)));
+    await Promise.all(addresses.map((address) => contacts.probeUntilSlow(address)));
   }
 
   /**
    * Reads the first nodes in one call, because each call keeps a processor busy. It falls back to individual requests
    * if that call is slow or omits a node.
    */
-  async function askFirst(addresses: readonly string[]): Promise<void> {
+  async function requestFirstNodes(addresses: readonly string[]): Promise<void> {
     if (addresses.length < 2) return eachAlone(addresses);
     const abort = new AbortController();
     for (const address of addresses) arrivals.expect(address);
@@ -133,7 +133,7 @@ export function createRollCall(options: RollCallOptions): RollCall {
   }
 
   /** Resolves as soon as one of the nodes responds, or when the request ends without a response. */
-  async function firstAnswer(first: readonly string[], asking: Promise<void>): Promise<void> {
+  async function waitForFirstResponse(first: readonly string[], asking: Promise<void>): Promise<void> {
     const found = Promise.withResolvers<void>();
     const unsubscribe = store.subscribe(() => {
       if (first.some(isGood)) found.resolve();
@@ -143,7 +143,7 @@ export function createRollCall(options: RollCallOptions): RollCall {
   }
 
   /** Reads responding nodes in one call. If that is slow, it is aborted and each node is read separately. */
-  async function askGroup(addresses: readonly string[]): Promise<void> {
+  async function requestGroup(addresses: readonly string[]): Promise<void> {
     const abort = new AbortController();
     const timeoutMs = patience * pace.slowBatch('get machineStatus', addresses.length);
     const timer = setTimeout(() => abort.abort(), timeoutMs);
@@ -155,7 +155,7 @@ export function createRollCall(options: RollCallOptions): RollCall {
   }
 
   /** Responding nodes are read in groups. The others are read separately, because they would hold up a group. */
-  async function askMany(addresses: readonly string[]): Promise<void> {
+  async function requestMany(addresses: readonly string[]): Promise<void> {
     const silent = new Set(addresses);
     for (const address of addresses) {
       waiting.add(address);
@@ -166,11 +166,11 @@ export function createRollCall(options: RollCallOptions): RollCall {
       const before = silent.size;
       await whoIsUp(channel, [...silent], {
         patienceMs,
-        onFirst: pace.noteAnswer,
+        onFirst: pace.recordResponse,
         onUp(up) {
           for (const address of up) silent.delete(address);
           limit.concurrency = pace.callsAtOnce(callsAtOnce);
-          for (const group of inGroups(up, pace.nodesPerGet())) asking.push(limit(() => askGroup(group)));
+          for (const group of inGroups(up, pace.nodesPerGet())) asking.push(limit(() => requestGroup(group)));
         },
       });
       return silent.size < before;
@@ -189,11 +189,11 @@ export function createRollCall(options: RollCallOptions): RollCall {
     const isOneUp = store.getState().nodes.ids.some((id) => isGood(id) && !addresses.includes(id));
     const first = isOneUp && addresses.length > maxNodesInFirstRead ? [] : addresses.slice(0, maxNodesInFirstRead);
     const rest = addresses.slice(first.length);
-    const asking = first.every(isNew) ? askFirst(first) : eachAlone(first);
+    const asking = first.every(isNew) ? requestFirstNodes(first) : eachAlone(first);
     if (rest.length === 0) return asking;
-    if (!isOneUp) await firstAnswer(first, asking);
+    if (!isOneUp) await waitForFirstResponse(first, asking);
     const { trouble } = store.getState();
-    if (trouble === null || isOneUp || first.some(isGood)) await askMany(rest);
+    if (trouble === null || isOneUp || first.some(isGood)) await requestMany(rest);
     else loseAll(rest, trouble);
     await asking;
   }

@@ -175,11 +175,11 @@ interface TaskOptions {
   readonly events: EventFeed;
   readonly announcements: Announcements;
   /** Contacts the nodes that a list has just revealed. */
-  readonly askNew: () => void;
+  readonly probeNewNodes: () => void;
 }
 
 export function createTasks(options: TaskOptions): readonly Task[] {
-  const { store, poll, facts, lists, events, announcements, askNew } = options;
+  const { store, poll, facts, lists, events, announcements, probeNewNodes } = options;
   const untilEvents = (ms: number) => (): number => (events.isLive() ? ms : ms / eventlessFactor);
   const seldom = poll.inventory * fixedFactor;
 
@@ -194,7 +194,7 @@ export function createTasks(options: TaskOptions): readonly Task[] {
     intervalMs: () => intervalMs,
     read: async () => {
       const good = await lists.read(name);
-      askNew();
+      probeNewNodes();
       return good;
     },
   });
@@ -222,7 +222,7 @@ export function createTasks(options: TaskOptions): readonly Task[] {
       const good = await facts.read('etcdStatus');
       lostAt = hasLostMember(store) ? (lostAt ?? performance.now()) : null;
       const isRecent = lostAt !== null && performance.now() - lostAt < lossMs;
-      if (isRecent) void lists.read('etcdMembers').then(askNew);
+      if (isRecent) void lists.read('etcdMembers').then(probeNewNodes);
       return good;
     },
   };

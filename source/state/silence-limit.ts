@@ -18,14 +18,14 @@ const slower = 1.5;
  */
 export function limitSilence(store: ClusterStore, starvedMs: () => number): { stop(): void } {
   const startedAt = performance.now();
-  let firstAnswerMs: number | null = null;
+  let firstResponseMs: number | null = null;
 
   function check(): void {
     const nodes = selectNodes(store.getState().nodes);
     if (nodes.some(({ contact }) => contact.state === 'answering')) {
-      firstAnswerMs ??= performance.now() - startedAt;
+      firstResponseMs ??= performance.now() - startedAt;
     }
-    const usual = firstAnswerMs === null ? allSilentMs : Math.max(silentMs, slower * firstAnswerMs);
+    const usual = firstResponseMs === null ? allSilentMs : Math.max(silentMs, slower * firstResponseMs);
     const limit = usual + starvedMs();
     const isOver = ({ contact: { state, since, failures } }: NodeRecord): boolean =>
       state !== 'answering' && failures < triesUntilUnhealthy && since !== null && Date.now() - since >= limit;

@@ -17,7 +17,7 @@ function isOnItsWay(node: NodeRecord | undefined): boolean {
  * Polls each node in transition on its own, because a node goes down without notice, and its events do not resume when
  * it comes back.
  */
-export function createTransitions(store: ClusterStore, ask: (address: string) => Promise<void>): { stop(): void } {
+export function createTransitions(store: ClusterStore, readNode: (address: string) => Promise<void>): { stop(): void } {
   const watched = new Map<string, NodeJS.Timeout>();
   let stopped = false;
 
@@ -25,7 +25,7 @@ export function createTransitions(store: ClusterStore, ask: (address: string) =>
     watched.set(
       address,
       setTimeout(async () => {
-        await ask(address);
+        await readNode(address);
         if (!stopped && isOnItsWay(store.getState().nodes.byId[address])) {
           watch(address, Math.min(maxIntervalMs, ms * 1.5));
         } else watched.delete(address);

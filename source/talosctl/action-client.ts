@@ -1,7 +1,7 @@
 import type { Failure, FailureKind } from '../domain/failure.ts';
 import { readErrors } from './failures.ts';
 import type { Via } from './reading.ts';
-import type { Answer, Runner } from './runner.ts';
+import type { CallResult, Runner } from './runner.ts';
 
 export type ActionEnd =
   | { readonly kind: 'taken' }
@@ -26,7 +26,7 @@ export interface ActionOutcomeWithOutput {
 export interface ActionClientOptions {
   readonly runner: Runner;
   /** Builds the response for a call that was refused before it started. */
-  refusal(error: unknown): Answer;
+  refusal(error: unknown): CallResult;
 }
 
 /** After these failures, it is unknown whether the change was made. */
@@ -47,7 +47,7 @@ const ofBootstrap: readonly (readonly [RegExp, FailureKind])[] = [
 const wordless: Failure = { kind: 'other', message: 'talosctl failed without an error message', hint: null };
 
 /** Returns the failure of the call's only node, or null on success. */
-function failureOf({ exitCode, stderr, failure }: Answer): Failure | null {
+function failureOf({ exitCode, stderr, failure }: CallResult): Failure | null {
   if (failure !== null) return failure;
   const { byNode, unnamed } = readErrors(stderr);
   const [named] = byNode.values();
@@ -59,18 +59,18 @@ function failureOf({ exitCode, stderr, failure }: Answer): Failure | null {
   return { kind, message: message.replace(nodeBefore, ''), hint };
 }
 
-export function actionEndOf(answer: Answer): ActionEnd {
-  const failure = failureOf(answer);
+export function actionEndOf(response: CallResult): ActionEnd {
+  const failure = failureOf(response);
   if (failure === null) return { kind: 'taken' };
-  const isAnswered = answer.failure === null && answered.test(answer.stderr);
-  const isLost = lostKinds.includes(failure.kind) || answer.isKilled === true;
+  const isAnswered = response.failure === null && answered.test(response.stderr);
+  const isLost = lostKinds.includes(failure.kind) || response.isKilled === true;
   return { kind: isLost && !isAnswered ? 'lost' : 'refused', failure };
 }
 
 export function createActionClient({ runner, refusal }: ActionClientOptions): ActionClient {
   const actWithOutput: ActionClient['actWithOutput'] = async (node, command, via) => {
-    const answer = await runner.run({ command, nodes: [node], ...via }).catch(refusal);
-    return { end: actionEndOf(answer), printed: answer.stdout };
+    const response = await runner.run({ command, nodes: [node], ...via }).catch(refusal);
+    return { end: actionEndOf(response), printed: response.stdout };
   };
   return { actWithOutput, act: async (...given) => (await actWithOutput(...given)).end };
 }

@@ -4,7 +4,7 @@ import { type ClassifiedFailure, type ErrorReport, readErrors } from './failures
 import { quoteOutput } from './parse/not-understood.ts';
 import type { Parsed, Parser } from './parsers.ts';
 import type { EndpointFailure, NodeFailure, Reading } from './reading.ts';
-import type { Answer } from './runner.ts';
+import type { CallResult } from './runner.ts';
 
 interface ReaderKind<T> {
   readonly fan: 'proxied' | 'sequential';
@@ -18,10 +18,10 @@ interface ReaderKind<T> {
 function endpointFailureOf(
   failures: readonly ClassifiedFailure[],
   endpoint: string,
-  asked: readonly string[],
+  requested: readonly string[],
 ): EndpointFailure | null {
   const host = hostOf(endpoint);
-  const nodes = new Set(asked.map(hostOf));
+  const nodes = new Set(requested.map(hostOf));
   for (const failure of failures) {
     if (!failure.connection) continue;
     const isUnnamed = failure.dialled === null;
@@ -41,19 +41,19 @@ function endpointFailureOf(
 /** Returns the nodes that the response does not cover, because they failed or were never reached. */
 function unanswered(
   report: ErrorReport,
-  answer: Answer,
-  asked: readonly string[],
+  response: CallResult,
+  requested: readonly string[],
   fan: 'proxied' | 'sequential',
 ): ReadonlySet<string> {
-  if (answer.failure || report.isNotBegun) return new Set(asked);
+  if (response.failure || report.isNotBegun) return new Set(requested);
   const named = new Set(report.byNode.keys());
-  if (answer.exitCode === 0) return named;
+  if (response.exitCode === 0) return named;
   // talosctl failed without a message, so any node may be missing.
-  if (named.size === 0 && report.unnamed.length === 0) return new Set(asked);
+  if (named.size === 0 && report.unnamed.length === 0) return new Set(requested);
   for (const failure of report.unnamed) {
-    const node = asked.find((name) => hostOf(name) === failure.dialled);
+    const node = requested.find((name) => hostOf(name) === failure.dialled);
     // An error without a node may affect any of them, and `get` stops if the first node is down.
-    if (!node || (fan === 'sequential' && node === asked[0])) return new Set(asked);
+    if (!node || (fan === 'sequential' && node === requested[0])) return new Set(requested);
     named.add(node);
   }
   return named;
@@ -84,19 +84,19 @@ function plain({ kind, message, hint }: Failure): Failure {
   return { kind, message, hint };
 }
 
-function errorOfNode(node: string, report: ErrorReport, answer: Answer, parsed: Parsed<unknown>): NodeFailure {
+function errorOfNode(node: string, report: ErrorReport, response: CallResult, parsed: Parsed<unknown>): NodeFailure {
   const own =
     report.byNode.get(node) ??
     report.unnamed.find((failure) => failure.dialled !== null && failure.dialled === hostOf(node));
   if (own) return ofNode(own);
-  if (answer.failure) return toNodeFailure(answer.failure);
+  if (response.failure) return toNodeFailure(response.failure);
   const unreadable = parsed.unreadable.get(node);
   if (unreadable !== undefined) return parseFailure(`the response cannot be read (${unreadable})`);
   const [any] = report.unnamed;
-  if (any && answer.exitCode !== 0) return ofNode(any);
+  if (any && response.exitCode !== 0) return ofNode(any);
   return parseFailure(
     parsed.garbage
-      ? `talosctl printed unreadable output, starting with ${quoteOutput(answer.stdout)}`
+      ? `talosctl printed unreadable output, starting with ${quoteOutput(response.stdout)}`
       : 'talosctl printed nothing about it',
   );
 }
@@ -112,45 +112,47 @@ export interface Attributed<T> {
 /** `get` gives up if its first node cannot be reached, and talosctl 1.14 if any node cannot. */
 function skippedBy<T>(
   { byNode, isNotBegun }: ErrorReport,
-  { failure }: Answer,
-  asked: readonly string[],
+  { failure }: CallResult,
+  requested: readonly string[],
   { values, errors }: Pick<Reading<T>, 'values' | 'errors'>,
   fan: 'proxied' | 'sequential',
 ): readonly string[] {
   if (values.size > 0 || failure !== null) return [];
-  if (isNotBegun) return asked.filter((node) => !byNode.has(node));
-  const [first = '', ...rest] = asked;
+  if (isNotBegun) return requested.filter((node) => !byNode.has(node));
+  const [first = '', ...rest] = requested;
   return fan === 'sequential' && errors.get(first)?.connection ? rest : [];
 }
 
 /** Assigns every requested node its value or its error. `now` is the response time, in ms since the epoch. */
 export function attribute<T>(
-  answer: Answer,
-  asked: readonly string[],
+  response: CallResult,
+  requested: readonly string[],
   endpoint: string,
   reader: ReaderKind<T>,
   now: number,
 ): Attributed<T> {
-  const report = readErrors(answer.stderr);
-  const silent = unanswered(report, answer, asked, reader.fan);
-  const parsed = reader.parse(answer.stdout, asked, (node) => !silent.has(node), now);
-  const missing = asked.filter((node) => !parsed.values.has(node));
+  const report = readErrors(response.stderr);
+  const silent = unanswered(report, response, requested, reader.fan);
+  const parsed = reader.parse(response.stdout, requested, (node) => !silent.has(node), now);
+  const missing = requested.filter((node) => !parsed.values.has(node));
   // The endpoint is not to blame for errors that it relayed, or that affect only some of the nodes.
   const passedOn = report.byNode.size + report.unnamed.length - report.ofEndpoint.length;
-  const isOfAll = report.unnamed.length > 0 || report.byNode.size === asked.length;
-  const failedWhole = parsed.values.size === 0 && passedOn === 0 && isOfAll && answer.exitCode !== 0;
-  const endpointFailure = failedWhole ? endpointFailureOf(report.ofEndpoint, endpoint, asked) : null;
-  const errors = new Map(missing.map((node) => [node, endpointFailure ?? errorOfNode(node, report, answer, parsed)]));
+  const isOfAll = report.unnamed.length > 0 || report.byNode.size === requested.length;
+  const failedWhole = parsed.values.size === 0 && passedOn === 0 && isOfAll && response.exitCode !== 0;
+  const endpointFailure = failedWhole ? endpointFailureOf(report.ofEndpoint, endpoint, requested) : null;
+  const errors = new Map(missing.map((node) => [node, endpointFailure ?? errorOfNode(node, report, response, parsed)]));
   const hasRemoteError = passedOn > 0 || report.ofEndpoint.some(({ remote }) => remote);
   const skipped =
-    endpointFailure === null ? skippedBy(report, answer, asked, { values: parsed.values, errors }, reader.fan) : [];
+    endpointFailure === null
+      ? skippedBy(report, response, requested, { values: parsed.values, errors }, reader.fan)
+      : [];
   return {
     reading: {
       values: parsed.values,
       errors,
       endpointFailure,
       endpointAnswered: parsed.values.size > 0 || (endpointFailure === null && hasRemoteError),
-      durationMs: answer.durationMs,
+      durationMs: response.durationMs,
     },
     unnamed: parsed.unnamed && missing.length > 0,
     skipped,

@@ -1,6 +1,6 @@
 import { outcomes } from '../domain/history.ts';
 import { isMutating } from './commands.ts';
-import type { Answer, Call, Runner } from './runner.ts';
+import type { Call, CallResult, Runner } from './runner.ts';
 
 /** A command that may change something gets one audit log entry before it runs, and one after. */
 export interface AuditedCall {
@@ -12,12 +12,12 @@ export interface AuditedCall {
   readonly outcome: string;
 }
 
-function outcomeOf({ exitCode, failure }: Answer): string {
+function outcomeOf({ exitCode, failure }: CallResult): string {
   if (exitCode !== null) return outcomes.exited(exitCode);
   return failure === null ? 'how it ended is not known' : failure.message;
 }
 
-function refusal(error: unknown): Answer {
+function refusal(error: unknown): CallResult {
   const reason = error instanceof Error ? error.message : String(error);
   const failure = {
     kind: 'other',
@@ -32,7 +32,7 @@ function refusal(error: unknown): Answer {
  * durably, and throw if it cannot.
  */
 export function auditedRunner(runner: Runner, note: (call: AuditedCall) => void): Runner {
-  const run = async (call: Call): Promise<Answer> => {
+  const run = async (call: Call): Promise<CallResult> => {
     const node = call.nodes.length === 0 ? null : call.nodes.join(',');
     const endpoint = call.endpoint === null ? [] : ['-e', call.endpoint];
     const words = ['talosctl', ...endpoint, ...(node === null ? [] : ['-n', node]), ...call.command];
@@ -44,9 +44,9 @@ export function auditedRunner(runner: Runner, note: (call: AuditedCall) => void)
     }
     let outcome = 'refused: it must not be made';
     try {
-      const answer = await runner.run(call);
-      outcome = outcomeOf(answer);
-      return answer;
+      const response = await runner.run(call);
+      outcome = outcomeOf(response);
+      return response;
     } finally {
       try {
         log(outcome);

@@ -32,10 +32,10 @@ export function certificateRunner(runner: Runner, notAfter: () => number | null)
   return {
     ...runner,
     async run(call) {
-      const answer = await runner.run(call);
-      if (call.endpoint === null) return answer;
-      const failure = explain(answer, answer.stdout !== '');
-      return failure === null ? answer : { ...answer, stderr: '', exitCode: null, failure };
+      const response = await runner.run(call);
+      if (call.endpoint === null) return response;
+      const failure = explain(response, response.stdout !== '');
+      return failure === null ? response : { ...response, stderr: '', exitCode: null, failure };
     },
     async follow(call) {
       let hasOutput = false;

@@ -4,7 +4,7 @@ import { execa } from 'execa';
 import { sanitizeLine } from '../text/sanitize.ts';
 import { asSent, privately, takeEarly } from './early-child.ts';
 import { guardGroup } from './guard.ts';
-import { type Answer, type Child, cancelled, type Ending, failureOfEnding, outputLimit } from './runner.ts';
+import { type CallResult, type Child, cancelled, type Ending, failureOfEnding, outputLimit } from './runner.ts';
 
 export interface ChildOptions {
   /** These variables are added to our own environment. */
@@ -168,7 +168,7 @@ export interface LocalProgram {
 }
 
 /** It never rejects, because errors are part of the response. */
-export type RunProgram = (program: LocalProgram) => Promise<Answer>;
+export type RunProgram = (program: LocalProgram) => Promise<CallResult>;
 
 /** Runs a program without a shell, terminal or standard input. It and its children end when we exit. */
 export const runProgram: RunProgram = async (program) => {
@@ -185,14 +185,14 @@ export const runProgram: RunProgram = async (program) => {
   const { exitCode, code, signal: killedBy } = await child.ended;
   owned.done();
   forget();
-  const answer = { stdout: stdout(), stderr: stderr(), durationMs: durationMs() };
+  const output = { stdout: stdout(), stderr: stderr(), durationMs: durationMs() };
   const ending = owned.ending();
-  if (ending !== null) return { ...answer, exitCode: null, failure: failureOfEnding(ending, timeoutMs) };
-  if (exitCode !== null) return { ...answer, exitCode, failure: null };
+  if (ending !== null) return { ...output, exitCode: null, failure: failureOfEnding(ending, timeoutMs) };
+  if (exitCode !== null) return { ...output, exitCode, failure: null };
   const reason = killedBy ? `killed by ${killedBy}` : `cannot be started: ${code ?? 'unknown reason'}`;
   const message = sanitizeLine(`${file} ${reason}`);
   return {
-    ...answer,
+    ...output,
     exitCode: null,
     isKilled: Boolean(killedBy),
     failure: { kind: 'other', message, hint: null },

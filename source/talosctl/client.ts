@@ -16,7 +16,7 @@ import * as parsers from './parsers.ts';
 import { namingKubernetes } from './program-version.ts';
 import { merge, proxied, type Reader, type Reading, resource, type Via } from './reading.ts';
 import { createRunClient, type RunClient } from './run-client.ts';
-import type { Answer, Runner, StreamCall, StreamEnd } from './runner.ts';
+import type { CallResult, Runner, StreamCall, StreamEnd } from './runner.ts';
 import { createSurveyClient, type SurveyClient } from './survey-client.ts';
 import { createPartsClient, type PartsClient } from './tabs/parts.ts';
 
@@ -39,7 +39,7 @@ interface DerivedClient {
 }
 
 function createDerivedClient(
-  read: <T>(reader: Reader<T>, asked: readonly string[], via: Via) => Promise<Reading<T>>,
+  read: <T>(reader: Reader<T>, targets: readonly string[], via: Via) => Promise<Reading<T>>,
 ): DerivedClient {
   async function readType(type: string, address: string, via: Via): Promise<Derived | string> {
     const reading = await read(resource(type, derivedReader(type), 'null-when-none'), [address], via);
@@ -124,7 +124,7 @@ async function eachAlone<T>(
 }
 
 /** A call that is refused before it starts, e.g. for an invalid address, becomes an ordinary failure. */
-function refusal(error: unknown): Answer {
+function refusal(error: unknown): CallResult {
   if (!(error instanceof AppError)) throw error;
   return { stdout: '', stderr: '', exitCode: null, durationMs: 0, failure: error.toFailure() };
 }
@@ -133,24 +133,24 @@ function refusal(error: unknown): Answer {
 export function createClient(given: Runner, programVersion?: () => string | undefined): Client {
   const runner = namingKubernetes(given, programVersion);
 
-  async function read<T>(reader: Reader<T>, asked: readonly string[], via: Via): Promise<Reading<T>> {
-    const answer = await runner.run({ command: reader.command, nodes: asked, ...via }).catch(refusal);
-    const { reading, unnamed, skipped } = attribute(answer, asked, via.endpoint, reader, Date.now());
-    if (reading.endpointFailure || asked.length < 2) return reading;
-    if (unnamed) return readApart(reader, asked, via);
+  async function read<T>(reader: Reader<T>, targets: readonly string[], via: Via): Promise<Reading<T>> {
+    const response = await runner.run({ command: reader.command, nodes: targets, ...via }).catch(refusal);
+    const { reading, unnamed, skipped } = attribute(response, targets, via.endpoint, reader, Date.now());
+    if (reading.endpointFailure || targets.length < 2) return reading;
+    if (unnamed) return readApart(reader, targets, via);
     if (skipped.length === 0) return reading;
     const errors = new Map([...reading.errors].filter(([node]) => !skipped.includes(node)));
     return merge({ ...reading, errors }, await read(reader, skipped, via));
   }
 
   /** If the output names no node, only nodes that are known to have the same value are read together. */
-  async function readApart<T>(reader: Reader<T>, asked: readonly string[], via: Via): Promise<Reading<T>> {
+  async function readApart<T>(reader: Reader<T>, targets: readonly string[], via: Via): Promise<Reading<T>> {
     const alone = (nodes: readonly string[]): Promise<Reading<T>> =>
       eachAlone(nodes, (node) => read(reader, [node], via));
-    if (!reader.sameWhere) return alone(asked);
-    const { values, ...common } = await read(reader.sameWhere, asked, via);
+    if (!reader.sameWhere) return alone(targets);
+    const { values, ...common } = await read(reader.sameWhere, targets, via);
     const groups = [...Map.groupBy(values, ([, value]) => value).values()].map((group) => group.map(([node]) => node));
-    const readings = groups.map((nodes) => (nodes.length === asked.length ? alone(nodes) : read(reader, nodes, via)));
+    const readings = groups.map((nodes) => (nodes.length === targets.length ? alone(nodes) : read(reader, nodes, via)));
     return (await Promise.all(readings)).reduce<Reading<T>>(merge, { ...common, values: new Map() });
   }
 

@@ -8,7 +8,7 @@ import { withPlainLines } from './parse/editable-configuration.ts';
 import { type Parser, sortByNode } from './parsers.ts';
 import { fileArgument } from './private-file.ts';
 import type { Reader, Reading, Via } from './reading.ts';
-import type { Answer, Runner } from './runner.ts';
+import type { CallResult, Runner } from './runner.ts';
 
 /** Turns Talos's error list ("2 errors occurred:" and a bullet line for each) into "one; two". */
 export function errorsInLine(text: string): string {
@@ -62,11 +62,11 @@ function configurationsOf(printed: readonly PrintedNodeConfiguration[]): NodeCon
 }
 
 /** In truncated output the last configuration is incomplete, so that node has to be read again. */
-const parse: Parser<NodeConfigurations> = (stdout, asked, answered) => {
+const parse: Parser<NodeConfigurations> = (stdout, requested, answered) => {
   const printed = readNodeConfigurations(stdout);
   const { byNode, unnamed, garbage } = sortByNode(
     printed.map((one) => ({ node: one.node, value: one })),
-    asked,
+    requested,
   );
   const cutOff = stdout.endsWith('\n') ? null : printed.at(-1)?.node;
   const values = new Map<string, NodeConfigurations>();
@@ -98,9 +98,9 @@ export interface ConfigurationClient {
 
 interface ConfigurationClientOptions {
   readonly runner: Runner;
-  readonly read: <T>(reader: Reader<T>, asked: readonly string[], via: Via) => Promise<Reading<T>>;
+  readonly read: <T>(reader: Reader<T>, requested: readonly string[], via: Via) => Promise<Reading<T>>;
   /** Builds the response for a call that was refused before it started. */
-  refusal(error: unknown): Answer;
+  refusal(error: unknown): CallResult;
 }
 
 /** In any other mode, a dry run would end somebody else's trial. */
@@ -113,11 +113,11 @@ export function createConfigurationClient({ runner, read, refusal }: Configurati
   return {
     readConfigurations: (nodes, via) => read(reader, nodes, via),
     async checkConfiguration(node, input, via) {
-      const answer = await runner.run({ command: checkCommand, nodes: [node], ...via, input }).catch(refusal);
+      const response = await runner.run({ command: checkCommand, nodes: [node], ...via, input }).catch(refusal);
       // The diff is cut off because it contains secrets.
-      const stderr = answer.stderr.split(/^diff:|Config diff:/m, 1)[0] ?? '';
+      const stderr = response.stderr.split(/^diff:|Config diff:/m, 1)[0] ?? '';
       if (needsReboot.test(stderr)) return null;
-      const end = actionEndOf({ ...answer, stderr: errorsInLine(stderr) });
+      const end = actionEndOf({ ...response, stderr: errorsInLine(stderr) });
       return end.kind === 'taken' ? null : end.failure.message;
     },
   };

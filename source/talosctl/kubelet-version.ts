@@ -3,7 +3,7 @@ import { readKubernetesVersion, versionOfImage } from './parse/resources.ts';
 import { parseContainerRows, parseImages } from './parsers.ts';
 import { merge, proxied, type Reader, type Reading, resource, type Via } from './reading.ts';
 
-type Read = <T>(reader: Reader<T>, asked: readonly string[], via: Via) => Promise<Reading<T>>;
+type Read = <T>(reader: Reader<T>, nodes: readonly string[], via: Via) => Promise<Reading<T>>;
 
 const specReader = resource('kubeletspec', readKubernetesVersion);
 
@@ -40,8 +40,8 @@ function mapReading<T, U>(reading: Reading<T>, change: (value: T, node: string) 
 const refusedBy = <T>({ errors }: Reading<T>): readonly string[] =>
   [...errors].flatMap(([node, { kind }]) => (kind === 'permission' || kind === 'unimplemented' ? [node] : []));
 
-async function readRunningVersion(read: Read, asked: readonly string[], via: Via): Promise<Reading<string | null>> {
-  const running = mapReading(await read(containersReader, asked, via), kubeletImage);
+async function readRunningVersion(read: Read, nodes: readonly string[], via: Via): Promise<Reading<string | null>> {
+  const running = mapReading(await read(containersReader, nodes, via), kubeletImage);
   const versions = mapReading(running, versionOfImage);
   const unnamed = [...versions.values].flatMap(([node, version]) => (version === null ? [node] : []));
   const imageOf = (node: string): string => running.values.get(node) ?? '';
@@ -60,10 +60,10 @@ async function readRunningVersion(read: Read, asked: readonly string[], via: Via
  */
 export async function readKubeletVersion(
   read: Read,
-  asked: readonly string[],
+  nodes: readonly string[],
   via: Via,
 ): Promise<Reading<string | null>> {
-  const ofSpec = await read(specReader, asked, via);
+  const ofSpec = await read(specReader, nodes, via);
   const refused = refusedBy(ofSpec);
   if (refused.length === 0) return ofSpec;
   const ofStatus = merge(ofSpec, await read(statusReader, refused, via));

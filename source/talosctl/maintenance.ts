@@ -15,7 +15,7 @@ import { quoteOutput } from './parse/not-understood.ts';
 import type { ResourceReader } from './parse/resources.ts';
 import * as resources from './parse/resources.ts';
 import { type Reader, resource } from './reading.ts';
-import type { Answer } from './runner.ts';
+import type { CallResult } from './runner.ts';
 import { diskParts, networkParts, overviewParts } from './tabs/parts.ts';
 
 /** This is ample, because a reachable machine responds within milliseconds. */
@@ -35,7 +35,7 @@ export interface MaintenanceClient {
 }
 
 /** Infers the machine's state from how a command with `--insecure` ended. */
-function standOf({ failure, exitCode, stderr }: Answer): WithoutCredentials {
+function standOf({ failure, exitCode, stderr }: CallResult): WithoutCredentials {
   if (failure !== null) return 'silent';
   if (exitCode === 0) return 'answers';
   // A configured machine hangs up on a client without a certificate, often before the reason is read.
@@ -83,17 +83,17 @@ const readIsSigned: ResourceReader<boolean> = (all) => {
 
 /** The value is null if the machine lacks it, or refuses the read as older images sometimes do. */
 function partIn<T>(
-  answer: Answer,
+  response: CallResult,
   { parse }: Reader<T>,
   address: string,
 ): { readonly value: T | null } | { readonly problem: string } {
-  const end = actionEndOf(answer);
+  const end = actionEndOf(response);
   if (end.kind !== 'taken') {
     const { kind, message } = end.failure;
     return kind === 'unimplemented' || kind === 'permission' ? { value: null } : { problem: message };
   }
-  const { values, unreadable, garbage } = parse(answer.stdout, [address], () => true, 0);
-  if (garbage) return { problem: `talosctl printed unreadable output, starting with ${quoteOutput(answer.stdout)}` };
+  const { values, unreadable, garbage } = parse(response.stdout, [address], () => true, 0);
+  if (garbage) return { problem: `talosctl printed unreadable output, starting with ${quoteOutput(response.stdout)}` };
   const reason = unreadable.get(address);
   if (reason !== undefined) return { problem: `the response is not understood (${reason})` };
   return { value: values.get(address) ?? null };
@@ -112,7 +112,7 @@ const insecurely = (
 ];
 
 export function createMaintenanceClient(program: Program, run: RunProgram): MaintenanceClient {
-  const start = (args: readonly string[], signal: AbortSignal, limitMs = timeoutMs): Promise<Answer> =>
+  const start = (args: readonly string[], signal: AbortSignal, limitMs = timeoutMs): Promise<CallResult> =>
     run({
       file: program.file,
       arguments: [...program.leadingArguments, ...args],
@@ -130,7 +130,7 @@ export function createMaintenanceClient(program: Program, run: RunProgram): Main
     async read(address, signal) {
       const unread: UnreadPart[] = [];
       /** Returns null if the machine lacks the value or the read fails. A failure is added to `unread`. */
-      async function ask<T>(name: UnreadPart['part'], reader: Reader<T>): Promise<T | null> {
+      async function readValue<T>(name: UnreadPart['part'], reader: Reader<T>): Promise<T | null> {
         const found = partIn(await start(insecurely(address, reader.command), signal), reader, address);
         if ('value' in found) return found.value;
         unread.push({ part: name, problem: found.problem });
@@ -140,34 +140,35 @@ export function createMaintenanceClient(program: Program, run: RunProgram): Main
 
       const { stdout } = await start(insecurely(address, ['version']), signal);
       const [, talos, architecture] = version.exec(stdout) ?? [];
-      const disks = (await ask('disks', part(diskParts.disks))) ?? [];
-      const partitions = await ask('partitions', part(diskParts.partitions));
-      const processors = (await ask('processors', part(overviewParts.processors))) ?? [];
-      const modules = (await ask('memory', part(overviewParts.memoryModules))) ?? [];
-      const image = (await ask('extensions', resource('extensionstatuses', readImage, 'null-when-none'))) ?? noImage;
-      const system = await ask('model', part(overviewParts.systemInformation));
-      const routes = (await ask('routes', part(networkParts.routes))) ?? [];
+      const disks = (await readValue('disks', part(diskParts.disks))) ?? [];
+      const partitions = await readValue('partitions', part(diskParts.partitions));
+      const processors = (await readValue('processors', part(overviewParts.processors))) ?? [];
+      const modules = (await readValue('memory', part(overviewParts.memoryModules))) ?? [];
+      const image =
+        (await readValue('extensions', resource('extensionstatuses', readImage, 'null-when-none'))) ?? noImage;
+      const system = await readValue('model', part(overviewParts.systemInformation));
+      const routes = (await readValue('routes', part(networkParts.routes))) ?? [];
       const memory = modules.reduce((sum, { bytes }) => sum + (bytes ?? 0), 0);
       return {
         address,
         // Up to 1.12, `version` is refused.
-        talos: talos ?? (await ask('Talos version', resource('versions.runtime.talos.dev', readTag))),
+        talos: talos ?? (await readValue('Talos version', resource('versions.runtime.talos.dev', readTag))),
         architecture: architecture ?? guessArchitecture(processors, system, image.contents),
-        hostname: await ask('host name', resource('hostname', resources.readHostname)),
+        hostname: await readValue('host name', resource('hostname', resources.readHostname)),
         system,
         processors,
         memoryBytes: memory === 0 ? null : memory,
         disks: viewDisks({ disks, systemDisk: null, partitions, volumes: null, fileSystems: null }),
-        links: (await ask('links', part(networkParts.links))) ?? [],
-        addresses: (await ask('addresses', part(networkParts.addresses))) ?? [],
-        cards: (await ask('cards', resource('pcidevices', readCards, 'null-when-none'))) ?? [],
+        links: (await readValue('links', part(networkParts.links))) ?? [],
+        addresses: (await readValue('addresses', part(networkParts.addresses))) ?? [],
+        cards: (await readValue('cards', resource('pcidevices', readCards, 'null-when-none'))) ?? [],
         image: {
           ...image,
-          platform: await ask('platform', resource('platformmetadata', readPlatform)),
-          isSigned: await ask('Secure Boot state', resource('securitystate', readIsSigned)),
+          platform: await readValue('platform', resource('platformmetadata', readPlatform)),
+          isSigned: await readValue('Secure Boot state', resource('securitystate', readIsSigned)),
         },
         gateway: routes.find(({ destination, gateway }) => destination === null && gateway !== null)?.gateway ?? null,
-        nameservers: (await ask('name servers', part(networkParts.resolvers)))?.servers ?? [],
+        nameservers: (await readValue('name servers', part(networkParts.resolvers)))?.servers ?? [],
         unread,
       };
     },

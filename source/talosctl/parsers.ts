@@ -44,7 +44,7 @@ export interface Parsed<T> {
  */
 export type Parser<T> = (
   stdout: string,
-  asked: readonly string[],
+  requested: readonly string[],
   answered: (node: string) => boolean,
   now: number,
 ) => Parsed<T>;
@@ -53,10 +53,10 @@ export type Parser<T> = (
  * With a single requested node, all output belongs to it whatever name it gives. A worker that is its own endpoint
  * names its peer's address, or nothing (docs/dev/talos.md, "Reading").
  */
-function ownership(asked: readonly string[]): (named: string | null | undefined) => string | null {
-  const [only, second] = asked;
+function ownership(requested: readonly string[]): (named: string | null | undefined) => string | null {
+  const [only, second] = requested;
   if (only !== undefined && second === undefined) return () => only;
-  const nodes = new Set(asked);
+  const nodes = new Set(requested);
   return (named) => (named && nodes.has(named) ? named : null);
 }
 
@@ -77,10 +77,10 @@ interface Sorted<R> {
 /** Each entry is a parsed value with the node that it names, or null if it could not be parsed. */
 export function sortByNode<R>(
   pieces: readonly ({ readonly node: string | null | undefined; readonly value: R } | null)[],
-  asked: readonly string[],
+  requested: readonly string[],
 ): Sorted<R> {
   const byNode = new Map<string, R[]>();
-  const ownerOf = ownership(asked);
+  const ownerOf = ownership(requested);
   let unnamed = false;
   let garbage = false;
   for (const piece of pieces) {
@@ -101,20 +101,20 @@ export function sortByNode<R>(
  * `etcdmember` without any error. Its value is then what `read` returns for an empty list.
  */
 export function resourceParser<T>(read: ResourceReader<T>, absent: 'null-when-none' | 'required'): Parser<T> {
-  return (stdout, asked, answered) => {
+  return (stdout, requested, answered) => {
     const stream = readJsonStream(stdout);
     const pieces = stream.objects.map((object) => {
       const resource = asResource(object);
       return resource && { node: resource.node, value: resource };
     });
-    const sorted = sortByNode(pieces, asked);
+    const sorted = sortByNode(pieces, requested);
     const garbage = sorted.garbage || stream.broken;
     const mayBeAbsent = (node: string): boolean => absent === 'null-when-none' && !garbage && answered(node);
     // If a node may have any number of resources, the node at which the output broke off may be incomplete.
-    const cutOff = absent === 'null-when-none' && stream.broken ? ownership(asked)(pieces.at(-1)?.node) : null;
+    const cutOff = absent === 'null-when-none' && stream.broken ? ownership(requested)(pieces.at(-1)?.node) : null;
     const values = new Map<string, T>();
     const unreadable = new Map<string, string>();
-    for (const node of asked) {
+    for (const node of requested) {
       const resources = sorted.byNode.get(node);
       if (node === cutOff || (!resources && !mayBeAbsent(node))) continue;
       try {
@@ -131,10 +131,10 @@ export function resourceParser<T>(read: ResourceReader<T>, absent: 'null-when-no
 function withUnreadableRows(
   rows: readonly Row[],
   pieces: readonly unknown[],
-  asked: readonly string[],
+  requested: readonly string[],
 ): Map<string, string> {
-  const named = new Set([...asked, ...rows.flatMap(({ NODE }, at) => (pieces[at] && NODE) || [])]);
-  const ownerOf = ownership(asked);
+  const named = new Set([...requested, ...rows.flatMap(({ NODE }, at) => (pieces[at] && NODE) || [])]);
+  const ownerOf = ownership(requested);
   return new Map(
     rows.flatMap((row, at) => {
       const owner = !pieces[at] && named.has(row.NODE ?? '') && ownerOf(row.NODE);
@@ -149,17 +149,17 @@ function tableParser<R, T>(
   readRow: (row: Row, now: number) => R | null,
   combine: (rows: readonly R[]) => T,
 ): Parser<T> {
-  return (stdout, asked, _answered, now) => {
+  return (stdout, requested, _answered, now) => {
     const rows = readTable(stdout, ['NODE', ...firstColumns]);
     const pieces = (rows ?? []).map((row) => {
       const value = readRow(row, now);
       return value && { node: row.NODE, value };
     });
-    const { byNode, unnamed, garbage } = sortByNode(pieces, asked);
+    const { byNode, unnamed, garbage } = sortByNode(pieces, requested);
     // If the output is cut off within a line, that line's node may be missing further rows.
     const isWhole = stdout === '' || stdout.endsWith('\n');
-    const cutOff = isWhole ? null : ownership(asked)(rows?.at(-1)?.NODE);
-    const unreadable = withUnreadableRows((rows ?? []).slice(0, isWhole ? undefined : -1), pieces, asked);
+    const cutOff = isWhole ? null : ownership(requested)(rows?.at(-1)?.NODE);
+    const unreadable = withUnreadableRows((rows ?? []).slice(0, isWhole ? undefined : -1), pieces, requested);
     const whole = [...byNode].filter(([node]) => node !== cutOff && !unreadable.has(node));
     const values = new Map<string, T>();
     for (const [node, list] of whole) {
@@ -184,10 +184,10 @@ function listParser<R, T>(
   combine: (rows: readonly R[]) => T,
 ): Parser<T> {
   const parse = tableParser(firstColumns, readRow, combine);
-  return (stdout, asked, answered, now) => {
-    const parsed = parse(stdout, asked, answered, now);
+  return (stdout, requested, answered, now) => {
+    const parsed = parse(stdout, requested, answered, now);
     if (parsed.garbage || parsed.unnamed) return parsed;
-    const none = asked.filter((node) => !parsed.values.has(node) && !parsed.unreadable.has(node) && answered(node));
+    const none = requested.filter((node) => !parsed.values.has(node) && !parsed.unreadable.has(node) && answered(node));
     return {
       ...parsed,
       values: new Map([...parsed.values, ...none.map((node) => [node, combine([])] as const)]),
@@ -256,9 +256,9 @@ export const parseDisks: Parser<DiskTable> = listParser(['DEV'], readDiskRow, (r
 
 /** Parses the raw output of a single node, as from `read` or `kubeconfig`. Empty output gives no value. */
 export function wholeText<T>(read: (text: string) => T): Parser<T> {
-  return (stdout, asked, answered) => {
+  return (stdout, requested, answered) => {
     const none: Parsed<T> = { values: new Map(), unreadable: new Map(), unnamed: false, garbage: false };
-    const [node] = asked;
+    const [node] = requested;
     if (node === undefined || stdout === '' || !answered(node)) return none;
     try {
       return { ...none, values: new Map([[node, read(stdout)]]) };
@@ -269,11 +269,11 @@ export function wholeText<T>(read: (text: string) => T): Parser<T> {
 }
 
 /** Parses `version --json`, one object per node. 1.14 names no node, so identical objects apply to all. */
-export const parseVersion: Parser<VersionInfo> = (stdout, asked, answered) => {
+export const parseVersion: Parser<VersionInfo> = (stdout, requested, answered) => {
   const stream = readJsonStream(stdout);
   const pieces = stream.objects.map(readVersion);
-  const { byNode, unnamed, garbage } = sortByNode(pieces, asked);
-  const nodes = asked.filter(answered);
+  const { byNode, unnamed, garbage } = sortByNode(pieces, requested);
+  const nodes = requested.filter(answered);
   const [first, ...others] = new Set(pieces.map((piece) => JSON.stringify(piece)));
   const isSame = first !== undefined && others.length === 0 && pieces.length === nodes.length && !stream.broken;
   const value = pieces[0]?.value;
@@ -286,13 +286,13 @@ export const parseVersion: Parser<VersionInfo> = (stdout, asked, answered) => {
 };
 
 /** Parses plain `version` into one text per node. */
-export const parseVersionNames: Parser<string> = (stdout, asked) => {
+export const parseVersionNames: Parser<string> = (stdout, requested) => {
   const [, ...blocks] = stdout.split(/^\tNODE: +/m);
   const pieces = blocks.map((block) => {
     const [node = '', ...lines] = block.trimEnd().split('\n');
     return { node: node.trim(), value: lines.join('\n') };
   });
-  const { byNode, unnamed, garbage } = sortByNode(pieces, asked);
+  const { byNode, unnamed, garbage } = sortByNode(pieces, requested);
   const values = new Map([...byNode].map(([node, list]) => [node, only(list)]));
   return { values, unreadable: new Map(), unnamed, garbage };
 };

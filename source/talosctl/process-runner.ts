@@ -6,8 +6,8 @@ import { forShortCall, forStream } from './early-child.ts';
 import { guardGroup } from './guard.ts';
 import { openPrivateFile, openPrivateInput } from './private-file.ts';
 import {
-  type Answer,
   type Call,
+  type CallResult,
   type Child,
   cancelled,
   type Ending,
@@ -39,7 +39,7 @@ function missingFailure(program: Program): Failure {
   };
 }
 
-type Ended = Pick<Answer, 'exitCode' | 'durationMs' | 'failure' | 'isKilled'>;
+type Ended = Pick<CallResult, 'exitCode' | 'durationMs' | 'failure' | 'isKilled'>;
 
 const notStartable = ['ENOENT', 'EACCES', 'ENOEXEC', 'ENOTDIR'];
 
@@ -106,7 +106,7 @@ export function createProcessRunner(program: Program, identity: Identity): Runne
   }
 
   /** @param descriptors - files that the child inherits besides its standard streams */
-  async function collect(call: Call, descriptors: readonly number[] = []): Promise<Answer> {
+  async function collect(call: Call, descriptors: readonly number[] = []): Promise<CallResult> {
     let stdout = (): string => '';
     let stderr = (): string => '';
     const listen = (child: Child, owned: OwnedChild): void => {
@@ -119,20 +119,20 @@ export function createProcessRunner(program: Program, identity: Identity): Runne
     return { ...(ended ?? notStarted), stdout: stdout(), stderr: stderr() };
   }
 
-  async function collectWithFile(call: Call): Promise<Answer> {
+  async function collectWithFile(call: Call): Promise<CallResult> {
     const file = openPrivateFile();
     if (file === null) return { ...notStarted, stdout: '', failure: noFile };
     try {
       const signal = AbortSignal.any([file.overflow, ...(call.signal ? [call.signal] : [])]);
-      const answer = await collect({ ...call, signal }, [file.descriptor]);
+      const response = await collect({ ...call, signal }, [file.descriptor]);
       const text = file.read();
-      return text === null ? { ...answer, failure: overLong } : { ...answer, file: text };
+      return text === null ? { ...response, failure: overLong } : { ...response, file: text };
     } finally {
       file.close();
     }
   }
 
-  async function collectWithInput(call: Call, text: string): Promise<Answer> {
+  async function collectWithInput(call: Call, text: string): Promise<CallResult> {
     const input = openPrivateInput(text);
     if (input === null) return { ...notStarted, stdout: '', failure: noFile };
     try {
@@ -142,7 +142,7 @@ export function createProcessRunner(program: Program, identity: Identity): Runne
     }
   }
 
-  function run(call: Call): Promise<Answer> {
+  function run(call: Call): Promise<CallResult> {
     if (call.input !== undefined) return collectWithInput(call, call.input);
     return call.file ? collectWithFile(call) : collect(call);
   }

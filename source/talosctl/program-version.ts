@@ -19,17 +19,17 @@ export async function readProgramVersion(
   runner: Runner,
   signal: AbortSignal,
 ): Promise<{ readonly version: string } | { readonly problem: Failure }> {
-  const answer = await runner.run({
+  const response = await runner.run({
     command: ['version', '--client'],
     endpoint: null,
     nodes: [],
     timeoutMs,
     signal,
   });
-  if (answer.failure) return { problem: answer.failure };
-  const version = readClientVersion(answer.stdout);
+  if (response.failure) return { problem: response.failure };
+  const version = readClientVersion(response.stdout);
   if (version !== null) return { version };
-  const message = answer.exitCode === 0 ? 'it prints no version' : essence(answer.stderr);
+  const message = response.exitCode === 0 ? 'it prints no version' : essence(response.stderr);
   return { problem: { kind: 'parse', message, hint: null } };
 }
 

@@ -4,7 +4,7 @@ import { attribute } from './attribute.ts';
 import { quoteOutput } from './parse/not-understood.ts';
 import { type Parser, wholeText } from './parsers.ts';
 import type { Reader, Reading, Via } from './reading.ts';
-import type { Answer, Call, Runner } from './runner.ts';
+import type { Call, CallResult, Runner } from './runner.ts';
 
 /** The details that `talosctl etcd snapshot` prints about its file. A field is null if it was not printed. */
 export interface SavedSnapshot {
@@ -121,9 +121,9 @@ export interface RunClient {
 
 interface RunClientOptions {
   readonly runner: Runner;
-  read<T>(reader: Reader<T>, asked: readonly string[], via: Via): Promise<Reading<T>>;
+  read<T>(reader: Reader<T>, requested: readonly string[], via: Via): Promise<Reading<T>>;
   /** Builds the response for a call that was refused before it started. */
-  refusal(error: unknown): Answer;
+  refusal(error: unknown): CallResult;
 }
 
 function bootIdOf(text: string): string {
@@ -133,11 +133,11 @@ function bootIdOf(text: string): string {
 }
 
 /** If the output is not a boot ID, the node gets an error instead of a value. */
-const parseBootId: Parser<string> = (stdout, asked, answered, now) => {
+const parseBootId: Parser<string> = (stdout, requested, answered, now) => {
   try {
-    return wholeText(bootIdOf)(stdout, asked, answered, now);
+    return wholeText(bootIdOf)(stdout, requested, answered, now);
   } catch {
-    const unreadable = new Map(asked.map((node) => [node, 'the boot id']));
+    const unreadable = new Map(requested.map((node) => [node, 'the boot id']));
     return { values: new Map(), unreadable, unnamed: false, garbage: true };
   }
 };
@@ -149,9 +149,9 @@ const bootIdReader: Reader<string> = {
 };
 
 /** Creates a parser for a command whose success is determined by its exit code alone. */
-function doneParser<T>({ exitCode }: Answer, read: (stdout: string) => T): Parser<T> {
-  return (stdout, asked, answered) => {
-    const done = exitCode === 0 ? asked.filter(answered) : [];
+function doneParser<T>({ exitCode }: CallResult, read: (stdout: string) => T): Parser<T> {
+  return (stdout, requested, answered) => {
+    const done = exitCode === 0 ? requested.filter(answered) : [];
     return {
       values: new Map(done.map((node) => [node, read(stdout)])),
       ...nothingUnreadable,
@@ -174,9 +174,9 @@ export function createRunClient({ runner, read, refusal }: RunClientOptions): Ru
     writes: string,
     told: (stdout: string) => T,
   ): Promise<Reading<T>> {
-    const answer = await runner.run({ command, writes, nodes: [node], ...via }).catch(refusal);
-    const reader = { fan: 'proxied', parse: doneParser(answer, told) } as const;
-    return attribute(answer, [node], via.endpoint, reader, Date.now()).reading;
+    const response = await runner.run({ command, writes, nodes: [node], ...via }).catch(refusal);
+    const reader = { fan: 'proxied', parse: doneParser(response, told) } as const;
+    return attribute(response, [node], via.endpoint, reader, Date.now()).reading;
   }
 
   return {
@@ -186,13 +186,13 @@ export function createRunClient({ runner, read, refusal }: RunClientOptions): Ru
     takeSnapshot: (node, path, via) => act(node, ['etcd', 'snapshot', path], via, path, readSavedSnapshot),
     async collectSupport(node, path, isPlain, via, onOutput) {
       const call = { command: supportCommand(path, isPlain), writes: path, nodes: [node], ...via };
-      const answer = await runner.run(onOutput ? { ...call, onOutput } : call).catch(refusal);
+      const response = await runner.run(onOutput ? { ...call, onOutput } : call).catch(refusal);
       // The bundle is written even if the node did not respond. Without Kubernetes, 1.14 writes it but exits with 1.
-      const isWritten = answer.exitCode === 0 || (answer.failure === null && isBundleWritten(answer.stderr));
-      const report = { problems: readSupportProblems(answer.stderr), hasFailed: answer.exitCode !== 0 };
+      const isWritten = response.exitCode === 0 || (response.failure === null && isBundleWritten(response.stderr));
+      const report = { problems: readSupportProblems(response.stderr), hasFailed: response.exitCode !== 0 };
       const values = isWritten ? [[node, report] as const] : [];
       const parse = () => ({ ...nothingUnreadable, values: new Map(values) });
-      return attribute(answer, [node], via.endpoint, { fan: 'proxied', parse }, Date.now()).reading;
+      return attribute(response, [node], via.endpoint, { fan: 'proxied', parse }, Date.now()).reading;
     },
   };
 }

@@ -25,7 +25,7 @@ export interface Call extends Target {
 }
 
 /** Even if the call failed, stdout is useful because it has the output of the healthy nodes. */
-export interface Answer {
+export interface CallResult {
   readonly stdout: string;
   readonly stderr: string;
   /** This is null if the child did not exit by itself. */
@@ -49,14 +49,14 @@ export interface StreamCall extends Target {
   readonly onErrors?: (text: string) => void;
 }
 
-export type StreamEnd = Omit<Answer, 'stdout' | 'file'>;
+export type StreamEnd = Omit<CallResult, 'stdout' | 'file'>;
 
 /**
  * All talosctl calls go through a runner. `run` rejects only for a forbidden call, with an `AppError`. Errors from
  * talosctl or the cluster are part of the `CallResult`.
  */
 export interface Runner {
-  run(call: Call): Promise<Answer>;
+  run(call: Call): Promise<CallResult>;
   /** Starts a stream and resolves once it has ended for any reason. No callback is called after that. */
   follow(call: StreamCall): Promise<StreamEnd>;
   /** Terminates all running children. Later calls return as cancelled. */

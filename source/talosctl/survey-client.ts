@@ -10,7 +10,7 @@ import { readClusterId } from './parse/upgrade-resources.ts';
 import { type Parsed, type Parser, parseEphemeral, parseImageNames, sortByNode, wholeText } from './parsers.ts';
 import { fileArgument } from './private-file.ts';
 import { merge, proxied, type Reader, type Reading, resource, type Via } from './reading.ts';
-import type { Answer, Call, Runner } from './runner.ts';
+import type { Call, CallResult, Runner } from './runner.ts';
 
 /** The value type of each survey fact, without the `Loaded` wrapper. */
 export type SurveyValues = {
@@ -37,12 +37,16 @@ function joined(all: readonly PrintedConfiguration[]): MachineConfiguration | nu
 }
 
 /** The last document of a truncated response may still be valid YAML, so completeness is checked separately. */
-const parseConfigurations: Parser<MachineConfiguration> = (stdout, asked, answered): Parsed<MachineConfiguration> => {
+const parseConfigurations: Parser<MachineConfiguration> = (
+  stdout,
+  requested,
+  answered,
+): Parsed<MachineConfiguration> => {
   const printed = readConfigurations(stdout);
   const last = printed.at(-1);
   const { byNode, unnamed, garbage } = sortByNode(
     printed.map((one) => ({ node: one.node, value: one })),
-    asked,
+    requested,
   );
   const isWhole = (node: string, one: PrintedConfiguration): boolean =>
     one !== last || (stdout.endsWith('\n') && answered(node));
@@ -124,11 +128,11 @@ export interface SurveyClient {
 
 interface SurveyClientOptions {
   readonly runner: Runner;
-  read<T>(reader: Reader<T>, asked: readonly string[], via: Via): Promise<Reading<T>>;
+  read<T>(reader: Reader<T>, requested: readonly string[], via: Via): Promise<Reading<T>>;
   /** Reads each node with a separate call, a few at a time. */
   eachAlone<T>(nodes: readonly string[], read: (node: string) => Promise<Reading<T>>): Promise<Reading<T>>;
   /** Builds the response for a call that was refused before it started. */
-  refusal(error: unknown): Answer;
+  refusal(error: unknown): CallResult;
 }
 
 /** Only errors from the node itself count, because the others mean that talosctl is too old. */
@@ -139,25 +143,25 @@ function lacking<T>({ errors }: Reading<T>): readonly string[] {
 export function createSurveyClient({ runner, read, eachAlone, refusal }: SurveyClientOptions): SurveyClient {
   async function readSurvey<K extends SurveyFact>(
     fact: K,
-    asked: readonly string[],
+    requested: readonly string[],
     via: Via,
   ): Promise<Reading<SurveyValues[K]>> {
-    const reading = await read<SurveyValues[K]>(surveyReaders[fact], asked, via);
+    const reading = await read<SurveyValues[K]>(surveyReaders[fact], requested, via);
     const absent: SurveyValues[K] | undefined = absentValues[fact];
     const without = lacking(reading);
     if (absent === undefined || without.length === 0) return reading;
     return merge(reading, { ...reading, values: new Map(without.map((node) => [node, absent])) });
   }
 
-  async function readKernelArguments(asked: readonly string[], via: Via): Promise<Reading<readonly string[]>> {
-    const reading = await readSurvey('kernelArguments', asked, via);
+  async function readKernelArguments(requested: readonly string[], via: Via): Promise<Reading<readonly string[]>> {
+    const reading = await readSurvey('kernelArguments', requested, via);
     const without = lacking(reading);
     if (without.length === 0) return reading;
     return merge(reading, await eachAlone(without, (node) => read(kernelFileReader, [node], via)));
   }
 
-  async function readDefaults(asked: readonly string[], via: Via): Promise<Reading<string | null>> {
-    const booted = await readSurvey('defaultVersion', asked, via);
+  async function readDefaults(requested: readonly string[], via: Via): Promise<Reading<string | null>> {
+    const booted = await readSurvey('defaultVersion', requested, via);
     const withEntry = [...booted.values].flatMap(([node, entry]) => (entry === null ? [] : [node]));
     if (withEntry.length === 0) return booted;
     const defaults = await eachAlone(withEntry, (node) => read(defaultVersionReader, [node], via));
@@ -171,10 +175,10 @@ export function createSurveyClient({ runner, read, eachAlone, refusal }: SurveyC
   }
 
   async function readKubeconfig(node: string, way: KubeconfigWay, via: Via): Promise<Reading<string>> {
-    const answer = await runner.run({ ...kubeconfigCommands[way], nodes: [node], ...via }).catch(refusal);
-    const text = way === 'file' ? (answer.file ?? '') : answer.stdout;
+    const response = await runner.run({ ...kubeconfigCommands[way], nodes: [node], ...via }).catch(refusal);
+    const text = way === 'file' ? (response.file ?? '') : response.stdout;
     const reader = { fan: 'proxied', parse: parseKubeconfig } as const;
-    return attribute({ ...answer, stdout: text }, [node], via.endpoint, reader, Date.now()).reading;
+    return attribute({ ...response, stdout: text }, [node], via.endpoint, reader, Date.now()).reading;
   }
 
   async function pullImage(
@@ -183,8 +187,8 @@ export function createSurveyClient({ runner, read, eachAlone, refusal }: SurveyC
     via: Via,
     namespace: 'system' | 'cri' = 'system',
   ): Promise<Reading<true>> {
-    const answer = await pull(node, image, via, namespace).catch(refusal);
-    const isDone = answer.exitCode === 0;
+    const response = await pull(node, image, via, namespace).catch(refusal);
+    const isDone = response.exitCode === 0;
     // The output is ignored because it varies between versions and is empty without a terminal.
     const parse: Parser<true> = (_, __, answered) => ({
       values: isDone && answered(node) ? new Map([[node, true]]) : new Map(),
@@ -192,10 +196,10 @@ export function createSurveyClient({ runner, read, eachAlone, refusal }: SurveyC
       unnamed: false,
       garbage: false,
     });
-    return attribute(answer, [node], via.endpoint, { fan: 'proxied', parse }, Date.now()).reading;
+    return attribute(response, [node], via.endpoint, { fan: 'proxied', parse }, Date.now()).reading;
   }
 
-  async function pull(node: string, image: string, via: Via, namespace: string): Promise<Answer> {
+  async function pull(node: string, image: string, via: Via, namespace: string): Promise<CallResult> {
     if (!isImageName(image)) throw new AppError('configuration', 'refused: not a valid image name');
     return runner.run({ command: ['image', 'pull', '--namespace', namespace, image], nodes: [node], ...via });
   }

@@ -152,7 +152,7 @@ export function openInput({ stdin, stdout, output, questions, reports, onUsed }:
   });
 
   /** The queries follow the first frame, because by then the input is being read. */
-  const askAtStart = (): void => {
+  const sendInitialQueries = (): void => {
     if (listensSince !== Number.POSITIVE_INFINITY) return;
     listensSince = performance.now();
     stdout.write(questions.atStart());
@@ -160,7 +160,7 @@ export function openInput({ stdin, stdout, output, questions, reports, onUsed }:
 
   const setRawMode = (isRaw: boolean): ReadStream => {
     if (isRaw || isGivenAway) stdin.setRawMode(isRaw);
-    if (isRaw) askAtStart();
+    if (isRaw) sendInitialQueries();
     isRead = isRaw;
     if (isAwaiting && !isRead) stdin.on('readable', readInstead);
     if (onMouse) stdout.write(isRaw ? startMouse : stopMouse);

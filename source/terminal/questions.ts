@@ -44,19 +44,19 @@ export function createQuestions(environment: Readonly<Record<string, string | un
   // macOS Terminal prints the last letter of DECRQM (neovim/neovim#28453).
   const printsModes = environment.TERM_PROGRAM === 'Apple_Terminal' || withoutModes.test(environment.TERM ?? '');
   const asksModes = !environment.TMUX && !printsModes;
-  let askedAt = Number.NEGATIVE_INFINITY;
+  let sentAt = Number.NEGATIVE_INFINITY;
   let open = 0;
-  let hasAskedModes = false;
+  let hasQueriedModes = false;
   /** The first response is not timed, because the program may be busy when it arrives. */
   let isMeasured = true;
   let isSilent = false;
   let hasAnswered = false;
-  let onAnswer = () => {};
+  let onResponse = () => {};
   /** The last two are retained, because a single slow one may only mean that this program was busy. */
   let roundTrips: readonly number[] = [];
 
-  const ask = (measured: boolean): void => {
-    askedAt = now();
+  const recordQuery = (measured: boolean): void => {
+    sentAt = now();
     open++;
     isMeasured = measured;
   };
@@ -64,38 +64,38 @@ export function createQuestions(environment: Readonly<Record<string, string | un
   return {
     atStart() {
       if (withoutColourReports.test(environment.TERM ?? '')) return '';
-      ask(false);
+      recordQuery(false);
       return backgroundQuestion + status;
     },
     next() {
-      if (isSilent || now() - askedAt < (open > 0 ? unanswered : betweenQuestions)) return '';
+      if (isSilent || now() - sentAt < (open > 0 ? unanswered : betweenQuestions)) return '';
       open = 0;
-      ask(true);
-      const isFirst = !hasAskedModes;
-      hasAskedModes = true;
+      recordQuery(true);
+      const isFirst = !hasQueriedModes;
+      hasQueriedModes = true;
       return isFirst && asksModes ? synchronizedMode + status : status;
     },
     last() {
-      ask(false);
+      recordQuery(false);
       return status;
     },
     answered() {
       if (open === 0) return;
       open--;
       hasAnswered = true;
-      if (isMeasured) roundTrips = [...roundTrips.slice(-1), now() - askedAt];
-      else askedAt = Number.NEGATIVE_INFINITY;
-      if (open === 0) onAnswer();
+      if (isMeasured) roundTrips = [...roundTrips.slice(-1), now() - sentAt];
+      else sentAt = Number.NEGATIVE_INFINITY;
+      if (open === 0) onResponse();
     },
     areOpen: () => open > 0,
     roundTripMs: () => (roundTrips.length === 0 ? 0 : Math.min(...roundTrips)),
     fallSilent() {
       isSilent = true;
-      const leftMs = askedAt + (hasAnswered ? trustingPatience : patience) - now();
+      const leftMs = sentAt + (hasAnswered ? trustingPatience : patience) - now();
       if (open === 0 || leftMs <= 0) return Promise.resolve();
       return new Promise((resolve) => {
         const timer = setTimeout(resolve, leftMs);
-        onAnswer = () => {
+        onResponse = () => {
           clearTimeout(timer);
           resolve();
         };

@@ -8,7 +8,7 @@ import type { EverydaySources } from './core/data-sources.ts';
 import type { DeployEnd, DeploySource, ExportSource, UpgradeSource } from './core/screen.ts';
 import { type StartOptions, startScreen } from './start.tsx';
 
-export interface AskDeployOptions extends Pick<StartOptions, 'terminal' | 'output' | 'colours' | 'keys' | 'mouse'> {
+export interface DeployScreenOptions extends Pick<StartOptions, 'terminal' | 'output' | 'colours' | 'keys' | 'mouse'> {
   readonly source: DeploySource;
   readonly shutdown: Shutdown;
 }
@@ -69,7 +69,7 @@ function withoutCluster({ releases }: DeploySource) {
 }
 
 /** Shows the deployment until the user leaves it. The screen is closed by the time this resolves. */
-export async function askDeploy({ source, shutdown, ...options }: AskDeployOptions): Promise<DeployEnd> {
+export async function runDeployScreen({ source, shutdown, ...options }: DeployScreenOptions): Promise<DeployEnd> {
   const { promise, resolve: end } = Promise.withResolvers<DeployEnd>();
   const screen = startScreen({
     ...options,

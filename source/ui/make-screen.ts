@@ -4,7 +4,7 @@ import type { LogSource } from '../domain/logs/source.ts';
 import { type OwnKeys, setOwnKeys, withOwnKeys } from '../domain/own-keys.ts';
 import type { ClusterState } from '../state/cluster.ts';
 import { selectNodeNames, selectNodes } from '../state/selectors.ts';
-import { openAskedActionConfirm as openActionConfirm } from './actions/commands.ts';
+import { tryOpenActionConfirm } from './actions/commands.ts';
 import { dropGoneMarks } from './actions/marks.ts';
 import { expiryNotice, withShortRemedy } from './certificate/certificate-page.ts';
 import { noticeLines, noticeOf } from './components/notice.tsx';
@@ -40,13 +40,13 @@ import { createPlanReader, goToPage } from './pages/upgrade-view.ts';
 import { followRecovery, getRestoreNotice } from './recovery/commands.ts';
 import { openRehearsal } from './rehearsal/bindings.ts';
 import { pages } from './router/registry.ts';
-import { openAskedConfirm as openRunConfirm } from './run/commands.ts';
+import { openNodeConfirmIfReady } from './run/commands.ts';
 import { createGuard, type Guard } from './run/guard.ts';
 import { createUnfinished, getSoleControlPlaneNotice } from './run/notices.ts';
 import { quitLines } from './run/quit.ts';
 import { helpLines } from './screens/help.tsx';
 import { wantedTab } from './tabs/tab-state.ts';
-import { openAsked } from './upgrade/commands.ts';
+import { openWizardFromArgs } from './upgrade/commands.ts';
 import { recheckBlockers } from './upgrade/recheck-blockers.ts';
 
 /** Keeps a node selected, marked and open, and its chosen logs followed, when its address changes. */
@@ -160,7 +160,7 @@ function createLayoutReader({ cluster, size, view, notice }: LayoutSources): () 
 function openAtStart(screen: Screen): void {
   const { commandLine } = screen.upgrade;
   if (!commandLine) return;
-  openAsked(screen, commandLine);
+  openWizardFromArgs(screen, commandLine);
   // A practice upgrade starts with the list of faults.
   openRehearsal(screen);
 }
@@ -174,7 +174,7 @@ function followChanges(screen: Screen, { cluster, upgrade, everyday, later }: Sc
     actions: everyday.actions,
     later,
     onFound: () => goToPage(screen, 'run'),
-    openField: { run: () => openRunConfirm(screen), action: () => openActionConfirm(screen) },
+    openField: { run: () => openNodeConfirmIfReady(screen), action: () => tryOpenActionConfirm(screen) },
   });
   const follow = () => {
     guard.sync();

@@ -28,7 +28,7 @@ const restingIntervalMs = 10_000;
 const restMs = 60_000;
 
 /** A resize is retried at this interval while suspended. The timer does not run while the process is stopped. */
-const askAgainMs = 100;
+const resizeRetryIntervalMs = 100;
 
 /** The first frame has reached the terminal after this delay. */
 const firstFrameMs = 50;
@@ -246,7 +246,7 @@ export function startScreen(options: StartOptions): StartedScreen {
     if (!isOpen) return;
     // While suspended, another program has the terminal. Apply the new size when it returns.
     if (suspension?.isSuspended()) {
-      setTimeout(repaint, askAgainMs);
+      setTimeout(repaint, resizeRetryIntervalMs);
       return;
     }
     screen.retarget();

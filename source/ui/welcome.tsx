@@ -167,14 +167,14 @@ export function Welcome({ missing, onChoice }: WelcomeProps): ReactElement {
   );
 }
 
-export interface AskWelcomeOptions {
+export interface ShowWelcomeOptions {
   readonly terminal: InkTerminal;
   readonly missing: MissingSetupInfo;
   readonly shutdown: Shutdown;
 }
 
 /** Shows what is missing and waits for the user's choice. Closes the screen before it resolves. */
-export async function askWelcome({ terminal, missing, shutdown }: AskWelcomeOptions): Promise<WelcomeChoice> {
+export async function showWelcomeScreen({ terminal, missing, shutdown }: ShowWelcomeOptions): Promise<WelcomeChoice> {
   const { promise, resolve } = Promise.withResolvers<WelcomeChoice>();
   const instance = render(<Welcome missing={missing} onChoice={resolve} />, inkOptions(terminal));
   shutdown.onCleanUp('screen', () => unmountInk(instance));

@@ -1,7 +1,7 @@
 import type { ActionRequest } from '../domain/actions/types.ts';
 import { timeSince } from '../domain/age.ts';
 import { bytesText } from '../domain/bytes.ts';
-import { fragmentationOf, type MemberStanding, type MemberView, memberToAsk } from '../domain/etcd-members.ts';
+import { fragmentationOf, type MemberStanding, type MemberView, pickMemberToQuery } from '../domain/etcd-members.ts';
 import {
   adviceOnAlarm,
   alarmAdvice,
@@ -350,7 +350,7 @@ export const etcdView: View<MemberView> & Report = {
       isRemedy: true,
       needs: 'etcd disarm',
       request(view, cluster) {
-        const address = memberToAsk(selectMembers(cluster), view)?.address ?? null;
+        const address = pickMemberToQuery(selectMembers(cluster), view)?.address ?? null;
         return address === null ? 'no etcd member responds' : { kind: 'disarm', address };
       },
     },

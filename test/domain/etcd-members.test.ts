@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { type EtcdMember, summarizeEtcd } from '../../source/domain/etcd.ts';
-import { fragmentationOf, memberToAsk, memberViews } from '../../source/domain/etcd-members.ts';
+import { fragmentationOf, memberViews, pickMemberToQuery } from '../../source/domain/etcd-members.ts';
 import { alarmAdvice, describeEtcd } from '../../source/domain/etcd-words.ts';
 import { type Loaded, loading } from '../../source/domain/loaded.ts';
 import { type NodeRecord, newNode } from '../../source/domain/node.ts';
@@ -156,7 +156,7 @@ describe('fragmentation', () => {
 describe('whom etcd is asked through', () => {
   const nameOf = (nodes: readonly NodeRecord[], preferred?: Name): string | undefined => {
     const shown = views(nodes);
-    return memberToAsk(
+    return pickMemberToQuery(
       shown,
       shown.find(({ name }) => name === preferred),
     )?.name;

@@ -1,5 +1,5 @@
 import { afterAll, expect, it } from 'vitest';
-import { answerAsFactory } from '../../source/simulator/factory.ts';
+import { simulateImageFactory } from '../../source/simulator/factory.ts';
 import { homelab } from '../../source/simulator/scenario.ts';
 import { withHashedSchematics } from '../../source/simulator/schematics.ts';
 import { type Reply, serveReleases } from '../helpers/release-server.ts';
@@ -20,7 +20,7 @@ it('adds an extension on the screen, also after the factory has lost its answer'
   files['/version/v1.13.1/extensions/official'] = '[{"name":"siderolabs/iscsi-tools","description":"iSCSI"}]';
   files['/schematics'] = (response) =>
     response.req.on('data', (body) => {
-      answerAsFactory(lab.practice.directory, '/schematics', String(body));
+      simulateImageFactory(lab.practice.directory, '/schematics', String(body));
       response.writeHead(502).end();
     });
   const { sees, key, begin, confirm } = drive(lab, lab.open([]));

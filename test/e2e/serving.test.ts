@@ -62,7 +62,7 @@ it('a confirmed step does not start if another API server has gone down since it
   const lab = await openWholeLab();
   let isDown = false;
   const program = lab.open({
-    askReadyz: async (_, { host }) =>
+    requestReadyz: async (_, { host }) =>
       isDown && host !== first ? { kind: 'failing', checks: ['etcd'] } : { kind: 'serving' },
   });
   const first = await upgrade(lab, program);

@@ -2,8 +2,13 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { answerStore } from '../../source/config/patch-answers.ts';
-import { type Assignment, answerLines, assignmentLines, reassigned } from '../../source/domain/drift/assignment.ts';
+import { createPatchAnswerStore } from '../../source/config/patch-answers.ts';
+import {
+  type Assignment,
+  assignmentLines,
+  configSnippetLines,
+  reassigned,
+} from '../../source/domain/drift/assignment.ts';
 import { type FolderOptions, openFolder } from '../../source/folder/open-folder.ts';
 import type { RunningCluster } from '../../source/folder/running.ts';
 import { matchFolder } from '../../source/state/apply/from-folder.ts';
@@ -29,10 +34,10 @@ const cluster: RunningCluster = {
   ],
   refreshed: 0,
   ask: async () => ({ documents: documentsOf(whole), talos: 'v1.13.3', kubernetes: null }),
-  askAll: async () => new Map([['127.0.0.3', documentsOf(sysctl('gpu'))]]),
+  readFromNodes: async () => new Map([['127.0.0.3', documentsOf(sysctl('gpu'))]]),
 };
 
-const store = () => answerStore({ workingDirectory: top, homeDirectory: top, environment: {} }, null);
+const store = () => createPatchAnswerStore({ workingDirectory: top, homeDirectory: top, environment: {} }, null);
 
 async function read(files: Record<string, string>, options: Partial<FolderOptions> = {}) {
   for (const [file, text] of Object.entries(files)) {
@@ -185,7 +190,7 @@ describe('the answer', () => {
     const file = await store().keep(top, {});
     writeFileSync(file, '{"mouse": true}');
     await store().keep(top, { 'p/gpu.yaml': 'all' });
-    const lines = answerLines(top, patches).join('');
+    const lines = configSnippetLines(top, patches).join('');
     expect(JSON.parse(readFileSync(file, 'utf8'))).toEqual(JSON.parse(`{"mouse": true, ${lines}}`));
   });
 });

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { type FolderOptions, openFolder } from '../../source/folder/open-folder.ts';
-import type { NodeAnswer, RunningCluster, RunningNode } from '../../source/folder/running.ts';
+import type { NodeConfigReport, RunningCluster, RunningNode } from '../../source/folder/running.ts';
 import type { RunProgram } from '../../source/talosctl/child.ts';
 import { documentsOf } from '../helpers/configurations.ts';
 import { answer } from '../helpers/fake-runner.ts';
@@ -32,7 +32,7 @@ const nodes = [nodeOf('ryzen', 21), nodeOf('intel', 22), nodeOf('m1mac', 23)];
 
 const rendered = (name: string): string => readFileSync(`${plain}/expected/${name}.yaml`, 'utf8');
 
-const clusterOf = (some: readonly RunningNode[], own?: NodeAnswer): RunningCluster => ({
+const clusterOf = (some: readonly RunningNode[], own?: NodeConfigReport): RunningCluster => ({
   nodes: some,
   refreshed: 0,
   ask: async () => own ?? { documents: documentsOf(rendered('ryzen')), talos: 'v1.13.3', kubernetes: null },

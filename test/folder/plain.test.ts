@@ -6,7 +6,7 @@ import { reportJson, reportText } from '../../source/commands/views/run.ts';
 import { findSecrets } from '../../source/folder/find-secrets.ts';
 import { commandOfSecrets } from '../../source/folder/heap/read-heap.ts';
 import type { LocalProgram } from '../../source/talosctl/child.ts';
-import type { Answer } from '../../source/talosctl/runner.ts';
+import type { CallResult } from '../../source/talosctl/runner.ts';
 import { driftView } from '../../source/views/drift/drift.ts';
 import { clusterOf } from '../helpers/cluster.ts';
 import { answer } from '../helpers/fake-runner.ts';
@@ -36,7 +36,7 @@ function open() {
 /** What talosctl prints with the patches of a node; `refuse` gives its message if it does not take them. */
 const talosctl =
   (refuse: (words: string) => string | null = () => null) =>
-  async ({ arguments: words }: LocalProgram): Promise<Answer> => {
+  async ({ arguments: words }: LocalProgram): Promise<CallResult> => {
     const line = words.join(' ');
     const stderr = refuse(line);
     if (stderr !== null) return answer({ exitCode: 1, stderr: `generating PKI and tokens\n${stderr}` });
@@ -114,7 +114,7 @@ describe('a patch that talosctl refuses', () => {
 
 describe('secrets that talosctl refuses, although Talos runs with them', () => {
   /** As talosctl 1.13: `Validate` in generate/secrets/bundle.go, and generate/init.go. */
-  async function run(program: LocalProgram): Promise<Answer> {
+  async function run(program: LocalProgram): Promise<CallResult> {
     const words = program.arguments;
     const file = words[words.indexOf('--with-secrets') + 1] ?? '';
     const { cluster, secrets } = parse(readFileSync(file, 'utf8'));
@@ -184,7 +184,7 @@ describe('secrets that SOPS has encrypted', () => {
 
   it('are decrypted once, and talosctl reads them from a private folder', async () => {
     const { top, clear } = openEncrypted();
-    const run = async (program: LocalProgram): Promise<Answer> =>
+    const run = async (program: LocalProgram): Promise<CallResult> =>
       program.file === 'sops' ? answer({ stdout: clear }) : talosctl()(program);
     const { compare, started } = openCompared(top, made, { run });
     const inStep = { ryzen: 'in sync', intel: 'in sync', m1mac: 'in sync' };
@@ -206,7 +206,7 @@ describe('secrets that SOPS has encrypted', () => {
     expect(before.folder).toMatchObject({ asks: command });
     expect(before.states.ryzen).toBe('in part');
     const given: string[] = [];
-    const run = async (program: LocalProgram): Promise<Answer> => {
+    const run = async (program: LocalProgram): Promise<CallResult> => {
       const [file = ''] = program.arguments.slice(-1);
       if (program.file === 'sops') return answer({ stdout: file.endsWith('all.yaml') ? patch : clear });
       const own = program.arguments.find((word) => /^@.*all\.yaml$/.test(word)) ?? '';
@@ -229,7 +229,7 @@ describe('secrets that SOPS has encrypted', () => {
     put('patches/nodes/ryzen.yaml', `${text('patches/nodes/ryzen.yaml')}sops:\n  version: 3.13.3\n`);
     const isTrusted = async (_folder: string, words: readonly string[]) =>
       words.join(' ') === 'sops --decrypt secrets.yaml';
-    const run = async (program: LocalProgram): Promise<Answer> =>
+    const run = async (program: LocalProgram): Promise<CallResult> =>
       program.file === 'sops' ? answer({ stdout: clear }) : talosctl()(program);
     const options = { run, trust: { isTrusted, add: async () => {} } };
     const { folder, states } = await openCompared(top, made, options).compare();

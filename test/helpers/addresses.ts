@@ -1,4 +1,4 @@
-import type { Answer, Call, Runner } from '../../source/talosctl/runner.ts';
+import type { Call, CallResult, Runner } from '../../source/talosctl/runner.ts';
 
 /** Nobody answers there: the simulated talosctl has no route to it. */
 const nowhere = '10.255.255.254';
@@ -15,7 +15,7 @@ export interface Addresses {
   /** What `etcd members` lists for a machine, by its address in the scenario. */
   readonly peers: Map<string, string>;
   /** Takes the place of the simulated talosctl. */
-  readonly run: (call: Call, runner: Pick<Runner, 'run'>) => Promise<Answer>;
+  readonly run: (call: Call, runner: Pick<Runner, 'run'>) => Promise<CallResult>;
 }
 
 const escaped = (address: string): string => address.replaceAll('.', String.raw`\.`);
@@ -55,7 +55,7 @@ export function createAddresses(): Addresses {
     return objects.join('');
   }
 
-  async function askOne(call: Call, node: string, runner: Pick<Runner, 'run'>): Promise<Answer> {
+  async function askOne(call: Call, node: string, runner: Pick<Runner, 'run'>): Promise<CallResult> {
     const real = holders.has(node) ? (holders.get(node) ?? nowhere) : node;
     const answer = await runner.run({ ...call, nodes: [real] });
     const stdout = listedText(call, answer.stdout);

@@ -1,8 +1,8 @@
-import type { Answer, Call, Runner, StreamCall } from '../../source/talosctl/runner.ts';
+import type { Call, CallResult, Runner, StreamCall } from '../../source/talosctl/runner.ts';
 import { replay } from './replay.ts';
 
 /** An answer of talosctl that ended by itself. */
-export function answer(parts: Partial<Answer>): Answer {
+export function answer(parts: Partial<CallResult>): CallResult {
   return { stdout: '', stderr: '', exitCode: 0, durationMs: 80, failure: null, ...parts };
 }
 
@@ -21,7 +21,7 @@ export interface FakeRunner extends Runner {
  * Strict: each call must be the next of the expected ones, in this order; an unexpected call rejects and
  * `verify` fails for one that never came.
  */
-export function expectCalls(expected: readonly (readonly [string, Answer])[]): FakeRunner {
+export function expectCalls(expected: readonly (readonly [string, CallResult])[]): FakeRunner {
   const rest = [...expected];
   const calls: string[] = [];
   const problems: string[] = [];

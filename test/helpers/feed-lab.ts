@@ -6,7 +6,7 @@ import { createFeed, type Feed } from '../../source/state/feed.ts';
 import type { PollIntervals } from '../../source/state/schedule.ts';
 import { type ClusterStore, createClusterStore } from '../../source/state/store.ts';
 import { createClient } from '../../source/talosctl/client.ts';
-import type { Answer, Call, Runner } from '../../source/talosctl/runner.ts';
+import type { Call, CallResult, Runner } from '../../source/talosctl/runner.ts';
 import type { Addresses } from './addresses.ts';
 import { type SimulatedRunner, simulatedRunner } from './simulated-runner.ts';
 
@@ -47,7 +47,7 @@ export interface FeedLabOptions {
   /** Other addresses than those of the scenario. */
   readonly addresses?: Addresses;
   /** Stands between the engine and the simulated talosctl. */
-  readonly intercept?: (call: Call, answer: () => Promise<Answer>) => Promise<Answer>;
+  readonly intercept?: (call: Call, answer: () => Promise<CallResult>) => Promise<CallResult>;
   /** Instead of the simulated streams. */
   readonly follow?: Runner['follow'];
   /** What talosctl saves is on the disk. */

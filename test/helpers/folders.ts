@@ -8,7 +8,7 @@ import { wantedBy } from '../../source/domain/drift/node-drift.ts';
 import { type FolderOptions, openFolder } from '../../source/folder/open-folder.ts';
 import { compareNodes, matchedNode } from '../../source/state/drift/compare-nodes.ts';
 import type { LocalProgram, RunProgram } from '../../source/talosctl/child.ts';
-import type { Answer } from '../../source/talosctl/runner.ts';
+import type { CallResult } from '../../source/talosctl/runner.ts';
 import { clusterOf } from './cluster.ts';
 import { documentsOf, publicKeyOf } from './configurations.ts';
 import { answer } from './fake-runner.ts';
@@ -36,10 +36,10 @@ export const expectedOf = (folder: string, node: string): string =>
   readFileSync(`${folders}/${folder}/expected/${node}.yaml`, 'utf8');
 
 /** A recorded run of the real program, which also writes what that has written to its output folder. */
-export function recordedRun(folder: string, run: string): (program: LocalProgram) => Answer {
+export function recordedRun(folder: string, run: string): (program: LocalProgram) => CallResult {
   const { stdout, stderr, exitCode } = JSON.parse(
     readFileSync(`${folders}/${folder}/expected/${run}.json`, 'utf8'),
-  ) as Answer;
+  ) as CallResult;
   return ({ arguments: words }) => {
     if (!words.some((word) => /^--out/.test(word))) return answer({ stdout, stderr, exitCode });
     const to = words[words.findIndex((word) => /^--out/.test(word)) + 1] ?? '';
@@ -116,9 +116,9 @@ export function openCompared(
         { active: { documents, updatedAt: 0 }, disk: { documents, updatedAt: 0 } },
       ]),
     );
-    const askAll = (async () => ({ values, errors: new Map(), endpointFailure: null })) as never;
+    const readFromNodes = (async () => ({ values, errors: new Map(), endpointFailure: null })) as never;
     const client = { readConfigurations: (() => {}) as never };
-    await compareNodes(reading, { cluster, client, channel: { askAll }, publicKeyOf }, store, signal);
+    await compareNodes(reading, { cluster, client, channel: { readFromNodes }, publicKeyOf }, store, signal);
     const state = store.getState();
     const at = (machine: Machine) => state.nodes[addresses[machine]];
     return {

@@ -21,7 +21,7 @@ import { createHands } from '../../source/state/run/hands/create-hands.ts';
 import type { Hands, HandsOptions } from '../../source/state/run/hands.ts';
 import { createControlPlanes } from '../../source/state/upgrade-k8s/control-planes.ts';
 import { createClient } from '../../source/talosctl/client.ts';
-import type { Answer, Call } from '../../source/talosctl/runner.ts';
+import type { Call, CallResult } from '../../source/talosctl/runner.ts';
 import { createAddresses } from './addresses.ts';
 import { callText } from './fake-runner.ts';
 import { type FeedLab, startLab } from './feed-lab.ts';
@@ -65,7 +65,7 @@ export interface HandsLab extends FeedLab {
   /** Calls made through the hands and the survey, as `callText` has them, with their time limits. */
   readonly calls: { readonly text: string; readonly timeoutMs: number }[];
   /** Takes the place of single answers. */
-  intercept: (call: Call) => Promise<Answer> | undefined;
+  intercept: (call: Call) => Promise<CallResult> | undefined;
   /** A run of the three nodes, before anything was done. */
   begin(changes?: Partial<RunState['plan']>): RunState;
   stop(): void;
@@ -103,13 +103,13 @@ export function openHands(
   const { readKubernetes = async () => report, client = createClient(runner) } = options;
   const { releases: table = releases } = options;
   const surveyStore = createSurveyStore([{ path: 'talosctl', minor: null }]);
-  const askPractice: HandsOptions['askReadyz'] = async (_, { host }) => {
+  const askPractice: HandsOptions['requestReadyz'] = async (_, { host }) => {
     const world = runner.world();
     const own = world.byName.get(host);
     const isReached = own && !world.faults.some(({ name }) => name === 'api-down');
     return isReached && servesKubernetes(own, world) ? { kind: 'serving' } : { kind: 'silent', problem: 'no response' };
   };
-  const { askReadyz = askPractice } = options;
+  const { requestReadyz = askPractice } = options;
   const survey: SurveyReader = createSurvey({
     readApiServers: (signal) => planes.readServers(signal),
     survey: surveyStore,
@@ -119,7 +119,7 @@ export function openHands(
     readProgramVersion: async () => ({ value: 'v1.13.3' }),
     readKubernetes,
   });
-  const planes = createControlPlanes({ cluster: store, client, feed, survey, askReadyz, now: Date.now });
+  const planes = createControlPlanes({ cluster: store, client, feed, survey, requestReadyz, now: Date.now });
   const configurations = createNewConfigurations({
     checkText: async () => null,
     cluster: store,
@@ -148,7 +148,7 @@ export function openHands(
     readStorage: async () => (await readKubernetes()).storage ?? [],
     listWorkloads: async () => ({ workloads: [], deletedDaemonSets: [] }),
     steadyMs: 30_000,
-    askReadyz,
+    requestReadyz,
     note: () => {},
     now: Date.now,
     ...options,

@@ -2,7 +2,7 @@ import { createStore, type StoreApi } from 'zustand/vanilla';
 import { getConfirmationWord } from '../../source/domain/run/choices.ts';
 import { leftRunningOf } from '../../source/domain/run/left-running.ts';
 import { advance, begin } from '../../source/domain/run/machine.ts';
-import type { Asked, RunEvent, RunState } from '../../source/domain/run/types.ts';
+import type { PendingConfirmation, RunEvent, RunState } from '../../source/domain/run/types.ts';
 import type { RunProgress, RunView } from '../../source/state/run/run-view.ts';
 import type { RunSource } from '../../source/ui/core/screen.ts';
 import { before, runNode, runPlan } from '../domain/run/run-lab.ts';
@@ -17,7 +17,7 @@ export const homelabPlan = runPlan({
 export const journalPath = '/home/ada/.local/state/talos-tui/runs/2026-11-23T0420-homelab.jsonl';
 
 /** What a check finds of this node: with what stays up, and a warning. */
-export function askedFor(address: string): Asked {
+export function askedFor(address: string): PendingConfirmation {
   const image = `factory.talos.dev/metal-installer/${'613e1592'.repeat(8)}:v1.13.3`;
   return {
     before,

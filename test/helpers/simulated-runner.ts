@@ -8,7 +8,7 @@ import { homelab, type Scenario } from '../../source/simulator/scenario.ts';
 import { worldAt } from '../../source/simulator/world.ts';
 import type { World } from '../../source/simulator/world-state.ts';
 import { fileArgument } from '../../source/talosctl/private-file.ts';
-import type { Answer, Call, Runner, StreamCall, StreamEnd } from '../../source/talosctl/runner.ts';
+import type { Call, CallResult, Runner, StreamCall, StreamEnd } from '../../source/talosctl/runner.ts';
 import { callText } from './fake-runner.ts';
 
 export interface SimulatedRunner extends Runner {
@@ -83,7 +83,7 @@ export function simulatedRunner(
     makeFolder: (path) => writesFiles && mkdirSync(path, { recursive: true }),
   });
 
-  async function run(call: Call): Promise<Answer> {
+  async function run(call: Call): Promise<CallResult> {
     const startedAt = Date.now();
     calls.push({ at: startedAt, text: callText(call) });
     const timeout = new AbortController();

@@ -5,7 +5,7 @@ import { createSurvey, type SurveyOptions, type SurveyReader } from '../../sourc
 import { createSurveyStore, type SurveyStore } from '../../source/state/preflight/survey-store.ts';
 import { type ClusterStore, createClusterStore } from '../../source/state/store.ts';
 import { createClient } from '../../source/talosctl/client.ts';
-import type { Answer, Call, Runner, StreamCall, StreamEnd } from '../../source/talosctl/runner.ts';
+import type { Call, CallResult, Runner, StreamCall, StreamEnd } from '../../source/talosctl/runner.ts';
 import { clusterOf, homelabNodes } from './cluster.ts';
 import { answer, callText, replayRunner } from './fake-runner.ts';
 
@@ -25,13 +25,13 @@ export interface SurveyLab {
 export interface SurveyLabOptions {
   readonly cluster?: ClusterState;
   /** Instead of the recordings; undefined leaves it to them. */
-  readonly run?: (call: Call) => Promise<Answer> | undefined;
+  readonly run?: (call: Call) => Promise<CallResult> | undefined;
   readonly follow?: (call: StreamCall) => Promise<StreamEnd> | undefined;
   readonly readProgramVersion?: SurveyOptions['readProgramVersion'];
   readonly programs?: Parameters<typeof createSurveyStore>[0];
 }
 
-const aborted: Answer = answer({
+const aborted: CallResult = answer({
   exitCode: null,
   failure: { kind: 'cancelled', message: 'canceled before it finished', hint: null },
 });
@@ -57,7 +57,7 @@ export function startSurveyLab(options: SurveyLabOptions = {}): SurveyLab {
       running.now--;
     }
   }
-  const byRecording = (call: Call): Promise<Answer> =>
+  const byRecording = (call: Call): Promise<CallResult> =>
     call.command[0] === 'kubeconfig'
       ? Promise.resolve(answer(call.file ? { file: 'kubeconfig' } : { stdout: 'kubeconfig' }))
       : recorded.run(call);
@@ -77,7 +77,7 @@ export function startSurveyLab(options: SurveyLabOptions = {}): SurveyLab {
     cluster,
     client,
     channel: {
-      askAll: (nodes, read, { signal, timeoutMs = 25_000 }) => read(nodes, { endpoint, timeoutMs, signal }),
+      readFromNodes: (nodes, read, { signal, timeoutMs = 25_000 }) => read(nodes, { endpoint, timeoutMs, signal }),
       follow: (nodes, stream) => client.follow({ ...stream, nodes, endpoint }),
     },
     readProgramVersion: options.readProgramVersion ?? (async () => ({ value: 'v1.13.3' })),

@@ -3,7 +3,7 @@ import { afterEach, describe, expect, it, vi } from 'vitest';
 import { evictPods } from '../../source/kubernetes/change-nodes.ts';
 import { proxyFromEnvironment } from '../../source/kubernetes/proxy.ts';
 import { readKubernetes } from '../../source/kubernetes/read-kubernetes.ts';
-import { askReadyz } from '../../source/kubernetes/readyz.ts';
+import { checkReadyz } from '../../source/kubernetes/readyz.ts';
 import { kubeconfigOf, listen, openApiServer } from '../helpers/api-server.ts';
 import { openHttpProxy, openSocksProxy } from '../helpers/proxy-server.ts';
 import { failureOf, healthy, json, read } from './lab.ts';
@@ -120,7 +120,7 @@ it('a proxy that is down is not taken for an API server that is down', async () 
   const kubeconfig = kubeconfigOf({ server: `https://127.0.0.1:${port}`, proxy });
   const problem = expect.stringMatching(/the proxy at .* refused the connection$/);
   expect(await failureOf(read(kubeconfig))).toMatchObject({ kind: 'no-route', message: problem });
-  expect(await askReadyz(kubeconfig, { host: '127.0.0.1', port }, limits)).toMatchObject({ problem });
+  expect(await checkReadyz(kubeconfig, { host: '127.0.0.1', port }, limits)).toMatchObject({ problem });
 });
 
 it('a proxy that says nothing is left when the time is up', async () => {

@@ -2,7 +2,7 @@ import { connect, createServer } from 'node:net';
 import { Duplex } from 'node:stream';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import type { Limits } from '../../source/kubernetes/api.ts';
-import { askReadyz } from '../../source/kubernetes/readyz.ts';
+import { checkReadyz } from '../../source/kubernetes/readyz.ts';
 import { type Answer, kubeconfigOf, listen, openApiServer } from '../helpers/api-server.ts';
 
 /** Its cluster endpoint is never asked. */
@@ -13,12 +13,12 @@ const at = (port: number) => ({ host: '127.0.0.1', port });
 
 async function answered(answer: Answer) {
   const { port } = await openApiServer(answer, { certificate: 'kubernetes' });
-  return askReadyz(kubeconfig, at(port), limits);
+  return checkReadyz(kubeconfig, at(port), limits);
 }
 
 it('asks the machine itself, by the name kubernetes and with the client certificate', async () => {
   const { port, requests } = await openApiServer(ok, { certificate: 'kubernetes' });
-  expect(await askReadyz(kubeconfig, at(port), limits)).toEqual({ kind: 'serving' });
+  expect(await checkReadyz(kubeconfig, at(port), limits)).toEqual({ kind: 'serving' });
   expect(requests).toEqual(['/readyz']);
 });
 
@@ -29,7 +29,7 @@ it('goes through a jump host', async () => {
     dialled.push(to);
     return connect(port, '127.0.0.1');
   };
-  expect(await askReadyz(kubeconfig, { host: '::1', port: 443 }, { ...limits, dial })).toEqual({
+  expect(await checkReadyz(kubeconfig, { host: '::1', port: 443 }, { ...limits, dial })).toEqual({
     kind: 'serving',
   });
   expect(dialled).toEqual(['[::1]:443']);
@@ -37,7 +37,7 @@ it('goes through a jump host', async () => {
 
 it('gives up early on a connection that does not open', async () => {
   const dial = () => new Duplex({ read() {}, write() {} });
-  expect(await askReadyz(kubeconfig, at(1), { ...limits, dial, connectMs: 50 })).toEqual({
+  expect(await checkReadyz(kubeconfig, at(1), { ...limits, dial, connectMs: 50 })).toEqual({
     kind: 'silent',
     problem: expect.stringContaining('within 0.05 s'),
   });
@@ -51,7 +51,7 @@ it('waits for the response once it is connected', async () => {
     response.end('ok');
   };
   const { port } = await openApiServer(slow, { certificate: 'kubernetes' });
-  expect(await askReadyz(kubeconfig, at(port), { ...limits, connectMs: 1000 })).toEqual({ kind: 'serving' });
+  expect(await checkReadyz(kubeconfig, at(port), { ...limits, connectMs: 1000 })).toEqual({ kind: 'serving' });
 });
 
 it('names the checks that fail', async () => {
@@ -65,7 +65,7 @@ it('names the checks that fail', async () => {
 
 it('is silent if the port is open and nothing answers, as while the server waits for etcd', async () => {
   const port = await listen(createServer());
-  expect(await askReadyz(kubeconfig, at(port), { ...limits, timeoutMs: 50 })).toMatchObject({
+  expect(await checkReadyz(kubeconfig, at(port), { ...limits, timeoutMs: 50 })).toMatchObject({
     kind: 'silent',
   });
 });
@@ -73,7 +73,7 @@ it('is silent if the port is open and nothing answers, as while the server waits
 it('says nothing about a server that refuses the user, or is of another cluster', async () => {
   expect(await answered((_, response) => response.writeHead(401).end())).toMatchObject({ kind: 'unasked' });
   const { port, requests } = await openApiServer(ok);
-  expect(await askReadyz(kubeconfig, at(port), limits)).toMatchObject({ kind: 'unasked' });
+  expect(await checkReadyz(kubeconfig, at(port), limits)).toMatchObject({ kind: 'unasked' });
   expect(requests).toEqual([]);
-  expect(await askReadyz('', at(port), limits)).toMatchObject({ kind: 'unasked' });
+  expect(await checkReadyz('', at(port), limits)).toMatchObject({ kind: 'unasked' });
 });

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type { Settings } from '../../source/config/settings.ts';
 import { firstCalls, startCalls } from '../../source/program/first-calls.ts';
-import type { Answer, Call } from '../../source/talosctl/runner.ts';
+import type { Call, CallResult } from '../../source/talosctl/runner.ts';
 import { callText } from '../helpers/fake-runner.ts';
 import { addresses, type FeedLab, startLab } from '../helpers/feed-lab.ts';
 
@@ -30,7 +30,7 @@ it.each([[addresses], [[addresses[1]]]])('are those that an engine makes first (
 });
 
 const call: Call = { command: ['service'], nodes: ['a', 'b'], endpoint: 'a', timeoutMs: 1000 };
-const answer: Answer = { stdout: 'text', stderr: '', exitCode: 0, durationMs: 1, failure: null };
+const answer: CallResult = { stdout: 'text', stderr: '', exitCode: 0, durationMs: 1, failure: null };
 
 function startOne() {
   const run = vi.fn((_: Call) => Promise.resolve(answer));

@@ -3,7 +3,13 @@ import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { describe, expect, it } from 'vitest';
-import { askPs, presenceOf, processIdentityOf, readPs, toIdentity } from '../../source/run-step/process-identity.ts';
+import {
+  presenceOf,
+  processIdentityOf,
+  readPs,
+  readStartTimeFromPs,
+  toIdentity,
+} from '../../source/run-step/process-identity.ts';
 
 describe('a process', () => {
   it('is told from another one by when it started, and where it runs', () => {
@@ -32,11 +38,11 @@ describe('a process', () => {
     await once(child, 'exit');
     expect(presenceOf(identity)).toBe('gone');
     expect(processIdentityOf(identity.pid)).toBeNull();
-    expect(askPs(identity.pid)).toBe('gone');
+    expect(readStartTimeFromPs(identity.pid)).toBe('gone');
   });
 
   it('is read from ps where there is no /proc, in words that no language or time zone changes', () => {
-    expect(askPs(process.pid)).toMatch(/^\w{3} \w{3} \d+ \d\d:\d\d:\d\d \d{4}$/);
+    expect(readStartTimeFromPs(process.pid)).toMatch(/^\w{3} \w{3} \d+ \d\d:\d\d:\d\d \d{4}$/);
     expect(readPs('Ss   Mon Nov 23 23:20:01 2026\n')).toBe('Mon Nov 23 23:20:01 2026');
   });
 

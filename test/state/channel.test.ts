@@ -31,7 +31,7 @@ it('does not take a reading on the side that fails here for the trouble of all',
   const { signal } = new AbortController();
   const read = (nodes: readonly string[], via: Parameters<typeof client.readKubeconfig>[2]) =>
     client.readKubeconfig(nodes[0] ?? '', 'file', via);
-  const { errors } = await channel.askAll([node], read, { signal });
+  const { errors } = await channel.readFromNodes([node], read, { signal });
   expect(errors.get(node)?.message).toContain('/dev/fd/3');
   expect(onTrouble).not.toHaveBeenCalled();
 });

@@ -121,10 +121,10 @@ describe('pace', () => {
   it('learns from the median what is slow, so that a few slow nodes among good ones move nothing', () => {
     const pace = createPace();
     expect([pace.slowQuestion(), pace.slowBatch('services', 3)]).toEqual([1500, 2000]);
-    for (let i = 0; i < 20; i++) pace.noteAnswer(100);
-    for (let i = 0; i < 5; i++) pace.noteAnswer(9000);
+    for (let i = 0; i < 20; i++) pace.recordResponse(100);
+    for (let i = 0; i < 5; i++) pace.recordResponse(9000);
     expect(pace.slowQuestion()).toBe(1500);
-    for (let i = 0; i < 25; i++) pace.noteAnswer(3000);
+    for (let i = 0; i < 25; i++) pace.recordResponse(3000);
     expect([pace.slowQuestion(), pace.slowBatch('services', 3)]).toEqual([9000, 12_000]);
   });
 
@@ -161,10 +161,10 @@ describe('pace', () => {
 
   it('leaves out what a call takes with one node alone, up to half of it', () => {
     const pace = createPace();
-    pace.noteAnswer(200);
+    pace.recordResponse(200);
     pace.noteBatch('get kubernetes', 700, 25);
     expect(pace.nodesPerGet()).toBe(100);
-    pace.noteAnswer(2500);
+    pace.recordResponse(2500);
     expect(pace.nodesPerGet()).toBe(142);
   });
 

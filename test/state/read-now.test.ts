@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { lastValue } from '../../source/domain/loaded.ts';
-import type { Answer } from '../../source/talosctl/runner.ts';
+import type { CallResult } from '../../source/talosctl/runner.ts';
 import { type FeedLab, type FeedLabOptions, startLab } from '../helpers/feed-lab.ts';
 
 let lab: FeedLab;
@@ -94,7 +94,8 @@ describe('everything, now', () => {
   it('ends at once when it is not wanted any more', async () => {
     let isHung = false;
     await begin({
-      intercept: (call, answer) => (isHung && call.command[0] === 'service' ? new Promise<Answer>(() => {}) : answer()),
+      intercept: (call, answer) =>
+        isHung && call.command[0] === 'service' ? new Promise<CallResult>(() => {}) : answer(),
     });
     isHung = true;
     const abort = new AbortController();

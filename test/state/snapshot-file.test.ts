@@ -5,7 +5,7 @@ import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { takeSnapshot } from '../../source/state/snapshot-file.ts';
 import { createClient } from '../../source/talosctl/client.ts';
-import type { Answer } from '../../source/talosctl/runner.ts';
+import type { CallResult } from '../../source/talosctl/runner.ts';
 import { snapshotFile } from '../helpers/etcd-snapshot.ts';
 import { answer } from '../helpers/fake-runner.ts';
 import { readRecordings, recordedVersions } from '../helpers/recordings.ts';
@@ -18,13 +18,13 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
-const saved = (bytes: number): Answer =>
+const saved = (bytes: number): CallResult =>
   answer({
     stdout: `etcd snapshot saved to "/it" (${bytes} bytes)\nsnapshot info: hash c608b7a3, revision 1199, total keys 201, total size 45056\n`,
   });
 
 /** talosctl that does so with the file it is given. */
-function take(file: string, does: (unverified: string) => Answer, signal = new AbortController().signal) {
+function take(file: string, does: (unverified: string) => CallResult, signal = new AbortController().signal) {
   const asked: string[] = [];
   const client = createClient({
     async run(call) {
@@ -44,7 +44,7 @@ function take(file: string, does: (unverified: string) => Answer, signal = new A
 
 /** Writes that, and says so. */
 const writes = (data: Buffer | string, said = data.length) =>
-  function write(unverified: string): Answer {
+  function write(unverified: string): CallResult {
     writeFileSync(unverified, data, { mode: 0o644 });
     return saved(said);
   };
@@ -99,7 +99,7 @@ describe('no snapshot', () => {
     exitCode: 1,
     stderr: 'error reading: write /it.part: no space left on device\n',
   });
-  it.each<[string, (unverified: string) => Answer, string]>([
+  it.each<[string, (unverified: string) => CallResult, string]>([
     ['that is empty', writes('', 0), 'is empty'],
     ['that was never written', () => saved(544), 'talosctl wrote no etcd snapshot to'],
     ['of another size than talosctl says', writes(content, 545), 'has 544 bytes, but talosctl reports 545'],

@@ -3,7 +3,7 @@ import { auditedRunner } from '../../source/talosctl/audited-runner.ts';
 import { createClient } from '../../source/talosctl/client.ts';
 import { isMutating, needsOneNode } from '../../source/talosctl/commands.ts';
 import type { Via } from '../../source/talosctl/reading.ts';
-import type { Answer } from '../../source/talosctl/runner.ts';
+import type { CallResult } from '../../source/talosctl/runner.ts';
 import { answer, expectCalls } from '../helpers/fake-runner.ts';
 import { readRecordings } from '../helpers/recordings.ts';
 
@@ -11,7 +11,7 @@ const ryzen = '192.168.1.101';
 const via: Via = { endpoint: '127.0.0.1', timeoutMs: 1000 };
 
 /** What comes of a command that is answered so. */
-function act(words: string, answered: Answer) {
+function act(words: string, answered: CallResult) {
   const runner = expectCalls([[`${words} -n ${ryzen} -e 127.0.0.1`, answered]]);
   return createClient(runner).act(ryzen, words.split(' '), via);
 }

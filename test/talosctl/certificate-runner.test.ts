@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { certificateRunner } from '../../source/talosctl/certificate-runner.ts';
 import { createClient } from '../../source/talosctl/client.ts';
-import type { Answer, Runner } from '../../source/talosctl/runner.ts';
+import type { CallResult, Runner } from '../../source/talosctl/runner.ts';
 import { answer } from '../helpers/fake-runner.ts';
 import { readRecordings } from '../helpers/recordings.ts';
 
@@ -10,9 +10,9 @@ const via = { endpoint: '127.0.0.1', timeoutMs: 1000 };
 const node = '192.168.1.101';
 
 /** One answer after another; streams end with the same. */
-function clientWith(answers: readonly Partial<Answer>[], notAfter: number | null = expiredAt) {
+function clientWith(answers: readonly Partial<CallResult>[], notAfter: number | null = expiredAt) {
   const rest = [...answers];
-  const next = async (): Promise<Answer> => answer(rest.shift() ?? {});
+  const next = async (): Promise<CallResult> => answer(rest.shift() ?? {});
   const runner: Runner = { run: next, follow: next, stop: async () => {} };
   return createClient(certificateRunner(runner, () => notAfter));
 }

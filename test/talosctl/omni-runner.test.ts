@@ -1,6 +1,6 @@
 import { describe, expect, it, vi } from 'vitest';
 import { omniRunner } from '../../source/talosctl/omni-runner.ts';
-import type { Answer, StreamCall, StreamEnd } from '../../source/talosctl/runner.ts';
+import type { CallResult, StreamCall, StreamEnd } from '../../source/talosctl/runner.ts';
 import { answer } from '../helpers/fake-runner.ts';
 
 const url = 'https://omni.example/authenticate?public-key-id=ab12&flow=cli';
@@ -15,7 +15,7 @@ const call = { command: ['service'], endpoint: 'https://omni.example', nodes: ['
 
 function omni() {
   const streams: { say(text: string): void; end(exitCode: number): void }[] = [];
-  const run = vi.fn(async (): Promise<Answer> => answer({ stdout: 'services' }));
+  const run = vi.fn(async (): Promise<CallResult> => answer({ stdout: 'services' }));
   const follow = ({ onErrors, signal }: StreamCall) =>
     new Promise<StreamEnd>((resolve) => {
       let stderr = '';

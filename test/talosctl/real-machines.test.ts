@@ -13,7 +13,7 @@ import {
   parseServices,
 } from '../../source/talosctl/parsers.ts';
 import type { Via } from '../../source/talosctl/reading.ts';
-import type { Answer } from '../../source/talosctl/runner.ts';
+import type { CallResult } from '../../source/talosctl/runner.ts';
 import { parts, type WantedPart } from '../../source/talosctl/tabs/parts.ts';
 import { answer } from '../helpers/fake-runner.ts';
 import { makeNode } from '../helpers/nodes.ts';
@@ -32,7 +32,7 @@ afterEach(() => vi.useRealTimers());
  *
  * @param others - answers that were not recorded, or are others, by the first words of the command
  */
-function clientOf(scenario: string, others: Readonly<Record<string, Partial<Answer>>> = {}) {
+function clientOf(scenario: string, others: Readonly<Record<string, Partial<CallResult>>> = {}) {
   const recordings = readRecordings('v1.13.3', scenario);
   return createClient({
     async run({ command, nodes }) {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { createClient } from '../../source/talosctl/client.ts';
 import type { Via } from '../../source/talosctl/reading.ts';
-import type { Answer } from '../../source/talosctl/runner.ts';
+import type { CallResult } from '../../source/talosctl/runner.ts';
 import { answer, expectCalls, replayRunner } from '../helpers/fake-runner.ts';
 import { readRecordings } from '../helpers/recordings.ts';
 
@@ -9,11 +9,11 @@ const ryzen = '192.168.1.101';
 const via: Via = { endpoint: '127.0.0.1', timeoutMs: 1000 };
 
 /** What one call answers so, and nothing else is called. */
-function clientThat(text: string, answered: Answer) {
+function clientThat(text: string, answered: CallResult) {
   return createClient(expectCalls([[`${text} -n ${ryzen} -e 127.0.0.1`, answered]]));
 }
 
-const recorded = (version: string, scenario: string, word: string): Answer => {
+const recorded = (version: string, scenario: string, word: string): CallResult => {
   const found = readRecordings(version, scenario).find(({ argv }) => argv.includes(word));
   if (!found) throw new Error(`no recording of ${word}`);
   return answer(found);

@@ -104,16 +104,16 @@ async function whenConfirmed(
   warnings: readonly string[],
 ): Promise<number | null> {
   for (;;) {
-    const asked = await whenIn(actions, 'confirming', 'failed');
-    const [step] = asked.plan.steps;
+    const actionState = await whenIn(actions, 'confirming', 'failed');
+    const [step] = actionState.plan.steps;
     if (!step) throw new Error('a request has a step');
-    const isRefused = phaseOf(asked) === 'failed' && step.blocked.length === 0;
+    const isRefused = phaseOf(actionState) === 'failed' && step.blocked.length === 0;
     const preview = isRefused
-      ? blockedPreview(asked.progress[0]?.words ?? 'it cannot be done')
+      ? blockedPreview(actionState.progress[0]?.words ?? 'it cannot be done')
       : previewOfStep(step, (command) => shownCommand(command, found.way.identity), warnings);
     const exitCode = await agree(preview);
     // If the check has expired in the meantime, it is repeated.
-    if (exitCode !== null || actions.confirm(asked.ticket, step.word)) return exitCode;
+    if (exitCode !== null || actions.confirm(actionState.ticket, step.word)) return exitCode;
   }
 }
 

@@ -7,7 +7,7 @@ import type { Engine } from '../../program/engine.ts';
 import { openUpgrade } from '../../program/upgrade/upgrade.ts';
 import { whenIs } from '../../state/pause.ts';
 import { findRun } from '../../state/run/find-run.ts';
-import { isAsked } from '../../state/run/hands/read.ts';
+import { hasClusterFacts } from '../../state/run/hands/read.ts';
 import { exitCodes } from '../../text/errors.ts';
 import type { RunSource, UpgradeSource } from '../../ui/core/screen.ts';
 import { finishRun, type RunDialogue } from '../run/run-flow.ts';
@@ -150,7 +150,7 @@ export async function changeByRun(job: ActionJob, { mode, drain, overrides = [] 
     run.open();
   } else {
     if (earlier === null) {
-      const plan = await whenPlanned(engine, power, request, isAsked);
+      const plan = await whenPlanned(engine, power, request, hasClusterFacts);
       request = { ...request, overrides: namedOverrides(plan, overrides) };
     }
     preview = earlier ?? previewOfPlan(power.plan(request), shown);

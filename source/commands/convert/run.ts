@@ -24,7 +24,7 @@ import { conversionJson } from './text.ts';
 const confirmationWord = 'convert';
 
 /** Reads one line from standard input. Returns an empty string if the input ends first. */
-function ask(question: string): Promise<string> {
+function promptForLine(question: string): Promise<string> {
   process.stdout.write(question);
   const lines = createInterface({ input: process.stdin, terminal: false });
   return new Promise<string>((resolve) => {
@@ -60,7 +60,7 @@ async function write(
 ): Promise<number> {
   const copied = await conversion.uncommitted();
   await print([...warningLines(shown), ...keptLine(shown, copied)]);
-  if ((await ask(`Type ${confirmationWord} to write the files: `)) !== confirmationWord) {
+  if ((await promptForLine(`Type ${confirmationWord} to write the files: `)) !== confirmationWord) {
     await print(['Nothing was written.']);
     return exitCodes.notHealthy;
   }

@@ -39,16 +39,20 @@ function nowhereNotes(
   services: readonly string[],
 ): readonly string[] {
   return [...Map.groupBy(nowhere, ({ source }) => source.name)].map(([name, absent]) => {
-    const asked = readings.filter(({ source }) => source.name === name).length;
+    const requestedCount = readings.filter(({ source }) => source.name === name).length;
     const who =
-      asked > absent.length ? 'no responding node' : asked > 1 ? 'no node' : nodeNames(absent[0]?.source.address ?? '');
+      requestedCount > absent.length
+        ? 'no responding node'
+        : requestedCount > 1
+          ? 'no node'
+          : nodeNames(absent[0]?.source.address ?? '');
     const meant = services.includes(name) ? null : nearestName(name, services);
     const hint = services.includes(name)
       ? ''
       : meant === null
         ? `; for Kubernetes containers: -k ${name}`
         : `: did you mean ${meant}?`;
-    return `${asked > 1 ? `${who} has a` : `${who} has no`} log ${JSON.stringify(name)}${hint}`;
+    return `${requestedCount > 1 ? `${who} has a` : `${who} has no`} log ${JSON.stringify(name)}${hint}`;
   });
 }
 

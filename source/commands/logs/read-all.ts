@@ -77,8 +77,8 @@ async function readGroup(takings: readonly Taking[], options: ReadLogOptions): P
     outcome = classifyGroupOutcome(takings, endpoint, run);
     const values = new Map<string, true>(outcome.whole.map(({ source }) => [source.address, true]));
     const parse = () => ({ values, unreadable: new Map(), unnamed: false, garbage: false });
-    const answer = { ...run.end, stdout: '' };
-    const { reading } = attribute(answer, nodes, endpoint, { fan: 'proxied', parse }, Date.now());
+    const response = { ...run.end, stdout: '' };
+    const { reading } = attribute(response, nodes, endpoint, { fan: 'proxied', parse }, Date.now());
     // If any lines arrived, the endpoint works, so the logs that failed are read individually.
     const hasLines = takings.some((taking) => taking.track().hasLines);
     return hasLines ? { ...reading, endpointFailure: null, endpointAnswered: true } : reading;

@@ -207,6 +207,6 @@ function readingOf(node: string, endpoint: string, end: StreamEnd, isWhole: bool
   const unreadable = end.stderr.trim() === '' ? new Map([[node, 'the log was cut off']]) : new Map<string, string>();
   const values = new Map<string, true>(isWhole ? [[node, true]] : []);
   const parse = () => ({ values, unreadable, unnamed: false, garbage: false });
-  const answer = { ...end, failure: isWhole ? null : cause, stdout: '', exitCode: isWhole ? 0 : end.exitCode };
-  return attribute(answer, [node], endpoint, { fan: 'proxied', parse }, Date.now()).reading;
+  const response = { ...end, failure: isWhole ? null : cause, stdout: '', exitCode: isWhole ? 0 : end.exitCode };
+  return attribute(response, [node], endpoint, { fan: 'proxied', parse }, Date.now()).reading;
 }

@@ -148,14 +148,14 @@ export async function sourcesOf(
 ): Promise<Sources> {
   const inContainers = await containersOf(cluster, nodes, containers, warn);
   // If no node qualifies for a service, the known roles may be wrong, so all nodes are tried.
-  const asked = new Map(
+  const nodesByService = new Map(
     services.map((service) => {
       const able = nodes.filter((node) => canHave(node, service));
       return [service, new Set(able.length > 0 ? able : nodes)];
     }),
   );
   const all = nodes.flatMap((node) => [
-    ...services.filter((name) => asked.get(name)?.has(node)).map((name) => serviceLog(node.address, name)),
+    ...services.filter((name) => nodesByService.get(name)?.has(node)).map((name) => serviceLog(node.address, name)),
     ...(kernel ? [kernelLog(node.address)] : []),
     ...(previous ? [earlierBootLog(node.address)] : []),
     ...(events ? [eventLog(node.address)] : []),

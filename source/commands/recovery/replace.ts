@@ -35,7 +35,7 @@ export async function runReplaceDry(program: ProgramOptions, typed: string, shut
 }
 
 /** Returns the new machine's addresses, or an empty list to add it later. A practice cluster never asks. */
-async function askForSuccessor({ prompter, found }: RecoveryJob): Promise<readonly string[]> {
+async function askForNewMachine({ prompter, found }: RecoveryJob): Promise<readonly string[]> {
   while (found.faults === null) {
     const typed = await prompter.request('the address of the new machine to add it now', 'add it later');
     if (typed === null) break;
@@ -57,7 +57,7 @@ export async function runReplace(program: ProgramOptions, typed: string, shutdow
     const result = await replaceMachine({ ...job, guide: plainGuide(job.prompter) }, node);
     const exitCode = await printRecoveryResult(job.prompter, result);
     job.conclude();
-    const addresses = exitCode === exitCodes.healthy ? await askForSuccessor(job) : [];
+    const addresses = exitCode === exitCodes.healthy ? await askForNewMachine(job) : [];
     if (addresses.length === 0) return exitCode;
     await endDialogue();
     const replacesControlPlane = roleOfNode(node) === 'controlplane';

@@ -69,14 +69,14 @@ export async function offerVersions(dialogue: Pick<Dialogue, 'say' | 'ask'>, sou
     ]);
   }
   if (olderVersions(source.getState()).length === 0) return;
-  const reason = (await source.findVersions()) ?? (await askToWrite(dialogue, source, folder.path));
+  const reason = (await source.findVersions()) ?? (await confirmAndWriteVersions(dialogue, source, folder.path));
   if (reason === null) return;
   const left = olderVersions(source.getState());
   if (left.length > 0) await dialogue.say([`${folder.path} still has older versions: ${reason}`, ...left]);
 }
 
 /** Shows the edits and writes them if confirmed. Returns why some may remain, or null if the user declines. */
-async function askToWrite(
+async function confirmAndWriteVersions(
   dialogue: Pick<Dialogue, 'say' | 'ask'>,
   source: FolderOfUpgrade,
   path: string,

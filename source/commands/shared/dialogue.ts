@@ -1,5 +1,5 @@
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { answerTo, isAsShown, promptOf, type Question, questionLines, type TypedAnswer } from './question.ts';
+import { isAsShown, parseAnswer, promptOf, type Question, questionLines, type TypedAnswer } from './question.ts';
 
 /** The input of a terminal that is in line mode. */
 export interface LineSource {
@@ -169,7 +169,7 @@ export function createDialogue({ source, write, onEnd, now }: DialogueOptions): 
   };
 
   const answer = (open: Open, line: string): void => {
-    const meant = answerTo(open.question, line);
+    const meant = parseAnswer(open.question, line);
     if (!meant) void print([`${quoted(line)} does not match. Nothing was done.`, ...promptAgain()]);
     else if (open.question.isMenu && /^\d+$/.test(line.trim()) && !isAsShown(open.question, shown, meant)) {
       void print(['The choices have changed. Nothing was done.', ...promptAgain()]);

@@ -91,7 +91,7 @@ export function isAsShown(question: Question, shown: Question | null, answer: Ty
 }
 
 /** Returns null if the line is not a valid answer. A confirmation word must match exactly. */
-export function answerTo(question: Question, line: string): TypedAnswer | null {
+export function parseAnswer(question: Question, line: string): TypedAnswer | null {
   if (question.typed !== null && line === question.typed.word) return { kind: 'typed' };
   const text = line.trim();
   const isByLabel = hasLabels(question);

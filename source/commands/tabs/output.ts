@@ -8,7 +8,7 @@ import { plainTable } from '../../text/width.ts';
 import type { Section, Sheet, SheetRow } from '../../views/sheet.ts';
 import type { TabChoices, TabDefinition, TabInput } from '../../views/tabs/tab.ts';
 import { tabs } from '../../views/tabs/tabs.ts';
-import { askedText } from '../../views/tabs/wanted.ts';
+import { partCommandText } from '../../views/tabs/wanted.ts';
 import { failureAdvice } from '../../views/words.ts';
 import { jsonText, type Output, readExitCode } from '../shared/print.ts';
 import type { TabCommand } from './command.ts';
@@ -68,7 +68,7 @@ function failuresOf(node: NodeTabReadings): readonly PartFailure[] {
     const error = errorOf(loaded);
     const words: readonly string[] = JSON.parse(key);
     return error
-      ? [{ part: words.join(' '), asked: askedText(key), ...error, hint: failureAdvice(error, node.node) }]
+      ? [{ part: words.join(' '), asked: partCommandText(key), ...error, hint: failureAdvice(error, node.node) }]
       : [];
   });
   const known = all.filter(({ kind, message }) => kind !== 'unimplemented' || isOfTalosctl.test(message));

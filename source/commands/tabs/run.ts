@@ -30,7 +30,7 @@ async function readTabOnNodes(
   engine: Engine,
   signal: AbortSignal,
 ): Promise<readonly NodeTabReadings[]> {
-  const options = { client: engine.client, askAll: engine.feed.askAll, signal, now: () => Date.now() };
+  const options = { client: engine.client, readFromNodes: engine.feed.readFromNodes, signal, now: () => Date.now() };
   const parts = wantedParts(nodes, command, engine);
   let readings: ReadonlyMap<string, TabsState> = await readTabs(nodes, parts, options);
   if (tabs[command.tab].hasRates) {

@@ -8,7 +8,7 @@ import { exitCodes } from '../../text/errors.ts';
 import { sanitizeLine, sanitizeText } from '../../text/sanitize.ts';
 
 /** Reads one line from standard input. Returns an empty string if the input ends first. */
-function ask(question: string): Promise<string> {
+function promptForLine(question: string): Promise<string> {
   process.stdout.write(question);
   const lines = createInterface({ input: process.stdin, terminal: false });
   return new Promise((resolve) => {
@@ -42,7 +42,7 @@ export async function trustFolder(flags: Flags, isTerminal: boolean): Promise<nu
     process.stdout.write('It is already allowed.\n');
     return exitCodes.healthy;
   }
-  if (isTerminal && !['y', 'yes'].includes(await ask('Allow it to run? Type yes: '))) {
+  if (isTerminal && !['y', 'yes'].includes(await promptForLine('Allow it to run? Type yes: '))) {
     process.stdout.write('Not allowed.\n');
     return exitCodes.notHealthy;
   }

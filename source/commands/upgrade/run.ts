@@ -96,12 +96,12 @@ function withTarget(job: Job, state: ClusterState): Job {
   return { ...job, target: { version, image: null } };
 }
 
-async function readPlan(asked: Job, engine: Engine): Promise<PlanOutcome & Partial<Adjusted>> {
+async function readPlan(context: Job, engine: Engine): Promise<PlanOutcome & Partial<Adjusted>> {
   const { store, survey, surveyStore } = engine;
   const isSettled = await whenWhole(engine, settleDeadlineMs);
   // This rejects unknown node names before the long wait.
-  const typed = choose(asked, store.getState());
-  const adjusted = await asked.adjust?.(asked.found, engine, typed);
+  const typed = choose(context, store.getState());
+  const adjusted = await context.adjust?.(context.found, engine, typed);
   survey.start();
   const stopTelling = process.stderr.isTTY ? reportSlowSurvey(surveyStore, warn) : () => {};
   const isSurveyed = await whenSurveyed(survey, surveyDeadlineMs);
@@ -109,10 +109,10 @@ async function readPlan(asked: Job, engine: Engine): Promise<PlanOutcome & Parti
   if (!isSettled || !isSurveyed) warn('some requests timed out');
   const state = store.getState();
   // Newer releases may have arrived in the meantime.
-  const { target } = readTarget(asked.upgrade, asked.found.settings.upgrade, asked.releases);
-  const choices = adjusted?.choices ?? choose(withTarget({ ...asked, target }, state), state);
-  const known = withOwnCordons(surveyStore.getState(), asked.found.stateFolder);
-  const input = planInput(state, known, choices, asked.releases, Date.now());
+  const { target } = readTarget(context.upgrade, context.found.settings.upgrade, context.releases);
+  const choices = adjusted?.choices ?? choose(withTarget({ ...context, target }, state), state);
+  const known = withOwnCordons(surveyStore.getState(), context.found.stateFolder);
+  const input = planInput(state, known, choices, context.releases, Date.now());
   return { ...adjusted, plan: makePlan(input), isAnswered: isAnswered(state) };
 }
 

@@ -14,7 +14,7 @@ import type { InkTerminal } from '../../terminal/ink-terminal.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { exitCodes } from '../../text/errors.ts';
 import type { WelcomeChoice } from '../../ui/welcome.tsx';
-import { ask, showClusters } from './show-clusters.ts';
+import { sendInitialRequests, showClusters } from './show-clusters.ts';
 import { takeTerminal, type ViewTerminal } from './terminal.ts';
 
 /**
@@ -46,10 +46,10 @@ async function deploy(
   screen: ViewTerminal & { readonly shutdown: Shutdown },
 ): Promise<ClusterSetup | null> {
   const { openDeployment } = await import('../../program/deploy/deploy.ts');
-  const { askDeploy, deployExitMessage } = await import('../../ui/ask-deploy.tsx');
+  const { runDeployScreen, deployExitMessage } = await import('../../ui/ask-deploy.tsx');
   const source = await openDeployment(found, wanted);
   const { keys, mouse } = found.settings;
-  if ((await askDeploy({ ...screen, source, keys, mouse })) === 'quit') {
+  if ((await runDeployScreen({ ...screen, source, keys, mouse })) === 'quit') {
     const message = deployExitMessage(source);
     screen.shutdown.begin({ kind: 'quit', exitCode: exitCodes.healthy, message });
     return null;
@@ -65,9 +65,9 @@ async function welcome(
   missing: Missing,
   screen: { readonly terminal: InkTerminal; readonly shutdown: Shutdown },
 ): Promise<WelcomeChoice> {
-  const { askWelcome } = await import('../../ui/welcome.tsx');
+  const { showWelcomeScreen } = await import('../../ui/welcome.tsx');
   const isWithoutCluster = found.settings.talosconfig === null;
-  const choice = await askWelcome({ ...screen, missing: { ...missing, isWithoutCluster } });
+  const choice = await showWelcomeScreen({ ...screen, missing: { ...missing, isWithoutCluster } });
   if (choice !== 'quit') return choice;
   const exitCode = missing.kind === 'configuration' ? exitCodes.usage : exitCodes.nothingRead;
   screen.shutdown.begin({
@@ -114,7 +114,7 @@ export async function runScreen(
   const wanted = first !== null && 'deploy' in first ? first : null;
   const missing = wanted === null ? whatIsMissing(found) : null;
   const isFound = !missing && !wanted;
-  const asked = isFound ? await ask(found) : null;
+  const initialRequests = isFound ? await sendInitialRequests(found) : null;
   // If the early request has not been reused by now, the configuration has changed since the last start.
   endEarly();
   viewTerminal ??= takeTerminal(program.framesPerSecond, shutdown);
@@ -126,5 +126,8 @@ export async function runScreen(
     found = known;
   }
   const picture = isFound && first === null ? (taken === null ? 'wanted' : 'drawn') : 'none';
-  await showClusters({ found, asked, first, picture, warnings: [] }, { program, viewTerminal, shutdown });
+  await showClusters(
+    { found, asked: initialRequests, first, picture, warnings: [] },
+    { program, viewTerminal, shutdown },
+  );
 }

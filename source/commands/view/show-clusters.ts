@@ -3,7 +3,7 @@ import { setTimeout as delay, setImmediate } from 'node:timers/promises';
 import { userPlaces } from '../../config/paths.ts';
 import type { Engine } from '../../program/engine.ts';
 import type { ClusterSetup } from '../../program/find.ts';
-import { askFirst, type FirstAsked } from '../../program/first-calls.ts';
+import { prefetchStartupCalls, type StartupPrefetch } from '../../program/first-calls.ts';
 import type { FirstPage, ProgramOptions } from '../../program/program-options.ts';
 import { type RememberedNodes, toKeep } from '../../program/remembered.ts';
 import { type RememberedCluster, readRemembered, writeRemembered } from '../../program/remembered-file.ts';
@@ -51,7 +51,7 @@ async function notifyUser(
 }
 
 interface Meanwhile {
-  readonly asked: FirstAsked | null;
+  readonly asked: StartupPrefetch | null;
   readonly remembered: RememberedNodes;
   readonly taken: ViewTerminal;
   /** This is true if the first placeholder frame has already been drawn. */
@@ -63,14 +63,14 @@ interface Meanwhile {
  * @returns a function to call once the screen has loaded
  */
 async function showMeanwhile({ settings }: ClusterSetup, meanwhile: Meanwhile): Promise<() => void> {
-  const { asked, remembered, taken, isDrawn } = meanwhile;
+  const { asked: initialRequests, remembered, taken, isDrawn } = meanwhile;
   const picture = { context: settings.context ?? '', nodes: startNodes(settings).nodes, remembered };
   if (!isDrawn) drawPicture(taken, { ...picture, states: new Map() });
   let isOver = false;
   const drawStates = async (): Promise<void> => {
     // An error can be ignored here, because the engine gets the same error when it makes the call.
-    const answer = await asked?.machineStatus.catch(() => null);
-    const states = readFirstStates(answer?.stdout ?? '');
+    const response = await initialRequests?.machineStatus.catch(() => null);
+    const states = readFirstStates(response?.stdout ?? '');
     if (states.size > 0 && !isOver) drawPicture(taken, { ...picture, states });
   };
   // The head start has waited already.
@@ -81,8 +81,8 @@ async function showMeanwhile({ settings }: ClusterSetup, meanwhile: Meanwhile): 
 }
 
 /** Starts the first talosctl calls while the program loads. Returns null for a jump host, which sets its own rate. */
-export const ask = async ({ way, settings }: ClusterSetup): Promise<FirstAsked | null> =>
-  way.link === null ? askFirst(way, settings) : null;
+export const sendInitialRequests = async ({ way, settings }: ClusterSetup): Promise<StartupPrefetch | null> =>
+  way.link === null ? prefetchStartupCalls(way, settings) : null;
 
 interface Surface {
   readonly program: ProgramOptions;
@@ -93,7 +93,7 @@ interface Surface {
 interface Showing {
   readonly found: ClusterSetup;
   /** The initial requests, or null if they have not been sent yet. */
-  readonly asked: FirstAsked | null;
+  readonly asked: StartupPrefetch | null;
   readonly first: FirstPage | null;
   /** The state of the placeholder frame that lists the nodes while the screen loads. */
   readonly picture: 'none' | 'wanted' | 'drawn';
@@ -123,13 +123,13 @@ const keep = (
   writeRemembered(stateFolder, settings, { names: toKeep(store.getState(), Date.now()), before, view });
 
 async function begin(
-  { found, asked, isSwitched }: Showing,
+  { found, asked: initialRequests, isSwitched }: Showing,
   remembered: RememberedNodes,
   { program, shutdown }: Surface,
 ): Promise<Engine> {
   const { startEngine } = await import('../../program/engine.ts');
   const { describeStart, noteStart } = await import('../../program/note-start.ts');
-  const way = asked?.way ?? found.way;
+  const way = initialRequests?.way ?? found.way;
   const engine = startEngine({ ...found, way, remembered, keepUp: true, showsHealth: true });
   const isNoted = found.faults === null && !isSwitched;
   const start = isNoted ? describeStart(userPlaces(), program.flags, found.settings, found.way) : null;
@@ -152,8 +152,8 @@ async function showCluster(showing: Showing, surface: Surface, onContext: (conte
     isDrawn: picture === 'drawn',
   };
   const isLoaded = picture === 'none' ? () => {} : await showMeanwhile(found, meanwhile);
-  const asked = showing.asked ?? (await ask(found));
-  const engine = await begin({ ...showing, asked }, remembered.nodes, surface);
+  const initialRequests = showing.asked ?? (await sendInitialRequests(found));
+  const engine = await begin({ ...showing, asked: initialRequests }, remembered.nodes, surface);
   // Yielding between the imports lets the responses of the nodes be processed.
   await setImmediate();
   const { openUpgrade, openEveryday, createExporter, startForeground, keepUpReleases, showReleases } = await import(

@@ -111,8 +111,8 @@ function describeServiceSuccess(service: Service, verb: ServiceVerb, observation
   const { id, health, changedAt } = service;
   const how = health === 'OK' ? 'is running and healthy' : 'is running (no health check)';
   if (!observation.isLost) return `${id} ${how}`;
-  const sinceAsked = changedAt === null ? null : Math.max(0, changedAt - observation.startedAt);
-  const after = sinceAsked === null ? '' : ` ${durationText(sinceAsked)} after the request`;
+  const sinceRequestMs = changedAt === null ? null : Math.max(0, changedAt - observation.startedAt);
+  const after = sinceRequestMs === null ? '' : ` ${durationText(sinceRequestMs)} after the request`;
   const done = verb === 'restart' ? 'restarted' : 'started';
   return `the response was lost; checked again: ${id} was ${done}${after} and ${how}`;
 }

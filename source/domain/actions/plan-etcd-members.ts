@@ -83,7 +83,7 @@ export function planLeadership(input: PlanInput, address: string): ActionStep {
 }
 
 /** Finds a responding control plane with a healthy member, other than the member that is being removed. */
-function askedNode(input: PlanInput, { voters }: KnownEtcd, memberId: string): NodeRecord | null {
+function findNodeForRemovalRequest(input: PlanInput, { voters }: KnownEtcd, memberId: string): NodeRecord | null {
   const well = voters.filter(({ id, healthy }) => healthy && id !== memberId);
   const nodes = well.map(({ address }) => (address === null ? null : nodeAt(input, address)));
   return nodes.find((node) => node?.contact.state === 'answering') ?? null;
@@ -186,14 +186,14 @@ export function planRemoveMember(input: PlanInput, memberId: string): ActionStep
   const member = known.members.find(({ id }) => id === memberId);
   if (!member) return actionStep({ ...base, blocked: [...denied, `etcd has no member ${memberId}`] });
   const node = member.address === null ? null : nodeAt(input, member.address);
-  const asked = askedNode(input, known, memberId);
-  const nobody = asked === null ? ['no control plane with a healthy member responds'] : [];
+  const requestNode = findNodeForRemovalRequest(input, known, memberId);
+  const nobody = requestNode === null ? ['no control plane with a healthy member responds'] : [];
   return actionStep({
     key,
-    address: asked?.address ?? null,
+    address: requestNode?.address ?? null,
     about: member.address,
     name: `etcd member ${member.name}`,
-    command: asked && commandFor(input, asked, ['etcd', 'remove-member', memberId]),
+    command: requestNode && commandFor(input, requestNode, ['etcd', 'remove-member', memberId]),
     does: describeRemovalEffects(member, known),
     blocked: [...denied, ...findLiveMemberBlockers(member, node), ...findQuorumBlockers(known, member), ...nobody],
     warnings: [

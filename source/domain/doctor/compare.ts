@@ -103,12 +103,12 @@ function sameAddresses(patients: readonly Patient[]): readonly DoctorFinding[] {
   const virtual = patients
     .flatMap(({ exam }) => lastValue(exam('sharedAddresses')) ?? [])
     .map(({ address }) => hostOf(address));
-  const asked = new Set(patients.map(({ node }) => hostOf(node.address)));
+  const contactHosts = new Set(patients.map(({ node }) => hostOf(node.address)));
   const ownOf = (patient: Patient): readonly string[] =>
     (lastValue(patient.exam('addresses')) ?? [])
       .filter(({ link, address }) => link === mainLink(patient) && !/\/(32|128)$/.test(address))
       .map(({ address }) => hostOf(address))
-      .filter((host) => asked.has(host) && !virtual.includes(host));
+      .filter((host) => contactHosts.has(host) && !virtual.includes(host));
   return sharing(patients, ownOf).flatMap(({ value, same }) =>
     same.map((patient) =>
       wrongSetting(patient, `address:${value}`, {

@@ -22,14 +22,14 @@ import { cleanLine, cleanMessage } from './witness-line.ts';
 /** The kubelet logs these errors while no pod network is installed. */
 const withoutNetwork = /cni plugin not initialized|NetworkPluginNotReady/;
 
-type Asked = Pick<Patient, 'node' | 'exam' | 'object'>;
+type KubernetesCheckInput = Pick<Patient, 'node' | 'exam' | 'object'>;
 
 /** These patterns match kubelet errors about reporting to the API server, and Go errors for a hung request. */
 const cannotReport = /Failed to update lease|Failed to ensure lease|Error updating node status|Unable to register node/;
 const hangs = /deadline exceeded|Client\.Timeout|use of closed network connection/;
 
 /** A restart only helps if the kubelet is stuck on dead connections while the API server serves other clients. */
-function cutOff(line: string, { object }: Asked): Pick<NodeFinding, 'text' | 'next' | 'fix'> {
+function cutOff(line: string, { object }: KubernetesCheckInput): Pick<NodeFinding, 'text' | 'next' | 'fix'> {
   const text = 'not ready in Kubernetes: the kubelet cannot report to the API server';
   return object !== undefined && hangs.test(line)
     ? {
@@ -43,7 +43,7 @@ function cutOff(line: string, { object }: Asked): Pick<NodeFinding, 'text' | 'ne
       };
 }
 
-function readyFinding(patient: Asked): NodeFinding {
+function readyFinding(patient: KubernetesCheckInput): NodeFinding {
   const since = notReadySince(patient);
   const log = lastValue(patient.exam('kubeletLog')) ?? [];
   const line = log.findLast((one) => withoutNetwork.test(one) || cannotReport.test(one));
@@ -72,7 +72,7 @@ function readyFinding(patient: Asked): NodeFinding {
   };
 }
 
-function nodeFindings(patient: Asked, status: KubernetesNode | null): readonly NodeFinding[] {
+function nodeFindings(patient: KubernetesCheckInput, status: KubernetesNode | null): readonly NodeFinding[] {
   if (status === null) return [];
   const cordoned: NodeFinding = {
     name: 'cordon',
@@ -86,7 +86,7 @@ function nodeFindings(patient: Asked, status: KubernetesNode | null): readonly N
   return [...(status.ready ? [] : [readyFinding(patient)]), ...(status.cordoned ? [cordoned] : [])];
 }
 
-export const examineKubernetes = (patient: Asked): DoctorCheck =>
+export const examineKubernetes = (patient: KubernetesCheckInput): DoctorCheck =>
   checkOf(patient.node, {
     name: 'Kubernetes',
     command: 'get nodestatus',

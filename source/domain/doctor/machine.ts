@@ -232,10 +232,10 @@ export function clockFindings(node: NodeRecord): readonly DoctorFinding[] {
 /** Checks whether the clock is synchronised, and how far it is off. */
 export function clockChecks({ node, exam }: Patient): readonly DoctorCheck[] {
   const sync = exam('timeStatus');
-  const asked: Loaded<TimeCheck> = exam('timeCheck');
+  const timeCheck: Loaded<TimeCheck> = exam('timeCheck');
   const isSyncOff = lastValue(sync)?.syncDisabled === true;
   const off = clockFindings(node);
-  const compare = lastValue(asked);
+  const compare = lastValue(timeCheck);
   // A measured offset is more useful than a finding that the clock is not synchronised.
   const isMeasured = off.length > 0 || (compare !== null && isClockOff(compare));
   const synchronised = checkOf(node, {
@@ -248,11 +248,11 @@ export function clockChecks({ node, exam }: Patient): readonly DoctorCheck[] {
   // The offset is known even if the time status cannot be read.
   const time = { ...synchronised, findings: isSilent(node) ? [] : [...synchronised.findings, ...off] };
   // With synchronisation disabled, there is no time server to query.
-  if (isSyncOff && asked.status === 'failed') return [time];
+  if (isSyncOff && timeCheck.status === 'failed') return [time];
   const compared = checkOf(node, {
     name: 'clock',
     command: 'time',
-    loaded: asked,
+    loaded: timeCheck,
     findings: (check) =>
       isClockOff(check) && off.length === 0 ? [{ ...clockProblem, text: `its clock is ${timeCheckText(check)}` }] : [],
     fine: timeCheckText,

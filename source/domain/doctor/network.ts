@@ -76,25 +76,26 @@ export const kubeSpanCheck = (patient: Patient, others: readonly NodeRecord[]): 
 /** Reports a virtual IP that no control plane has. The result is unknown if an unresponsive one might have it. */
 export function virtualAddressCheck(patients: readonly Patient[]): DoctorCheck {
   const controlPlanes = patients.filter(({ node }) => roleOfNode(node) === 'controlplane');
-  const asked = controlPlanes.filter(({ node }) => !isSilent(node));
-  const readings = asked.flatMap(({ exam }) => [exam('addresses'), exam('sharedAddresses')]);
+  const responding = controlPlanes.filter(({ node }) => !isSilent(node));
+  const readings = responding.flatMap(({ exam }) => [exam('addresses'), exam('sharedAddresses')]);
   const error = readings.map(errorOf).find((one) => one !== null) ?? null;
-  const isRead = error === null && asked.every(({ exam }) => exam('addresses').status === 'ok');
+  const isRead = error === null && responding.every(({ exam }) => exam('addresses').status === 'ok');
   const own = new Set(
-    asked
+    responding
       .flatMap(({ exam }) => lastValue(exam('addresses')) ?? [])
       .map(({ address }) => hostOf(address.split('/')[0] ?? '')),
   );
-  const wanted = asked.flatMap(({ exam }) => lastValue(exam('sharedAddresses')) ?? []);
+  const wanted = responding.flatMap(({ exam }) => lastValue(exam('sharedAddresses')) ?? []);
   const missing = [...new Map(wanted.map((one) => [one.address, one])).values()].filter(
     ({ address }) => !own.has(hostOf(address)),
   );
   const shared = [...new Set(wanted.map(({ address }) => address))];
   // The control plane that wins the election logs why it cannot take the address.
-  const failure = (missing.length > 0 ? asked : [])
+  const failure = (missing.length > 0 ? responding : [])
     .flatMap(talosMessagesOf)
     .findLast(({ text }) => text === 'campaign failure');
-  const isUnknown = asked.length === 0 || error !== null || (missing.length > 0 && asked.length < controlPlanes.length);
+  const isUnknown =
+    responding.length === 0 || error !== null || (missing.length > 0 && responding.length < controlPlanes.length);
   return {
     name: 'virtual IP',
     command: 'get addresses',

@@ -122,7 +122,7 @@ export function aboutPod(
     { label: 'last exit', text: exitText(pod) },
   ];
   // An exit long ago says nothing about a container that has been running since.
-  const [asked, listed] = hasCrashed
+  const [logSource, listed] = hasCrashed
     ? [pod, containers]
     : [
         { id: pod.id, restarts: null, ...(pod.container && { container: pod.container }) },
@@ -132,7 +132,7 @@ export function aboutPod(
     next: adviceFor(pod, hasCrashed),
     opens: { tab: 'containers' },
     // No logs are needed if the error is known, because the kubelet would only add that it is backing off.
-    witness: startError || pod.waiting?.includes(': ') ? [] : witnessesOfPod(asked, listed),
+    witness: startError || pod.waiting?.includes(': ') ? [] : witnessesOfPod(logSource, listed),
     evidence: evidence.filter(({ text }) => text !== ''),
   };
 }

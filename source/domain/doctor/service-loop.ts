@@ -123,7 +123,7 @@ export function orderlyLoopOf(service: Service, machine: Machine): Repeated | nu
     .map((line) => (readLine(line, now).time ?? 0) - node.clockDifferenceMs);
   const requests = [...logged, ...changes.filter(({ kind }) => kind !== 'read').map(({ at }) => at)];
   // A restart that someone requested is not a failure.
-  const times = loop.times.filter((at) => !requests.some((asked) => Math.abs(at - asked) < 30_000));
+  const times = loop.times.filter((at) => !requests.some((requestedAt) => Math.abs(at - requestedAt) < 30_000));
   return times.length >= minLoopStops ? { ...loop, times } : null;
 }
 

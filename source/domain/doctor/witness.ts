@@ -3,12 +3,12 @@ import type { DoctorCheck, DoctorFinding, Witness } from './finding.ts';
 import type { Patient } from './patient.ts';
 import { findKeyErrorLines } from './witness-words.ts';
 
-type Asked = Pick<Patient, 'node' | 'now' | 'exam'>;
+type NodeContext = Pick<Patient, 'node' | 'now' | 'exam'>;
 
 const parts = { service: 'serviceLog', container: 'containerLog' } as const;
 
 /** Returns the logs that may explain a finding, the most promising first. */
-function witnessesOf({ witness, opens, key }: DoctorFinding, { node }: Asked): readonly Witness[] {
+function witnessesOf({ witness, opens, key }: DoctorFinding, { node }: NodeContext): readonly Witness[] {
   if (witness) return witness;
   const services = lastValue(node.facts.services) ?? [];
   // A service that never ran has no log, but machined logs why. A failed one has the reason in its event.
@@ -20,7 +20,11 @@ function witnessesOf({ witness, opens, key }: DoctorFinding, { node }: Asked): r
   return [{ kind: 'service', name: opens.log, hasExited }];
 }
 
-function readErrorLines(witness: Witness, { since }: DoctorFinding, { node, now, exam }: Asked): readonly string[] {
+function readErrorLines(
+  witness: Witness,
+  { since }: DoctorFinding,
+  { node, now, exam }: NodeContext,
+): readonly string[] {
   const lines = lastValue(exam(parts[witness.kind], witness.name));
   const ahead = node.clockDifferenceMs;
   return lines ? findKeyErrorLines(lines, { ...witness, now: now + ahead, since: since && since + ahead }) : [];
@@ -28,7 +32,7 @@ function readErrorLines(witness: Witness, { since }: DoctorFinding, { node, now,
 
 const labelOf = ({ kind, name }: Witness): string => (kind === 'service' ? `${name} log` : 'log');
 
-function quoted(finding: DoctorFinding, patient: Asked): DoctorFinding {
+function quoted(finding: DoctorFinding, patient: NodeContext): DoctorFinding {
   const { evidence = [] } = finding;
   const witnesses = witnessesOf(finding, patient);
   for (const witness of witnesses) {
@@ -44,8 +48,11 @@ function quoted(finding: DoctorFinding, patient: Asked): DoctorFinding {
 }
 
 /** Adds the key error lines of a log as the first evidence of each finding. */
-export function withWitnesses(checks: readonly DoctorCheck[], patients: readonly Asked[]): readonly DoctorCheck[] {
-  const byAddress = new Map<string | null, Asked>(patients.map((one) => [one.node.address, one]));
+export function withWitnesses(
+  checks: readonly DoctorCheck[],
+  patients: readonly NodeContext[],
+): readonly DoctorCheck[] {
+  const byAddress = new Map<string | null, NodeContext>(patients.map((one) => [one.node.address, one]));
   return checks.map((check) => {
     if (check.findings.length === 0) return check;
     const findings = check.findings.map((finding) => {
@@ -76,11 +83,11 @@ const maxLogsPerRound = 12;
  */
 export function logsToRead(
   findings: readonly DoctorFinding[],
-  patients: readonly Asked[],
+  patients: readonly NodeContext[],
   round: number,
 ): readonly LogToRead[] {
-  const byAddress = new Map<string | null, Asked>(patients.map((one) => [one.node.address, one]));
-  const asked = [...Map.groupBy(findings, ({ key, text }) => `${key} ${text}`).values()]
+  const byAddress = new Map<string | null, NodeContext>(patients.map((one) => [one.node.address, one]));
+  const requests = [...Map.groupBy(findings, ({ key, text }) => `${key} ${text}`).values()]
     .flatMap((same) => same.slice(0, maxNodesPerProblem))
     .flatMap((finding) => {
       const patient = byAddress.get(finding.node);
@@ -90,7 +97,7 @@ export function logsToRead(
       const isExplained = witnesses.slice(0, round).some((one) => readErrorLines(one, finding, patient).length > 0);
       return next && !isExplained ? [{ ...next, address: patient.node.address }] : [];
     });
-  return [...Map.groupBy(asked, ({ kind, name }) => `${kind} ${name}`).values()]
+  return [...Map.groupBy(requests, ({ kind, name }) => `${kind} ${name}`).values()]
     .flatMap((same) => {
       const addresses = [...new Set(same.map(({ address }) => address))];
       return same.slice(0, 1).map(({ kind, name }) => ({ part: parts[kind], name, addresses }));

@@ -54,7 +54,7 @@ export function assignmentLines(patches: readonly Assignment[]): readonly string
 }
 
 /** Returns the lines to add to config.json to confirm the assignments. */
-export const answerLines = (folder: string, patches: readonly Assignment[]): readonly string[] => [
+export const configSnippetLines = (folder: string, patches: readonly Assignment[]): readonly string[] => [
   `"configPatches": { ${JSON.stringify(folder)}: {`,
   ...patches.map(
     ({ file, nodes }, at) => `  ${JSON.stringify(file)}: ${JSON.stringify(nodes)}${at < patches.length - 1 ? ',' : ''}`,

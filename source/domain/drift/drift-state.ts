@@ -124,7 +124,7 @@ export type FolderView =
       readonly comparedAt: number | null;
     });
 
-export function askedCommand(folder: FolderView): readonly string[] | null {
+export function getUntrustedCommand(folder: FolderView): readonly string[] | null {
   if (folder.kind === 'untrusted') return folder.command;
   return folder.kind === 'read' ? (folder.asks ?? null) : null;
 }

@@ -108,7 +108,7 @@ export function undecidedEndpoints(address: string, input: PlanInput): readonly 
   return input.endpoints.flatMap((endpoint) => {
     const owner = owners.get(hostOf(endpoint));
     if (!owner || owner === target || roleOfNode(owner) !== null) return [];
-    const isAsked = owner.facts.machineType.status === 'loading' && owner.contact.failures < triesUntilUnhealthy;
-    return isAsked ? [owner.address] : [];
+    const isLoading = owner.facts.machineType.status === 'loading' && owner.contact.failures < triesUntilUnhealthy;
+    return isLoading ? [owner.address] : [];
   });
 }

@@ -16,9 +16,9 @@ import {
 } from './restore-state.ts';
 import {
   adviceLines,
-  askedLines,
   describeRestoreWait,
   failedRestores,
+  restoreQuestionLines,
   talosctlOn,
   talosTuiCommand,
   unsavedLines,
@@ -123,7 +123,7 @@ export function restorePreviewLines(
   snapshot: SnapshotByHand,
 ): readonly MessageLine[] {
   return [
-    ...preview.questions.flatMap((question) => askedLines(observation, question)),
+    ...preview.questions.flatMap((question) => restoreQuestionLines(observation, question)),
     ...saveLines(preview.saves),
     ...stepLines(observation, preview, snapshot),
   ];
@@ -136,7 +136,7 @@ export function restoreWarnings(
 ): readonly string[] {
   const risks = questions
     .filter(({ kind }) => kind !== 'give up')
-    .flatMap((one) => askedLines(observation, one).slice(0, 1));
+    .flatMap((one) => restoreQuestionLines(observation, one).slice(0, 1));
   const ofStep =
     step.kind === 'wipe'
       ? [...wipeReasons(observation, step), ...lossWarnings(observation, memory, step.planes)]

@@ -112,7 +112,10 @@ function riskLines(observation: RestoreObservation, { risk, planes }: Of<'accept
 }
 
 /** Returns the background that the user needs to answer the question. */
-export function askedLines(observation: RestoreObservation, question: RestoreQuestion): readonly MessageLine[] {
+export function restoreQuestionLines(
+  observation: RestoreObservation,
+  question: RestoreQuestion,
+): readonly MessageLine[] {
   if (question.kind === 'give up') return giveUpLines(observation, question.plane);
   if (question.kind === 'accept') return riskLines(observation, question);
   const { revision } = observation.snapshot;
@@ -214,12 +217,12 @@ export function wipeReasons(observation: RestoreObservation, { planes, hasLeader
 export function findRestoreRetryReason(
   observation: RestoreObservation,
   plane: NodeRecord,
-  askedAt: number,
+  requestedAt: number,
 ): string | null {
   const { restore } = observation.orders;
   const { responding } = planesOf(observation.nodes);
   const back = responding.filter((node) => etcdOn(observation, node) === 'reports');
-  if (!restore || restore.at < askedAt || restore.hasFailed) {
+  if (!restore || restore.at < requestedAt || restore.hasFailed) {
     return back.length === 0 ? null : `etcd has data again on ${nodeNames(back)}.`;
   }
   const isEmpty = responding.some((node) => node.address === plane.address && etcdOn(observation, node) === 'empty');

@@ -1,7 +1,7 @@
 import { firstLabel } from '../drift/match-nodes.ts';
 import { day } from '../duration.ts';
 import { inStepEntries } from '../etcd.ts';
-import { type MemberView, memberToAsk } from '../etcd-members.ts';
+import { type MemberView, pickMemberToQuery } from '../etcd-members.ts';
 import { kubernetesNameOf } from '../kubernetes-nodes.ts';
 import type { NodeRecord } from '../node.ts';
 import { ownershipOf, readSnapshotName, type SnapshotName, type SnapshotOwner } from '../snapshot-names.ts';
@@ -129,7 +129,7 @@ export function snapshotSources(members: readonly MemberView[], configured: read
   };
   const voters = members.filter(({ role }) => role !== 'learner');
   const inStep = voters.filter(({ lag }) => (lag ?? 0) <= inStepEntries);
-  const inOrder = [memberToAsk(inStep, undefined), ...voters.toSorted((a, b) => rank(a) - rank(b))];
+  const inOrder = [pickMemberToQuery(inStep, undefined), ...voters.toSorted((a, b) => rank(a) - rank(b))];
   const known = [...new Set(inOrder.flatMap((member) => member?.address ?? []))];
   return known.length === 0 ? configured : known;
 }

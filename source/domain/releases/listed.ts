@@ -31,11 +31,11 @@ export function latestOf(list: unknown): readonly string[] {
  * Returns null if the Image Factory's response is not a list of withdrawn versions. An older factory ignores the query
  * and lists its good versions again.
  */
-export function withdrawnIn(answer: unknown, offered: readonly string[]): readonly string[] | null {
+export function withdrawnIn(response: unknown, offered: readonly string[]): readonly string[] | null {
   // Go writes an empty list as null.
-  if (answer === null) return [];
-  if (!Array.isArray(answer)) return null;
-  const [versions, good] = [stableVersionsIn(answer), new Set(offered)];
+  if (response === null) return [];
+  if (!Array.isArray(response)) return null;
+  const [versions, good] = [stableVersionsIn(response), new Set(offered)];
   return versions.length > 1000 || versions.some((version) => good.has(version)) ? null : versions;
 }
 
@@ -80,7 +80,7 @@ const maxMinorsToFetch = 15;
  * Lists the Kubernetes minors that may have newer patches. They do not depend on the cluster, so requesting them
  * reveals nothing about it. Returns null if `newest`, the newest stable version, is not plausible.
  */
-export function minorsToAsk({ date, releases }: KubernetesReleases, newest: string): readonly string[] | null {
+export function listMinorsToFetch({ date, releases }: KubernetesReleases, newest: string): readonly string[] | null {
   const first = releases.find(({ endOfLife }) => endOfLife === null || endOfLife >= date) ?? releases.at(-1);
   const count = minorDistance(first?.minor ?? '', minorOf(newest) ?? '') + 1;
   if (!first || !(count > 0 && count <= maxMinorsToFetch)) return null;

@@ -19,12 +19,12 @@ import {
 } from './turn.ts';
 import type {
   Advance,
-  Asked,
   Before,
   Choice,
   Condition,
   EventOf,
   NodeState,
+  PendingConfirmation,
   RunEffect,
   RunNode,
   RunPlan,
@@ -121,12 +121,12 @@ export function checked(state: RunState, { blocked, found }: EventOf<'checked'>)
   if (reason !== null) return halt(state, [reason]);
   const ticket = state.ticket + 1;
   const ask: RunEffect = { type: 'ask', address: node.address, action: state.action, ticket };
-  const asked: Asked = { ...found, before: { ...found.before, ...originalOf(state, turn, found) } };
+  const asked: PendingConfirmation = { ...found, before: { ...found.before, ...originalOf(state, turn, found) } };
   return { state: { ...state, phase: 'confirming', ticket, reasons: [], asked }, effects: [ask] };
 }
 
 /** A cordon or a lost etcd member caused by a failed attempt is not part of the node's original state. */
-function originalOf(state: RunState, turn: Turn, { before }: Asked): Partial<Before> {
+function originalOf(state: RunState, turn: Turn, { before }: PendingConfirmation): Partial<Before> {
   const { node, own } = turn;
   // Follow-up actions concern the same configuration, so it is carried over.
   const configuration = before.configuration ?? own.before?.configuration;
@@ -139,7 +139,7 @@ function originalOf(state: RunState, turn: Turn, { before }: Asked): Partial<Bef
 }
 
 /** Explains why the step cannot be confirmed although no check blocks it, or returns null. */
-function findConfirmationBlocker({ action }: RunState, node: RunNode, found: Asked): string | null {
+function findConfirmationBlocker({ action }: RunState, node: RunNode, found: PendingConfirmation): string | null {
   const { name, address, toVersion } = node;
   if (found.command.node !== address && !found.isAimed) return `the command for ${name} targets ${found.command.node}`;
   const isThere = action !== 'rollback' && isDone(node, found.before);
@@ -174,7 +174,7 @@ const isInRow = ({ plan, nodes, at }: RunState): boolean => isCovered(plan, at) 
  * plane component (or, optionally, the workers' kubelet) is confirmed only on its first node.
  * @param isUserPresent - whether the user has confirmed anything since this program started
  */
-export function coveredAnswer(state: RunState, isPresent: boolean): EventOf<'confirmed'> | null {
+export function getAutoConfirmation(state: RunState, isPresent: boolean): EventOf<'confirmed'> | null {
   const { plan, phase, action, asked, ticket } = state;
   const turn = turnOf(state);
   const upgrade = turn && upgradeIn(turn.task);

@@ -4,7 +4,7 @@ import { isDrainedFor } from '../upgrade-k8s/images.ts';
 import { staysAway } from './kinds.ts';
 import { followedCommandOf } from './progress.ts';
 import { taskAt, upgradeIn } from './turn.ts';
-import type { Action, Asked, RunState, Step } from './types.ts';
+import type { Action, PendingConfirmation, RunState, Step } from './types.ts';
 
 type Command = Pick<Step, 'action' | 'command'>;
 
@@ -49,10 +49,10 @@ function failedDrainWarning({ action }: Command, reason: string): string {
 export function withDrainFirst(
   run: RunState,
   action: Action,
-  found: Asked,
+  found: PendingConfirmation,
   report: KubernetesReport | null,
   node: string | null,
-): Asked {
+): PendingConfirmation {
   const step = { action, command: found.command };
   if (run.failedDrain?.isOverridden && isDrainedByTalos(step)) {
     return { ...found, warnings: [failedDrainWarning(step, run.failedDrain.reason), ...found.warnings] };

@@ -5,7 +5,7 @@ import { apiServerProblemText } from '../preflight/api-servers.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import type { StatusMarks } from '../storage/obstacles.ts';
 import { staysAway } from './kinds.ts';
-import { findFinalStorageBlockers, type StorageAnswer } from './storage-wait.ts';
+import { findFinalStorageBlockers, type StorageReadResult } from './storage-wait.ts';
 import { taskAt } from './turn.ts';
 import type { RunPlan, RunState } from './types.ts';
 
@@ -105,7 +105,7 @@ interface FinalReading {
   /** These are the failures of nodes, etcd, API servers and verified workloads. */
   readonly failures: readonly string[];
   /** This is null if no node with storage went down. */
-  readonly storage: StorageAnswer | null;
+  readonly storage: StorageReadResult | null;
   /** This is the time since the last round. */
   readonly pauseMs: number;
 }

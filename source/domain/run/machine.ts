@@ -116,11 +116,11 @@ export function advance(state: RunState, event: RunEvent): Advance {
   if (state.phase === 'ended') return event.type === 'resumed' ? report(state) : stay(state);
   switch (event.type) {
     case 'prepared':
-      return isAnswer(state, 'preparing', event) ? prepared(state, event) : stay(state);
+      return isExpectedResponse(state, 'preparing', event) ? prepared(state, event) : stay(state);
     case 'gate passed':
-      return isAnswer(state, 'between', event) ? proceed({ ...state, isGatePassed: true }) : stay(state);
+      return isExpectedResponse(state, 'between', event) ? proceed({ ...state, isGatePassed: true }) : stay(state);
     case 'gate failed':
-      return isAnswer(state, 'between', event) ? halt(state, [event.reason]) : stay(state);
+      return isExpectedResponse(state, 'between', event) ? halt(state, [event.reason]) : stay(state);
     case 'storage awaited':
     case 'storage whole':
       return storageRead(state, event);
@@ -129,9 +129,9 @@ export function advance(state: RunState, event: RunEvent): Advance {
     case 'cluster checked':
       return clusterChecked(state, event);
     case 'checked':
-      return isAnswer(state, 'checking', event) ? afterCheck(state, event) : stay(state);
+      return isExpectedResponse(state, 'checking', event) ? afterCheck(state, event) : stay(state);
     case 'confirmed':
-      return isAnswer(state, 'confirming', event) ? confirmed(state, event) : stay(state);
+      return isExpectedResponse(state, 'confirming', event) ? confirmed(state, event) : stay(state);
     case 'chosen':
       return choose(state, event);
     case 'trial over':
@@ -152,7 +152,7 @@ export function advance(state: RunState, event: RunEvent): Advance {
 }
 
 /** Whether the event responds to the latest request and concerns the current node. */
-function isAnswer(
+function isExpectedResponse(
   state: RunState,
   phase: RunState['phase'],
   event: { readonly ticket: number; readonly address?: string },

@@ -22,7 +22,7 @@ import { findApiServerBlocker, goneOf } from './etcd.ts';
 import type { Turn } from './kinds/kind.ts';
 import { hasOldEtcd } from './kinds/upgrade.ts';
 import { staysAway } from './kinds.ts';
-import type { Action, Asked, PowerStepTask, RunNode, RunState, RunTask } from './types.ts';
+import type { Action, PendingConfirmation, PowerStepTask, RunNode, RunState, RunTask } from './types.ts';
 
 /** Overridden blockers count as warnings. */
 export const isWarning = ({ status, isOverridden }: Finding): boolean => status === 'warning' || isOverridden;
@@ -61,7 +61,7 @@ export type RunCheck = Check | PowerCheck;
 export interface Rechecked {
   /** Each sentence is one reason why the step must not start. */
   readonly blocked: readonly string[];
-  readonly found: Asked | null;
+  readonly found: PendingConfirmation | null;
   /** This is empty for a reboot or rollback that repairs an upgrade, because those have no plan. */
   readonly checks: readonly RunCheck[];
 }

@@ -4,7 +4,7 @@ import { describeRunChoice } from './choice-words.ts';
 import { actions } from './kinds.ts';
 import { advance, begin } from './machine.ts';
 import { turnOf } from './turn.ts';
-import type { Action, Asked, Installed, RunEvent, RunPlan, RunState, StepEnd } from './types.ts';
+import type { Action, Installed, PendingConfirmation, RunEvent, RunPlan, RunState, StepEnd } from './types.ts';
 
 /** This is a journal event with its time in ms since the epoch. */
 export interface TimedEvent {
@@ -73,7 +73,7 @@ function passagesOf(plan: RunPlan, entries: readonly TimedEvent[]): readonly Pas
   });
 }
 
-function confirmedCommand(passage: Passage, asked: Asked | null): CommandRecord | null {
+function confirmedCommand(passage: Passage, asked: PendingConfirmation | null): CommandRecord | null {
   const { event, before, after } = passage;
   if (event.type !== 'confirmed' || !after.step || after.step.ticket === before.step?.ticket) return null;
   const { ticket, action, command } = after.step;

@@ -20,7 +20,7 @@ import { isAwaitingStorage, isStorageWatched, taskAt, turnOf } from './turn.ts';
 import type { ReducedStorageBlocker, RunPlan, RunState } from './types.ts';
 
 /** `node` is the Kubernetes name of the next node. `problem` is set if the Kubernetes API cannot be reached. */
-export type StorageAnswer =
+export type StorageReadResult =
   | { readonly readings: readonly StorageReading[]; readonly node: string }
   | { readonly problem: string };
 
@@ -68,19 +68,19 @@ const unaccepted = (run: RunState, obstacles: readonly StorageBlocker[]): readon
 
 function findBlockersInScope(
   run: RunState,
-  answer: StorageAnswer,
+  result: StorageReadResult,
   scope: StorageBlockerScope,
 ): readonly StorageBlocker[] {
   return unaccepted(
     run,
-    'problem' in answer
-      ? [makeUnreadableBlocker('kubernetes', 'the storage', answer.problem)]
-      : listStorageBlockers(withMissing(run, answer.readings), scope),
+    'problem' in result
+      ? [makeUnreadableBlocker('kubernetes', 'the storage', result.problem)]
+      : listStorageBlockers(withMissing(run, result.readings), scope),
   );
 }
 
-const statesIn = (answer: StorageAnswer): readonly StorageState[] =>
-  'problem' in answer ? [] : answer.readings.flatMap((one) => ('state' in one ? [one.state] : []));
+const statesIn = (result: StorageReadResult): readonly StorageState[] =>
+  'problem' in result ? [] : result.readings.flatMap((one) => ('state' in one ? [one.state] : []));
 
 /** Shutting machines down degrades the data on purpose, and it cannot heal while they are off. */
 const isDegradedOnPurpose = ({ plan, at, nodes }: RunState): boolean =>
@@ -90,22 +90,22 @@ const isDegradedOnPurpose = ({ plan, at, nodes }: RunState): boolean =>
  * Lists the reasons why the current node must not go down yet. A failed node may itself be why data is degraded or the
  * API is down, so its repair waits for neither.
  */
-export function findNodeStorageBlockers(run: RunState, answer: StorageAnswer): readonly StorageBlocker[] {
+export function findNodeStorageBlockers(run: RunState, result: StorageReadResult): readonly StorageBlocker[] {
   const isRepair = run.storage?.isRepair === true;
-  if ('problem' in answer && isRepair) return [];
-  return findBlockersInScope(run, answer, {
-    hazards: ({ node, when }) => 'node' in answer && node === answer.node && (when === 'down' || willDrain(run)),
+  if ('problem' in result && isRepair) return [];
+  return findBlockersInScope(run, result, {
+    hazards: ({ node, when }) => 'node' in result && node === result.node && (when === 'down' || willDrain(run)),
     damages: !isRepair && !isDegradedOnPurpose(run),
     absentNodes: !isRepair && !staysAway(taskAt(run.plan, run.at)),
   });
 }
 
 /** Lists the data that has no good copy outside the node. */
-export function onlyCopiesOn(answer: StorageAnswer): readonly string[] {
-  if ('problem' in answer) return [];
-  const subjects = statesIn(answer).flatMap(({ copies, hazards }) => [
-    ...copies.filter(({ node, elsewhere }) => node === answer.node && elsewhere === 0),
-    ...hazards.filter(({ node, when }) => node === answer.node && when === 'down'),
+export function onlyCopiesOn(result: StorageReadResult): readonly string[] {
+  if ('problem' in result) return [];
+  const subjects = statesIn(result).flatMap(({ copies, hazards }) => [
+    ...copies.filter(({ node, elsewhere }) => node === result.node && elsewhere === 0),
+    ...hazards.filter(({ node, when }) => node === result.node && when === 'down'),
   ]);
   return [...new Set(subjects.map(({ subject }) => subject))];
 }
@@ -113,13 +113,13 @@ export function onlyCopiesOn(answer: StorageAnswer): readonly string[] {
 const confirmedCopies = (run: RunState): readonly string[] => turnOf(run)?.own.before?.onlyCopies ?? [];
 
 /** Finds unaccepted data that would become unavailable or be wiped with the node. A drain never causes this. */
-export function findLastCopyBlockers(run: RunState, answer: StorageAnswer): readonly StorageBlocker[] {
-  if ('problem' in answer) return [];
-  const { node } = answer;
-  const hazards = statesIn(answer)
+export function findLastCopyBlockers(run: RunState, result: StorageReadResult): readonly StorageBlocker[] {
+  if ('problem' in result) return [];
+  const { node } = result;
+  const hazards = statesIn(result)
     .flatMap((state) => state.hazards)
     .filter((one) => one.node === node && one.when === 'down' && one.status === 'blocked');
-  const wiped = (run.action === 'reset' ? onlyCopiesOn(answer) : [])
+  const wiped = (run.action === 'reset' ? onlyCopiesOn(result) : [])
     .filter((subject) => !confirmedCopies(run).includes(subject))
     .filter((subject) => !hazards.some((one) => one.subject === subject))
     .map((subject) => ({
@@ -131,7 +131,7 @@ export function findLastCopyBlockers(run: RunState, answer: StorageAnswer): read
   return [...unaccepted(run, hazards.map(hazardToBlocker)), ...wiped];
 }
 
-const damagesIn = (answer: StorageAnswer): readonly Damage[] => statesIn(answer).flatMap(({ damages }) => damages);
+const damagesIn = (result: StorageReadResult): readonly Damage[] => statesIn(result).flatMap(({ damages }) => damages);
 
 const nothing: StorageBlockerScope = { hazards: () => false, damages: false, absentNodes: false };
 
@@ -147,29 +147,29 @@ function beyondDrain(damage: Damage, node: string, onlyCopies: readonly string[]
 }
 
 /** Finds the reasons to keep a drained node up, other than last copies. */
-export function findBlockersAfterDrain(run: RunState, answer: StorageAnswer): readonly StorageBlocker[] {
+export function findBlockersAfterDrain(run: RunState, result: StorageReadResult): readonly StorageBlocker[] {
   if (run.storage?.isRepair) return [];
-  const unread = findBlockersInScope(run, answer, nothing);
-  if ('problem' in answer) return unread;
-  const damages = damagesIn(answer)
+  const unread = findBlockersInScope(run, result, nothing);
+  if ('problem' in result) return unread;
+  const damages = damagesIn(result)
     .filter(({ gravity }) => gravity === 'unavailable' || !isDegradedOnPurpose(run))
-    .flatMap((damage) => beyondDrain(damage, answer.node, confirmedCopies(run)));
+    .flatMap((damage) => beyondDrain(damage, result.node, confirmedCopies(run)));
   return [...unread, ...unaccepted(run, damages.map(damageToBlocker))];
 }
 
 /** Finds storage problems after the last node. If machines stay down, only unavailable data counts. */
-export function findFinalStorageBlockers(run: RunState, answer: StorageAnswer, before: StatusMarks) {
+export function findFinalStorageBlockers(run: RunState, result: StorageReadResult, before: StatusMarks) {
   const unavailable = unaccepted(
     run,
-    damagesIn(answer)
+    damagesIn(result)
       .filter(({ gravity }) => gravity === 'unavailable')
       .map(damageToBlocker),
   );
   if (staysAway(taskAt(run.plan, run.at))) {
     return { obstacles: unavailable, marks: before, isUnavailable: unavailable.length > 0 };
   }
-  const outdated = outdatedStatuses('readings' in answer ? answer.readings : [], before);
-  const found = findBlockersInScope(run, answer, { ...nothing, damages: true, absentNodes: true });
+  const outdated = outdatedStatuses('readings' in result ? result.readings : [], before);
+  const found = findBlockersInScope(run, result, { ...nothing, damages: true, absentNodes: true });
   return {
     obstacles: [...found, ...outdated.obstacles],
     marks: outdated.marks,
@@ -179,9 +179,9 @@ export function findFinalStorageBlockers(run: RunState, answer: StorageAnswer, b
 }
 
 /** Lists the accepted blockers that have gone or shrunk. Those of an unreadable system are left as they are. */
-export function listReducedBlockers(run: RunState, answer: StorageAnswer): readonly ReducedStorageBlocker[] {
-  if ('problem' in answer) return [];
-  const readings = withMissing(run, answer.readings);
+export function listReducedBlockers(run: RunState, result: StorageReadResult): readonly ReducedStorageBlocker[] {
+  if ('problem' in result) return [];
+  const readings = withMissing(run, result.readings);
   const unread = readings.filter((one) => storageProblem(one) !== null).map(({ id }) => id);
   const present = listStorageBlockers(readings, { hazards: () => true, damages: true, absentNodes: true });
   const extents = new Map(present.map(({ key, extent }) => [key, extent]));
@@ -195,12 +195,12 @@ export function listReducedBlockers(run: RunState, answer: StorageAnswer): reado
 /** Runs one round of the wait. A status from before the last node came back also counts as a blocker. */
 export function awaitedFor(
   run: RunState,
-  answer: StorageAnswer,
+  result: StorageReadResult,
   before: StatusMarks,
 ): { readonly awaited: readonly StorageBlocker[]; readonly marks: StatusMarks } {
-  const awaited = findNodeStorageBlockers(run, answer);
-  if ('problem' in answer || !run.storage?.wasNodeDown || run.storage.isRepair) return { awaited, marks: before };
-  const { obstacles, marks } = outdatedStatuses(answer.readings, before);
+  const awaited = findNodeStorageBlockers(run, result);
+  if ('problem' in result || !run.storage?.wasNodeDown || run.storage.isRepair) return { awaited, marks: before };
+  const { obstacles, marks } = outdatedStatuses(result.readings, before);
   return {
     awaited: [...awaited, ...unaccepted(run, obstacles)],
     marks,

@@ -171,7 +171,7 @@ export interface Replacement {
 }
 
 /** This is what the user is asked to confirm: what would happen to the node, and its current state. */
-export interface Asked {
+export interface PendingConfirmation {
   readonly before: Before;
   /** Exactly this command runs, and nothing else. */
   readonly command: PlannedCommand;
@@ -362,7 +362,7 @@ export interface RunState {
   /** This is the latest attempt on the current node, or null if there was none. */
   readonly step: Step | null;
   /** This is null unless a confirmation is pending. */
-  readonly asked: Asked | null;
+  readonly asked: PendingConfirmation | null;
   /** The user has already confirmed a prompt that showed these warnings. */
   readonly accepted?: readonly string[];
   /** This is null if no snapshot was taken. */
@@ -389,11 +389,11 @@ export interface RunState {
 }
 
 /** A response belongs to the effect with the same ticket. */
-interface Answer {
+interface EffectResponse {
   readonly ticket: number;
 }
 
-interface NodeAnswer extends Answer {
+interface NodeEffectResponse extends EffectResponse {
   readonly address: string;
 }
 
@@ -404,29 +404,29 @@ export type RunEvent =
       readonly type: 'prepared';
       readonly problems: readonly string[];
       readonly snapshot: RunSnapshot | null;
-    } & Answer)
+    } & EffectResponse)
   /** The preflight of the current node is done. It passed if `blocked` is empty and `found` is set. */
   | ({
       readonly type: 'checked';
       readonly blocked: readonly string[];
       /** This is null if the node could not be read or no command can be built. `blocked` then has the reason. */
-      readonly found: Asked | null;
+      readonly found: PendingConfirmation | null;
       /** If true, the check found a storage system that the run did not know about. */
       readonly isStorageFound?: boolean | undefined;
       /** The blockers of these overrides are gone. */
       readonly endedOverrides?: readonly RunOverride[] | undefined;
-    } & NodeAnswer)
+    } & NodeEffectResponse)
   /** The user typed something. Only the exact confirmation text counts. */
-  | ({ readonly type: 'confirmed'; readonly typed: string } & NodeAnswer)
+  | ({ readonly type: 'confirmed'; readonly typed: string } & NodeEffectResponse)
   /** The supervisor received talosctl's command. */
-  | ({ readonly type: 'started' } & NodeAnswer)
+  | ({ readonly type: 'started' } & NodeEffectResponse)
   /** The command certainly never ran, because the supervisor could not start it or never started itself. */
   | ({
       readonly type: 'not started';
       readonly reason: string;
       /** If true, the run's drain failed, but Talos would go down anyway. The user may accept that. */
       readonly isDrainFailed?: boolean | undefined;
-    } & NodeAnswer)
+    } & NodeEffectResponse)
   /** `installed` is inferred from the full output. It is also `no` if the server refused the request or rollback. */
   | ({
       readonly type: 'step ended';
@@ -438,31 +438,31 @@ export type RunEvent =
       readonly isLostInDrain?: boolean | undefined;
       /** talosctl reported these errors during an upgrade. */
       readonly errors?: readonly string[] | undefined;
-    } & NodeAnswer)
+    } & NodeEffectResponse)
   /** talosctl reported that the node completed everything requested. talosctl itself may still be waiting. */
-  | ({ readonly type: 'sequence done' } & NodeAnswer)
-  | ({ readonly type: 'observed'; readonly observation: Observation } & NodeAnswer)
+  | ({ readonly type: 'sequence done' } & NodeEffectResponse)
+  | ({ readonly type: 'observed'; readonly observation: Observation } & NodeEffectResponse)
   /** There is no point in waiting any longer. */
-  | ({ readonly type: 'time is up' } & NodeAnswer)
+  | ({ readonly type: 'time is up' } & NodeEffectResponse)
   /** The trial configuration was not kept in time. */
-  | ({ readonly type: 'trial over' } & NodeAnswer)
+  | ({ readonly type: 'trial over' } & NodeEffectResponse)
   /** While the user was being asked to keep the trial, the node got another configuration or stopped responding. */
-  | ({ readonly type: 'trial changed' } & NodeAnswer)
+  | ({ readonly type: 'trial changed' } & NodeEffectResponse)
   /** The Kubernetes API refused to set or remove a cordon. */
-  | ({ readonly type: 'cordon failed'; readonly reason: string } & NodeAnswer)
+  | ({ readonly type: 'cordon failed'; readonly reason: string } & NodeEffectResponse)
   | { readonly type: 'chosen'; readonly address: string; readonly choice: Choice }
-  | ({ readonly type: 'gate passed' } & Answer)
-  | ({ readonly type: 'gate failed'; readonly reason: string } & Answer)
+  | ({ readonly type: 'gate passed' } & EffectResponse)
+  | ({ readonly type: 'gate failed'; readonly reason: string } & EffectResponse)
   /** The set of storage blockers that the run waits for has changed. */
-  | ({ readonly type: 'storage awaited'; readonly awaited: readonly StorageBlocker[] } & Answer)
-  | ({ readonly type: 'storage whole' } & Answer)
+  | ({ readonly type: 'storage awaited'; readonly awaited: readonly StorageBlocker[] } & EffectResponse)
+  | ({ readonly type: 'storage whole' } & EffectResponse)
   | { readonly type: 'storage improved'; readonly reduced: readonly ReducedStorageBlocker[] }
   /** This is one round of the final check. Unless `isFinal` is set, it keeps waiting for the problems to clear. */
   | ({
       readonly type: 'cluster checked';
       readonly problems: readonly string[];
       readonly isFinal: boolean;
-    } & Answer)
+    } & EffectResponse)
   /** Quorum or health was lost, or somebody else is upgrading. The node in progress does not count. */
   | { readonly type: 'disturbed'; readonly reasons: readonly string[] }
   | { readonly type: 'paused' }

@@ -84,7 +84,7 @@ function describeHowRunContinues(before: RunState, now: RunState): readonly stri
 const reasonsOf = ({ reasons }: RunState): string => (reasons.length > 0 ? `: ${reasons.join('; ')}` : '');
 
 /** The run is waiting for the user to answer this question. */
-interface AwaitedAnswer {
+interface PendingQuestion {
   /** Each question has its own key. */
   readonly key: string;
   /** This is a short summary of the question. */
@@ -109,7 +109,7 @@ function describePendingQuestion(state: RunState, { task, node: { name } }: Turn
 }
 
 /** Returns null if the run continues on its own, has ended, or was paused by the user. */
-export function awaitedAnswer(state: RunState): AwaitedAnswer | null {
+export function getPendingQuestion(state: RunState): PendingQuestion | null {
   const turn = turnOf(state);
   const text = turn && describePendingQuestion(state, turn);
   return text === null ? null : { key: `${state.phase} ${state.at} ${state.action}`, words: text };

@@ -59,8 +59,8 @@ function plannedBoot(absence: Absence, boot: KnownBoot, down: readonly string[])
   }
   const { from, ours } = absence;
   const [deed, by] = [deedOf(absence), byWhom(absence)];
-  const asked = ours.findLast((one) => one.kind === 'upgrade')?.version;
-  const target = asked ?? (boot.cause === 'upgrade' ? boot.detail : null);
+  const requested = ours.findLast((one) => one.kind === 'upgrade')?.version;
+  const target = requested ?? (boot.cause === 'upgrade' ? boot.detail : null);
   if (target !== null && boot.version !== null && boot.version !== target && boot.version === from) {
     return {
       kind: 'upgrade',

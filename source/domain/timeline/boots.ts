@@ -66,8 +66,8 @@ function wayDownOf({ lines }: BootLog, nextStart: number | null): Reason | null 
   if (!begun) return requestIn(own, nextStart);
   const name = sequence.exec(begun.message)?.[1] ?? '';
   if (name === 'upgrade' || name === 'stageUpgrade') return { cause: 'upgrade', detail: null };
-  const asked = requestIn(own.slice(0, index), begun.at);
-  return asked && asked.cause !== 'upgrade' ? asked : requested(name);
+  const request = requestIn(own.slice(0, index), begun.at);
+  return request && request.cause !== 'upgrade' ? request : requested(name);
 }
 
 function versionOf({ lines }: BootLog): string | null {

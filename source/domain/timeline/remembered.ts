@@ -6,7 +6,7 @@ import { type NoteOf, notesOf, type TimelineNote, timelineMs } from './notes.ts'
 import type { MemoryKill, PastBoot } from './types.ts';
 
 /** Describes a machine whose own records are being read for the timeline. */
-export interface AskedMachine {
+export interface MachineHistoryContext {
   readonly node: NodeRecord;
   readonly boot: NoteOf<'boot'>;
   /** These notes about the machine already exist. */
@@ -20,11 +20,11 @@ const startMs = 120_000;
 /** A machine in a boot loop, or a pod in a crash loop, must not fill the store. */
 const maxRecordsPerLog = 200;
 
-const byOurClock = ({ node }: AskedMachine, at: number): number => at - node.clockDifferenceMs;
+const byOurClock = ({ node }: MachineHistoryContext, at: number): number => at - node.clockDifferenceMs;
 
-export function logNote(asked: AskedMachine, boots: readonly PastBoot[]): NoteOf<'log'> {
-  const { boot, now } = asked;
-  const ours = (at: number | null) => (at === null ? null : byOurClock(asked, at));
+export function logNote(context: MachineHistoryContext, boots: readonly PastBoot[]): NoteOf<'log'> {
+  const { boot, now } = context;
+  const ours = (at: number | null) => (at === null ? null : byOurClock(context, at));
   const kept = boots
     .map(({ startedAt, previousEndedAt, cause, detail, hardware }) => ({
       startedAt: ours(startedAt),
@@ -44,16 +44,16 @@ export function logNote(asked: AskedMachine, boots: readonly PastBoot[]): NoteOf
 }
 
 /** Returns notes for the kills that are not recorded yet. Pod names are not filled in. */
-export function newKills(asked: AskedMachine, kills: readonly MemoryKill[]): readonly NoteOf<'kill'>[] {
-  const noted = notesOf(asked.notes, 'kill');
-  const machine = asked.boot.machine;
+export function newKills(context: MachineHistoryContext, kills: readonly MemoryKill[]): readonly NoteOf<'kill'>[] {
+  const noted = notesOf(context.notes, 'kill');
+  const machine = context.boot.machine;
   return kills
     .slice(-maxRecordsPerLog)
     .map(
       ({ at, podUid, process }) =>
-        ({ kind: 'kill', machine, at: byOurClock(asked, at), podUid, process, pod: null }) as const,
+        ({ kind: 'kill', machine, at: byOurClock(context, at), podUid, process, pod: null }) as const,
     )
-    .filter(({ at }) => asked.now - at < timelineMs)
+    .filter(({ at }) => context.now - at < timelineMs)
     .filter(({ at, podUid }) => !noted.some((one) => Math.abs(one.at - at) <= sameKillMs && one.podUid === podUid));
 }
 
@@ -68,17 +68,17 @@ export function podNameIn(directories: readonly string[], uid: string | null): s
 }
 
 /** @param changedAt - when the machine config was last changed, by the machine's clock */
-export function newConfiguration(asked: AskedMachine, changedAt: number | null): readonly TimelineNote[] {
+export function newConfiguration(context: MachineHistoryContext, changedAt: number | null): readonly TimelineNote[] {
   if (changedAt === null) return [];
-  const { boot, notes, now } = asked;
-  const at = byOurClock(asked, changedAt);
+  const { boot, notes, now } = context;
+  const at = byOurClock(context, changedAt);
   const isOld = at - boot.at < startMs || now - at > timelineMs;
   const isNoted = notesOf(notes, 'configured').some((one) => Math.abs(one.at - at) < 60_000);
   return isOld || isNoted ? [] : [{ kind: 'configured', machine: boot.machine, at }];
 }
 
 /** Returns the services whose state changed both after startup and after `since`. */
-export const changedServices = ({ node, boot }: AskedMachine, since: number): readonly string[] =>
+export const changedServices = ({ node, boot }: MachineHistoryContext, since: number): readonly string[] =>
   (lastValue(node.facts.services) ?? [])
     .filter(({ changedAt }) => changedAt !== null && changedAt > Math.max(since, boot.at + startMs))
     .map(({ id }) => id);
@@ -91,7 +91,7 @@ interface PastEvent {
 
 /** Returns the failures that have ended and are not noted yet. `events` must be sorted newest first. */
 export function pastFailures(
-  { boot, notes }: AskedMachine,
+  { boot, notes }: MachineHistoryContext,
   id: string,
   events: readonly PastEvent[],
 ): readonly TimelineNote[] {

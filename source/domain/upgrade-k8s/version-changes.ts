@@ -56,7 +56,7 @@ export interface VersionQuestion {
   readonly isWanted: boolean;
 }
 
-type VersionAnswer = { readonly problem: string; readonly remedy: string } | { readonly notes: readonly string[] };
+type VersionCheckResult = { readonly problem: string; readonly remedy: string } | { readonly notes: readonly string[] };
 
 interface VersionChange {
   readonly part: KubernetesPart;
@@ -86,7 +86,7 @@ function isOneMinorBack({ from, to }: VersionChange): boolean {
 function findMinorChangeBlocker(
   { from, to }: VersionChange,
   { after, role, others }: VersionQuestion,
-): VersionAnswer | null {
+): VersionCheckResult | null {
   const [old, minor] = [minorOf(from ?? ''), minorOf(to ?? '')];
   if (old === null || minor === null || old === minor) return null;
   const isUp = compareMinors(old, minor) < 0;
@@ -110,7 +110,7 @@ function findMinorChangeBlocker(
  * Checks whether a new configuration may change a node's Kubernetes version. Only upgrade-k8s may move the cluster to a
  * new minor.
  */
-export function checkVersions(question: VersionQuestion): VersionAnswer {
+export function checkVersions(question: VersionQuestion): VersionCheckResult {
   const changes = versionChanges(question);
   if (changes.length === 0) return { notes: [] };
   const dropped = changes.filter(({ part }) => imageIn(question.after, part) === null);

@@ -24,7 +24,7 @@ export async function generatedBases(
   { talosctl, run, signal }: RenderTools,
 ): Promise<Bases> {
   async function talosctlPrints(...args: readonly string[]): Promise<string> {
-    const answer = await run({
+    const result = await run({
       file: talosctl.file,
       arguments: [...talosctl.leadingArguments, 'gen', ...args],
       environment: talosctl.environment,
@@ -32,8 +32,8 @@ export async function generatedBases(
       timeoutMs,
       signal,
     });
-    const failure = getRendererError(answer);
-    if (failure === null) return answer.stdout;
+    const failure = getRendererError(result);
+    if (failure === null) return result.stdout;
     throw new AppError('other', `talosctl cannot generate a configuration: ${failure}`);
   }
 

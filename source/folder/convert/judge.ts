@@ -90,9 +90,9 @@ export function createJudge({ talosctlFor, run, signal, isQuick }: JudgeTools): 
     const talosctl = talosctlFor(version);
     const text = documentsText(documents.map(({ value }) => value));
     const key = `${talosctl.file}\n${text}`;
-    const answer = answers.get(key) ?? validateConfiguration(text, null, { talosctl, run, signal });
-    answers.set(key, answer);
-    const errors = await answer;
+    const result = answers.get(key) ?? validateConfiguration(text, null, { talosctl, run, signal });
+    answers.set(key, result);
+    const errors = await result;
     // Line numbers are removed: they refer to a merged text that the user never sees, and shift with each conversion.
     return 'problem' in errors
       ? errors
@@ -100,8 +100,8 @@ export function createJudge({ talosctlFor, run, signal, isQuick }: JudgeTools): 
   }
 
   async function mistakesIn(documents: Documents, machine: ConvertedMachine) {
-    const answer = await validate(documents, machine);
-    return 'problem' in answer ? [] : answer;
+    const result = await validate(documents, machine);
+    return 'problem' in result ? [] : result;
   }
 
   const isTooOldFor = async (machine: ConvertedMachine): Promise<boolean> =>
@@ -147,11 +147,11 @@ export function createJudge({ talosctlFor, run, signal, isQuick }: JudgeTools): 
     if ('problem' in asItIs) return { unchecked: asItIs.problem };
     const one = isPartial && asItIs.length > 0 ? await filled(given) : given;
     const { machine, after } = one;
-    const answer = await validate(after, machine);
-    if ('problem' in answer) return { unchecked: answer.problem };
-    if ((await isTooOldFor(machine)) && answer.every((mistake) => mistake.isUnknown))
+    const result = await validate(after, machine);
+    if ('problem' in result) return { unchecked: result.problem };
+    if ((await isTooOldFor(machine)) && result.every((mistake) => mistake.isUnknown))
       return { unchecked: 'this talosctl is older than 1.14: install a newer one to check the result' };
-    const reasons = answer.map(({ reason }) => reason);
+    const reasons = result.map(({ reason }) => reason);
     return reasons.length === 0 ? { unchecked: null } : blame(one, reasons);
   };
 }

@@ -28,7 +28,7 @@ import { cautiousContract, possibleMachines } from './possible-machines.ts';
 import type { ConvertedNode, Reported, SourceFile, SourceFolder } from './source-folder.ts';
 import { asJsonPatch, readTool } from './tool-folder.ts';
 
-export interface ReadOptions extends Pick<RunningCluster, 'ask' | 'askAll'> {
+export interface ReadOptions extends Pick<RunningCluster, 'ask' | 'readFromNodes'> {
   /** This lists the running machines. With only a version, just the folder is read and all are assumed to run it. */
   readonly nodes: readonly ConvertedNode[] | { readonly version: string };
   readonly tools: RenderTools;
@@ -128,9 +128,9 @@ async function readWhole(files: readonly ReadFile[], options: ReadOptions): Prom
 async function contractFor(plain: PlainFolder, { nodes, ask, tools }: ReadOptions): Promise<string> {
   if (plain.written.talosVersion) return plain.written.talosVersion;
   if (isAlone(nodes)) return cautiousContract(plain.patches);
-  const answer = await ask(tools.signal);
-  if (!('problem' in answer)) return contractOf(answer.documents, answer.talos);
-  const message = `The version that the cluster was created with is unknown: ${answer.problem}.`;
+  const response = await ask(tools.signal);
+  if (!('problem' in response)) return contractOf(response.documents, response.talos);
+  const message = `The version that the cluster was created with is unknown: ${response.problem}.`;
   throw new AppError('configuration', message, 'Write it to cluster.yaml: talosVersion, e.g. v1.13.');
 }
 

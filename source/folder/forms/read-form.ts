@@ -22,7 +22,7 @@ import {
   type RenderJob,
   type RenderOutput,
   renderForm,
-  wouldAsk,
+  wouldPromptUser,
 } from './render-form.ts';
 
 const placeText = ({ file, line }: FolderPlace): string => `${file}:${line}`;
@@ -189,7 +189,7 @@ async function findRenderBlocker(job: RenderJob, options: FormOptions): Promise<
       asks: command,
     };
   }
-  if (options.isWanted() || !wouldAsk(job, options)) return null;
+  if (options.isWanted() || !wouldPromptUser(job, options)) return null;
   const blocker = 'may ask for a password or a fingerprint, so it is not run in the background';
   return idle(form, blocker, `Press ${userKey('refresh', 'r')} to run it.`);
 }

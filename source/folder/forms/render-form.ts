@@ -7,7 +7,7 @@ import type { LocalProgram, RunProgram } from '../../talosctl/child.ts';
 import type { Program } from '../../talosctl/commands.ts';
 import { readDocuments } from '../../talosctl/parse/configuration-documents.ts';
 import { inPrivateFolder, withPrivateFile } from '../../talosctl/private-file.ts';
-import type { Answer } from '../../talosctl/runner.ts';
+import type { CallResult } from '../../talosctl/runner.ts';
 import { listFiles } from '../list-files.ts';
 import { getPipelineError, getRendererError, passphraseNeeded, type Renderer, wantsPassphrase } from '../renderer.ts';
 import { keyMissing, lacksKey } from '../sops.ts';
@@ -24,7 +24,7 @@ import type { Layer } from './layer.ts';
 import type { ReadFormFiles } from './registry.ts';
 
 interface Failed {
-  readonly answer: Answer;
+  readonly answer: CallResult;
   /** This is the tool's error message, on one line. */
   readonly words: string;
   readonly files: FormFiles;
@@ -84,7 +84,7 @@ const rules: readonly ((failed: Failed) => FolderMistake | undefined)[] = [
 const lies = /^.*new secrets will be generated.*$/im;
 
 /** Explains why the tool's output cannot be used and which file is at fault. Returns null if it is usable. */
-function explain(answer: Answer, form: FolderForm, files: FormFiles): FolderMistake | null {
+function explain(answer: CallResult, form: FolderForm, files: FormFiles): FolderMistake | null {
   const lie = lies.exec(answer.stdout)?.[0];
   const failure = getPipelineError(answer) ?? lie;
   if (failure === undefined) return null;
@@ -214,7 +214,7 @@ async function withNodeFile(
   job: RenderJob,
   { run, talosctl }: FormTools,
   signal: AbortSignal,
-): Promise<Answer> {
+): Promise<CallResult> {
   return withPrivateFile('base.yaml', text, (base) => {
     const words = ['machineconfig', 'patch', base, '--patch', `@${path.join(job.folder, node.place.file)}`];
     return run({
@@ -228,7 +228,7 @@ async function withNodeFile(
 }
 
 /** Runs the tool again with its reveal option only if a value is hidden. Older versions hide nothing and reject it. */
-async function runOne(node: FormNode, job: RenderJob, { run }: FormTools, signal: AbortSignal): Promise<Answer> {
+async function runOne(node: FormNode, job: RenderJob, { run }: FormTools, signal: AbortSignal): Promise<CallResult> {
   const program = programOf(job, '', node, signal);
   const answer = await run(program);
   const { reveals } = job.form.program;
@@ -258,7 +258,7 @@ async function renderEach(job: RenderJob, tools: FormTools, signal: AbortSignal)
 const jobKey = ({ form, folder, state }: RenderJob): string => JSON.stringify([form.program.command, folder, state]);
 
 /** Returns true if the tool would have to run and may ask for a password or a fingerprint. */
-export const wouldAsk = (job: RenderJob, { renderer }: FormTools): boolean =>
+export const wouldPromptUser = (job: RenderJob, { renderer }: FormTools): boolean =>
   job.form.program.asksUser === true && !renderer.knows(jobKey(job));
 
 /** Runs the folder's tool to generate its configurations, once for each state of the folder. */

@@ -91,11 +91,11 @@ function usesIn(call: PatchCall, patches: readonly Patch[], nodes: readonly Runn
   const own = named
     .flatMap(({ pattern }) => filesOf(pattern, patches))
     .flatMap((one) => ownNode(one, nodes)?.nodes ?? []);
-  const asked = call.nodes.flatMap((name) =>
+  const targeted = call.nodes.flatMap((name) =>
     nodes.filter((node) => isRunningNodeCalled(node, name) || node.addresses?.includes(name)),
   );
   // A command that uses one machine's patch is for that machine.
-  const only = [...new Set([...own, ...asked.map(shortNameOf)])];
+  const only = [...new Set([...own, ...targeted.map(shortNameOf)])];
   return call.patches.flatMap(({ pattern, role }) => {
     const group = call.role ?? (call.isGenerate ? 'all' : null);
     const stage = role ? 1 : call.isGenerate ? 0 : 2;

@@ -36,7 +36,7 @@ export function patchesAmong(files: readonly ReadFile[]): readonly ReadFile[] {
     );
 }
 
-export interface HeapOptions extends Pick<RunningCluster, 'nodes' | 'askAll'> {
+export interface HeapOptions extends Pick<RunningCluster, 'nodes' | 'readFromNodes'> {
   /** If true, a patch whose nodes are only guessed counts for its whole role, unless the nodes show which have it. */
   readonly isCautious?: boolean;
   /** These are the patch assignments for this folder from config.json. */
@@ -60,15 +60,15 @@ async function otherPatches(folder: string, signal: AbortSignal): Promise<readon
 export async function assignAll(
   folder: string,
   patches: Parameters<typeof assignPatches>[0],
-  { answers, nodes, askAll }: HeapOptions,
+  { answers, nodes, readFromNodes }: HeapOptions,
   signal: AbortSignal,
 ): Promise<readonly Assignment[]> {
   const isAnswered = patches.every(({ file }) => Object.hasOwn(answers, file));
   const calls = isAnswered ? [] : await readPatchCalls(folder, signal);
   const evidence = { answers, nodes, calls, running: new Map() };
   const first = assignPatches(patches, evidence);
-  if (!askAll || !first.some(isGuessed)) return first;
-  return assignPatches(patches, { ...evidence, running: await askAll(signal) });
+  if (!readFromNodes || !first.some(isGuessed)) return first;
+  return assignPatches(patches, { ...evidence, running: await readFromNodes(signal) });
 }
 
 /** Several secrets files belong to several clusters, so in that case only a top-level one is used. */

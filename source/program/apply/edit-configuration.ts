@@ -96,7 +96,7 @@ export function createConfigurationEditor({ engine, found, run, now }: EditorOpt
     const state = store.getState();
     const forbidden = state.readOnly ? 'this context is read-only' : findConfigReadBlocker(state);
     if (forbidden !== null) return { problem: forbidden };
-    const reading = await feed.askAll([address], client.readConfigurations, { signal });
+    const reading = await feed.readFromNodes([address], client.readConfigurations, { signal });
     const configurations = reading.values.get(address);
     if (!configurations) {
       const failure = reading.errors.get(address) ?? reading.endpointFailure;

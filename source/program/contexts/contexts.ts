@@ -22,7 +22,7 @@ function findCheckBlocker({ settings }: ContextAccess): string | null {
   return isExpired ? 'the client certificate has expired' : null;
 }
 
-async function ask(access: ContextAccess, signal: AbortSignal): Promise<ContextCheck> {
+async function probeContext(access: ContextAccess, signal: AbortSignal): Promise<ContextCheck> {
   const { way } = access;
   const { settings } = await withAddresses({ ...access, remembered: {} });
   const runner = way.open(settings.talosctlPath);
@@ -61,7 +61,7 @@ async function findContext(entry: ContextEntry, others: OtherContexts): Promise<
     const reason = findCheckBlocker(access);
     const facts = { ...entry, ...factsOf(access.settings) };
     if (reason !== null) return { entry: { ...facts, check: { kind: 'unknown', why: reason } }, ask: null };
-    return { entry: facts, ask: (signal) => ask(access, signal) };
+    return { entry: facts, ask: (signal) => probeContext(access, signal) };
   } catch (error) {
     if (!(error instanceof AppError)) throw error;
     const check = { kind: 'unknown', why: 'it cannot be opened' } as const;

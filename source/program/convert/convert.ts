@@ -33,13 +33,15 @@ async function placeOf(found: ClusterSetup, signal: AbortSignal): Promise<string
   throw new AppError('configuration', 'No folder with machine configurations was found.', hint);
 }
 
-type Machines = Pick<ReadOptions, 'nodes' | 'ask' | 'askAll'> & Pick<ShownConversion, 'unread'>;
+type Machines = Pick<ReadOptions, 'nodes' | 'ask' | 'readFromNodes'> & Pick<ShownConversion, 'unread'>;
 
 /** Reads how the nodes boot. Nodes that do not respond are omitted. */
 async function readSecurity({ feed, client }: Engine, nodes: readonly NodeRecord[], signal: AbortSignal) {
   const addresses = nodes.filter(({ contact }) => contact.state === 'answering').map(({ address }) => address);
   if (addresses.length === 0) return null;
-  return (await feed.askAll(addresses, (asked, via) => client.readSurvey('security', asked, via), { signal })).values;
+  return (
+    await feed.readFromNodes(addresses, (targets, via) => client.readSurvey('security', targets, via), { signal })
+  ).values;
 }
 
 async function machinesOf(engine: Engine, signal: AbortSignal): Promise<Machines> {

@@ -40,7 +40,7 @@ export async function recordOf(stateFolder: string, node: NodeRecord): Promise<D
   }
 }
 
-type Asked = Pick<Engine, 'feed' | 'client'>;
+type NodeReader = Pick<Engine, 'feed' | 'client'>;
 
 const failureOf = <T>({ errors, endpointFailure }: Reading<T>, address: string) =>
   errors.get(address) ?? endpointFailure;
@@ -63,7 +63,7 @@ const digestFor =
 
 /** Reads the state that each node currently derives from its configuration, keyed by address. */
 export async function readDerived(
-  { feed, client }: Asked,
+  { feed, client }: NodeReader,
   nodes: readonly NodeRecord[],
 ): Promise<ReadonlyMap<string, Now>> {
   const { signal } = new AbortController();
@@ -82,7 +82,7 @@ export async function readDerived(
     });
   }
 
-  keep(await feed.askAll(good, client.readConfigurations, { signal }), (_, there) => {
+  keep(await feed.readFromNodes(good, client.readConfigurations, { signal }), (_, there) => {
     const kept = keptOf(there);
     if (!kept) return null;
     const configuration = digestOf(kept);
@@ -95,12 +95,15 @@ export async function readDerived(
   for (const type of Object.keys(comparedTypes)) {
     if (good.length === 0) break;
     const wanted = { part: 'derived', words: [type] } as const;
-    keep(await feed.askAll(good, (some, via) => client.readPart(wanted, some, via), { signal }), (address, value) => {
-      const [before, digest] = [found.get(address), digests.get(address)];
-      if (!before || !('derived' in before) || !digest) return null;
-      const own = derivedFrom(type, (value ?? []) as readonly DerivedResource[], digest);
-      return { ...before, derived: { ...before.derived, ...own } };
-    });
+    keep(
+      await feed.readFromNodes(good, (some, via) => client.readPart(wanted, some, via), { signal }),
+      (address, value) => {
+        const [before, digest] = [found.get(address), digests.get(address)];
+        if (!before || !('derived' in before) || !digest) return null;
+        const own = derivedFrom(type, (value ?? []) as readonly DerivedResource[], digest);
+        return { ...before, derived: { ...before.derived, ...own } };
+      },
+    );
   }
   return found;
 }
@@ -111,7 +114,7 @@ export async function readDerived(
  * @returns the reason for each failure, by address
  */
 export async function keepDerived(
-  engine: Asked,
+  engine: NodeReader,
   stateFolder: string,
   nodes: readonly NodeRecord[],
 ): Promise<ReadonlyMap<string, string>> {

@@ -15,7 +15,7 @@ import type { Engine } from '../engine.ts';
 import type { ClusterSetup } from '../find.ts';
 import { readHistory } from '../history.ts';
 import { readMuted, readMutedIds, writeMutedIds } from '../muted.ts';
-import { askClusterId } from '../run/unfinished-run.ts';
+import { loadClusterIdIntoSurvey } from '../run/unfinished-run.ts';
 import { openTimeline } from '../timeline/timeline.ts';
 import { dialled } from '../way.ts';
 
@@ -50,14 +50,14 @@ export function openDoctor(engine: Engine, found: ClusterSetup, timeline = openT
 
   async function readWayBack(): Promise<WayBack | null> {
     const known = () => lastValue(surveyStore.getState().cluster.clusterId);
-    if (known() === null) await askClusterId(engine);
+    if (known() === null) await loadClusterIdIntoSurvey(engine);
     const last = endedRuns(stateFolder, known() ?? '').find(({ state }) => upgradeIn(state.plan.task) !== null);
     const { from, to } = (last && upgradeIn(last.state.plan.task)) ?? {};
     return last && from && to && wayBackOf(last.state).length > 0 ? { from, to } : null;
   }
 
   /** Behind a jump host, this computer cannot reach the nodes itself, but a node can be used as its own endpoint. */
-  async function askDirectly(address: string, signal: AbortSignal): Promise<WithoutCredentials> {
+  async function probeDirectly(address: string, signal: AbortSignal): Promise<WithoutCredentials> {
     if (settings.talosconfig?.isOmni) return 'silent';
     const { values } = await client.readFact('version', [address], {
       endpoint: address,
@@ -70,8 +70,8 @@ export function openDoctor(engine: Engine, found: ClusterSetup, timeline = openT
   const doctor = createDoctor({
     cluster,
     client,
-    askAll: feed.askAll,
-    look: way.link === null ? maintenance.look : askDirectly,
+    readFromNodes: feed.readFromNodes,
+    look: way.link === null ? maintenance.look : probeDirectly,
     readWarnings,
     readChanges: () => readHistory(found, cluster.getState()),
     readWayBack,

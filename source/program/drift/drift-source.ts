@@ -2,9 +2,9 @@ import path from 'node:path';
 import { talosTuiLine } from '../../domain/command-line.ts';
 import { type Difference, placeText } from '../../domain/drift/difference.ts';
 import {
-  askedCommand,
   type DriftState,
   type FolderPlace,
+  getUntrustedCommand,
   type NodeComparison,
   placeIn,
   type VersionEdits,
@@ -136,7 +136,7 @@ export function driftSource(reader: DriftReader, open: () => Promise<OpenFolder>
   async function trust(): Promise<string> {
     const folder = await open();
     const { folder: view } = store.getState();
-    const command = askedCommand(view);
+    const command = getUntrustedCommand(view);
     // Exactly the command that was shown to the user is allowed.
     if (command === null || !('path' in view)) return 'there is nothing to allow';
     try {

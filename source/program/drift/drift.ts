@@ -1,5 +1,5 @@
 import { X509Certificate } from 'node:crypto';
-import { answerStore } from '../../config/patch-answers.ts';
+import { createPatchAnswerStore } from '../../config/patch-answers.ts';
 import { userPlaces } from '../../config/paths.ts';
 import { isCommandTrusted, trustCommand } from '../../config/trust.ts';
 import type { PatchAnswers } from '../../domain/drift/assignment.ts';
@@ -8,7 +8,7 @@ import { lastValue } from '../../domain/loaded.ts';
 import { type NodeRecord, roleOfNode } from '../../domain/node.ts';
 import { watchFolder } from '../../folder/list-files.ts';
 import type { FolderOptions, OpenFolder } from '../../folder/open-folder.ts';
-import { type NodeAnswer, type RunningCluster, shortNameOf } from '../../folder/running.ts';
+import { type NodeConfigReport, type RunningCluster, shortNameOf } from '../../folder/running.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { findConfigReadBlocker, matchedNode } from '../../state/drift/compare-nodes.ts';
 import { createDriftReader, type DriftReader } from '../../state/drift/drift-reader.ts';
@@ -34,7 +34,7 @@ export function folderOptions(
       isTrusted: (folder, command) => isCommandTrusted(places, folder, command),
       add: (folder, command) => trustCommand(places, folder, command),
     },
-    ...(practiceConfiguration === null && { answers: answerStore(places, settings.configFile) }),
+    ...(practiceConfiguration === null && { answers: createPatchAnswerStore(places, settings.configFile) }),
     talosctl: program,
     run: runProgram,
     isWanted,
@@ -60,9 +60,12 @@ export function runningCluster(state: ClusterState, { feed, client }: Pick<Engin
     nodes.filter((node) => isAnswering(node) && (roleOfNode(node) === 'controlplane') === wanted),
   );
 
-  async function askOne(node: NodeRecord, signal: AbortSignal): Promise<NodeAnswer | { readonly problem: string }> {
+  async function readNode(
+    node: NodeRecord,
+    signal: AbortSignal,
+  ): Promise<NodeConfigReport | { readonly problem: string }> {
     const { address, facts } = node;
-    const { values, errors, endpointFailure } = await feed.askAll([address], client.readConfigurations, {
+    const { values, errors, endpointFailure } = await feed.readFromNodes([address], client.readConfigurations, {
       signal,
     });
     const configurations = values.get(address);
@@ -79,19 +82,19 @@ export function runningCluster(state: ClusterState, { feed, client }: Pick<Engin
   return {
     refreshed: state.refreshed,
     nodes: nodes.map(matchedNode),
-    async askAll(signal) {
+    async readFromNodes(signal) {
       const addresses =
         findConfigReadBlocker(state) === null ? nodes.filter(isAnswering).map(({ address }) => address) : [];
       if (addresses.length === 0) return new Map();
-      const { values } = await feed.askAll(addresses, client.readConfigurations, { signal });
+      const { values } = await feed.readFromNodes(addresses, client.readConfigurations, { signal });
       return new Map([...values].map(([address, configurations]) => [address, keptOf(configurations) ?? []]));
     },
     async ask(signal) {
       const forbidden = findConfigReadBlocker(state);
       if (forbidden !== null) return { problem: forbidden };
-      let last: NodeAnswer | { readonly problem: string } = { problem: 'no node responds' };
+      let last: NodeConfigReport | { readonly problem: string } = { problem: 'no node responds' };
       for (const node of [...(first ?? []), ...(others ?? [])].slice(0, tries)) {
-        last = await askOne(node, signal);
+        last = await readNode(node, signal);
         if ('documents' in last) return last;
       }
       return last;

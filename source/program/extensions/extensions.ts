@@ -50,7 +50,7 @@ export function openExtensions(factory: ImageFactory): ExtensionsSource {
   let latest = 0;
 
   /** Returns null if the request failed, or if the user has since left or requested something else. */
-  async function ask<T extends object>(request: Promise<T | { readonly problem: string }>): Promise<T | null> {
+  async function trackRequest<T extends object>(request: Promise<T | { readonly problem: string }>): Promise<T | null> {
     const own = ++latest;
     store.setState({ isAsking: true, problem: null });
     const result = await request;
@@ -63,17 +63,17 @@ export function openExtensions(factory: ImageFactory): ExtensionsSource {
     getState: store.getState,
     subscribe: store.subscribe,
     async list(nodes) {
-      const official = await ask(readOfficial(factory, newestVersion(nodes)));
+      const official = await trackRequest(readOfficial(factory, newestVersion(nodes)));
       if (official) store.setState({ official });
     },
     typed: (edit) => typedEdit(edit, store.getState().official?.map(({ name }) => name) ?? null),
     mark: (edits) => store.setState({ edits, problem: null }),
     async propose(nodes) {
-      const proposal = await ask(propose(factory, nodes, store.getState().edits));
+      const proposal = await trackRequest(propose(factory, nodes, store.getState().edits));
       store.setState({ proposal });
       return proposal;
     },
-    send: (proposal) => ask(sendProposal(factory, proposal)),
+    send: (proposal) => trackRequest(sendProposal(factory, proposal)),
     close() {
       latest++;
       store.setState(emptyDraft);

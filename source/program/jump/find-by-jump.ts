@@ -42,8 +42,8 @@ async function checkRemoteTalosctl(link: SshLink, program: string): Promise<'fou
   const { runThere } = await import('../../jump/session.ts');
   // If the server refuses the session, a second login would not help.
   const { stdout } = await runThere({ ...link.wire, isOnlyShared: true }, findProgramLine(program));
-  const answer = stdout.trim();
-  return answer === 'found' || answer === 'missing' ? answer : 'no shell';
+  const response = stdout.trim();
+  return response === 'found' || response === 'missing' ? response : 'no shell';
 }
 
 export interface FoundByJump {

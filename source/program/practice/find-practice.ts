@@ -3,7 +3,7 @@ import { practiceKeys } from '../../config/load.ts';
 import { expandPath, type Places } from '../../config/paths.ts';
 import { resolveSettings } from '../../config/resolve.ts';
 import type { Settings } from '../../config/settings.ts';
-import { answerAsFactory } from '../../simulator/factory.ts';
+import { simulateImageFactory } from '../../simulator/factory.ts';
 import { readScenario } from '../../simulator/folder.ts';
 import { neighbourMarks } from '../../simulator/practice.ts';
 import { timelineFolder } from '../../state/timeline/note-files.ts';
@@ -81,7 +81,7 @@ export async function findPractice(wanted: ProgramOptions, demo: Demo, places: P
       practiceFingerprint: practice.fingerprint,
       // The user's own folder wins. config.json is ignored here, so such a folder must come from a flag.
       practiceConfiguration: settings.configDirectory === null ? configuration : null,
-      practiceFactory: async (url, _redirects, body) => answerAsFactory(practice.directory, url, body),
+      practiceFactory: async (url, _redirects, body) => simulateImageFactory(practice.directory, url, body),
       reopen: () => open(context),
       others: {
         async look(other) {

@@ -52,7 +52,7 @@ export function openSurvey(options: OpenSurveyOptions): {
     readPast: createPastReader(options.stateFolder, cluster, () => readHistory(options, cluster.getState())),
     readApiServers: (signal) => planes.readServers(signal),
   });
-  const askReadyz = readyzThrough(way);
-  const planes = createControlPlanes({ cluster, client, feed: channel, survey, askReadyz, now: Date.now });
+  const requestReadyz = readyzThrough(way);
+  const planes = createControlPlanes({ cluster, client, feed: channel, survey, requestReadyz, now: Date.now });
   return { survey, surveyStore };
 }

@@ -21,15 +21,15 @@ const maxAttempts = 60;
 const againMs = 2000;
 
 /** Shows a step's command and risks, and asks for the typed confirmation. Returns false if it is blocked. */
-async function agree({ found, guide, warnings }: RecoveryWork, asked: ActionState): Promise<boolean> {
-  const [step] = asked.plan.steps;
-  if (!step || phaseOf(asked) === 'failed') {
-    const text = asked.progress[0]?.words ?? null;
+async function agree({ found, guide, warnings }: RecoveryWork, pending: ActionState): Promise<boolean> {
+  const [step] = pending.plan.steps;
+  if (!step || phaseOf(pending) === 'failed') {
+    const text = pending.progress[0]?.words ?? null;
     await guide.notify('blocked', step?.blocked.join('; ') || (text ?? 'it cannot be done'));
     return false;
   }
   await guide.confirmChange({
-    title: asked.plan.title,
+    title: pending.plan.title,
     word: step.word,
     does: step.does,
     command: step.command ? shownCommand(step.command, found.way.identity) : step.instead,
@@ -48,13 +48,13 @@ export async function change(work: RecoveryWork, request: ActionRequest): Promis
   }
   let isAgreed = false;
   for (let tries = 1; ; ) {
-    const asked = await whenIn(actions, 'confirming', 'failed');
-    if ((!isAgreed || phaseOf(asked) === 'failed') && !(await agree(work, asked))) {
+    const pending = await whenIn(actions, 'confirming', 'failed');
+    if ((!isAgreed || phaseOf(pending) === 'failed') && !(await agree(work, pending))) {
       actions.close();
       return false;
     }
     // If the check has gone stale by now, it is repeated.
-    isAgreed = actions.confirm(asked.ticket, asked.plan.steps[0]?.word ?? '');
+    isAgreed = actions.confirm(pending.ticket, pending.plan.steps[0]?.word ?? '');
     if (!isAgreed) continue;
     const stopTelling = startProgressReports(work);
     const ended = await whenIn(actions, 'done', 'failed');

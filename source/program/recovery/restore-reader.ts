@@ -48,7 +48,7 @@ async function readPending(
   { address }: NodeRecord,
   signal: AbortSignal,
 ): Promise<PendingConfiguration> {
-  const { values, errors } = await feed.askAll(
+  const { values, errors } = await feed.readFromNodes(
     [address],
     (nodes, via) => client.readSurvey('configuration', nodes, via),
     { signal, timeoutMs: limits.part },
@@ -83,10 +83,14 @@ export function openRestoreReader(
   const ofBoot = new Map<string, Pick<PlaneDetails, 'isInit' | 'volumes' | 'etcdImage'>>();
 
   async function read<K extends PartName>({ address }: NodeRecord, part: K, ...words: readonly string[]) {
-    const { values } = await feed.askAll([address], (nodes, via) => client.readPart({ part, words }, nodes, via), {
-      signal,
-      timeoutMs: part === 'usage' ? limits.usage : limits.part,
-    });
+    const { values } = await feed.readFromNodes(
+      [address],
+      (nodes, via) => client.readPart({ part, words }, nodes, via),
+      {
+        signal,
+        timeoutMs: part === 'usage' ? limits.usage : limits.part,
+      },
+    );
     return (values.get(address) as PartValue<K> | undefined) ?? null;
   }
 

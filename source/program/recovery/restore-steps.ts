@@ -13,10 +13,10 @@ import {
 } from '../../domain/recovery/restore-state.ts';
 import {
   adviceLines,
-  askedLines,
   describeRestoreWait,
   findRestoreRetryReason,
   kubeletLines,
+  restoreQuestionLines,
   riskConfirmations,
   talosctlOn,
   unsavedLines,
@@ -61,9 +61,9 @@ async function openSaved({ work, signal }: RestoreTools, file: string): Promise<
   return null;
 }
 
-async function ask(tools: RestoreTools, question: RestoreQuestion): Outcome {
+async function askRestoreQuestion(tools: RestoreTools, question: RestoreQuestion): Outcome {
   const { guide } = tools.work;
-  await guide.notify('info', ...askedLines(tools.observation, question));
+  await guide.notify('info', ...restoreQuestionLines(tools.observation, question));
   if (question.kind === 'choose') return choose(tools, question);
   if (question.kind === 'accept') await guide.confirm(...riskConfirmations[question.risk]);
   else await guide.confirm(nodeName(question.plane), 'continue without it');
@@ -150,7 +150,7 @@ export async function doRestoreStep(tools: RestoreTools, step: Exclude<RestoreSt
     case 'give up':
     case 'accept':
     case 'choose': {
-      const answered = await ask(tools, step);
+      const answered = await askRestoreQuestion(tools, step);
       if (answered) reader.answers.write(answered, Date.now());
       return answered;
     }

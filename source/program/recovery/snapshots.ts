@@ -143,11 +143,15 @@ export function openSnapshots({ store, feed, client, beforeStop }: Engine, { sta
         expectedBytes: databaseBytes(store.getState(), address),
         now: Date.now(),
         signal,
-        // This uses `askAll`, so that a local failure such as a full disk is not reported as a cluster problem.
+        // This uses `readFromNodes`, so that a local failure such as a full disk is not reported as a cluster problem.
         take: (file, limits) =>
-          feed.askAll([address], (_, { endpoint }) => client.takeSnapshot(address, file, { endpoint, ...limits }), {
-            signal,
-          }),
+          feed.readFromNodes(
+            [address],
+            (_, { endpoint }) => client.takeSnapshot(address, file, { endpoint, ...limits }),
+            {
+              signal,
+            },
+          ),
       });
       underWay.add(job);
       const taken = await job.finally(() => underWay.delete(job));

@@ -126,7 +126,7 @@ export function openRun(options: OpenRunOptions): OpenRun {
     readStorage: storageThrough(way),
     listWorkloads: workloadsThrough(way),
     steadyMs: upgrade.steadyTime * 1000,
-    askReadyz: readyzThrough(way),
+    requestReadyz: readyzThrough(way),
     note: (entry) => audit.note({ cluster: settings.context ?? '', ...entry }),
     now: Date.now,
   });

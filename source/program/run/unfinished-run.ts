@@ -5,7 +5,7 @@ import { selectNodes } from '../../state/selectors.ts';
 import type { Engine } from '../engine.ts';
 
 /** Tries each responding node in turn, because one node may refuse while the others do not. */
-export async function askClusterId({
+export async function loadClusterIdIntoSurvey({
   store,
   surveyStore,
   feed,
@@ -49,7 +49,7 @@ export function openOnce(
     const timer = setInterval(async () => {
       if (isAsking || surveyStore.getState().cluster.clusterId.status === 'loading') return;
       isAsking = true;
-      await askClusterId(engine).catch(() => {});
+      await loadClusterIdIntoSurvey(engine).catch(() => {});
       isAsking = false;
     }, againMs);
     const unsubscribe = surveyStore.subscribe(openIfIdKnown);
@@ -74,17 +74,17 @@ export function unfinishedRunOf(
   const clusterId = (): string | null => lastValue(surveyStore.getState().cluster.clusterId);
   let isAsking = false;
 
-  async function askId(): Promise<void> {
+  async function requestId(): Promise<void> {
     if (isAsking) return;
     isAsking = true;
-    await askClusterId(engine).catch(() => {});
+    await loadClusterIdIntoSurvey(engine).catch(() => {});
     isAsking = false;
   }
 
   return (clusterName) => {
     const id = clusterId();
     const text = runner.unfinished(clusterName, id);
-    if (text !== null && id === null) void askId();
+    if (text !== null && id === null) void requestId();
     return text;
   };
 }

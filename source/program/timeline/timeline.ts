@@ -11,7 +11,7 @@ export function openTimeline({ store: cluster, client, feed, beforeStop }: Engin
   const recorder = createRecorder({
     cluster,
     client,
-    askAll: feed.askAll,
+    readFromNodes: feed.readFromNodes,
     readBoots: (address, options) => readBoots(feed.follow, address, options),
     folder: timelineFolder(found.stateFolder, cluster.getState()),
     ...(found.settings.nodesFrom === 'configuration' && { only: found.settings.nodes }),

@@ -93,7 +93,7 @@ async function ofControlPlanes(
   to: string,
   signal: AbortSignal,
 ): Promise<UpgradeSurvey> {
-  const options = { cluster, feed, client, survey, askReadyz: readyzThrough(way), now: Date.now };
+  const options = { cluster, feed, client, survey, requestReadyz: readyzThrough(way), now: Date.now };
   const all = await createControlPlanes(options).readAll(signal);
   const remedy = `wait, or look for the cause: ${talosTuiLine('doctor')}`;
   const unasked = all.flatMap(({ name, server }) => (server.kind === 'unasked' ? [{ name, ...server }] : []));

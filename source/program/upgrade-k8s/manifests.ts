@@ -53,7 +53,7 @@ async function readControlPlanes(engine: Engine) {
   const addresses = records.map(({ address }) => address);
   const [kept, { proxies, older }] = await Promise.all([
     readKept({ client, channel: feed }, addresses, signal),
-    readDeployed(store, { client, askAll: feed.askAll, signal, now: Date.now }),
+    readDeployed(store, { client, readFromNodes: feed.readFromNodes, signal, now: Date.now }),
   ]);
   const read = records.flatMap((record): readonly (ControlPlane & { readonly version: string | null })[] => {
     const there = kept.get(record.address);

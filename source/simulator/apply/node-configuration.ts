@@ -3,13 +3,13 @@ import type { Action, ApplyAction } from '../actions.ts';
 import { rebootAction } from '../await-reboot.ts';
 import { configurationOf } from '../bare/read-configuration.ts';
 import {
-  askAll,
   type Call,
   clientProblem,
   dialEndpoint,
   fail,
   notAuthorized,
   reachEach,
+  requestAllNodes,
   roleOf,
   rpcError,
 } from '../call.ts';
@@ -85,12 +85,12 @@ function mixed(before: unknown, after: unknown, atOnce: readonly string[]): Fiel
 
 const plain = (fields: Fields): unknown => JSON.parse(JSON.stringify(fields));
 
-type Answer = { readonly told: string } | { readonly error: string };
+type ApplyResponse = { readonly told: string } | { readonly error: string };
 
 /** Simulates `apply-config` on nodes that are already configured. `text` is the content of the file. */
 export async function applyToNodes(call: Call, text: string): Promise<number> {
   if (isTalosctlFrom(14, call.world.scenario)) return applyToEach(call, text);
-  const answers = await askAll(call, 'error applying new configuration', (state) => apply(call, state, text));
+  const answers = await requestAllNodes(call, 'error applying new configuration', (state) => apply(call, state, text));
   for (const { value } of answers ?? []) if ('told' in value) call.stderr(`${value.told}\n`);
   return answers === null ? 1 : 0;
 }
@@ -100,9 +100,9 @@ async function applyToEach(call: Call, text: string): Promise<number> {
   if (problem !== null) return fail(call, problem);
   const errors: string[] = [];
   for (const { target, state } of await reachEach(call, await dialEndpoint(call))) {
-    const answer = 'error' in state ? state : apply(call, state, text);
-    if ('told' in answer) call.stderr(`${answer.told}\n`);
-    else errors.push(`${target}: error applying configuration: ${answer.error}`);
+    const response = 'error' in state ? state : apply(call, state, text);
+    if ('told' in response) call.stderr(`${response.told}\n`);
+    else errors.push(`${target}: error applying configuration: ${response.error}`);
   }
   return errors.length === 0 ? 0 : fail(call, errors.join('\n'));
 }
@@ -112,7 +112,7 @@ const invalid = (message: string) => rpcError('InvalidArgument', message);
 const noMainDocument =
   "the applied machine configuration doesn't contain v1alpha1 config, did you mean to patch the machine config instead?";
 
-function apply(call: Call, state: NodeState, text: string): Answer {
+function apply(call: Call, state: NodeState, text: string): ApplyResponse {
   const { world, line } = call;
   const { address } = state.node;
   if (roleOf(world) !== 'os:admin') return notAuthorized;
@@ -145,7 +145,7 @@ interface Given {
   readonly text: string;
 }
 
-function take(call: Call, state: NodeState, given: Given): Answer {
+function take(call: Call, state: NodeState, given: Given): ApplyResponse {
   const { mode, dryRun } = call.line.apply;
   const active = documentsOf(machineConfiguration(call.world, state, 'active'));
   // From 1.14 on, Talos does not check whether a change can take effect immediately.

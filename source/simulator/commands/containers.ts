@@ -1,4 +1,4 @@
-import { askAll, type Call } from '../call.ts';
+import { type Call, requestAllNodes } from '../call.ts';
 import { containersOf } from '../containers.ts';
 import { table } from '../go-format.ts';
 import type { NodeState, World } from '../world-state.ts';
@@ -14,7 +14,7 @@ const pidsApart = 53;
 /** Simulates `containers [-k]`. With `-k`, each pod's sandbox is listed above its containers. */
 export async function containers(call: Call): Promise<number> {
   const rowsOf = call.line.kubernetes ? ofKubernetes : ofTalos;
-  const answers = await askAll(call, 'error getting container list', (state) => rowsOf(call.world, state));
+  const answers = await requestAllNodes(call, 'error getting container list', (state) => rowsOf(call.world, state));
   if (!answers) return 1;
   call.stdout(table([header, ...answers.flatMap(({ target, value }) => value.map((row) => [target, ...row]))]));
   return 0;
@@ -81,7 +81,7 @@ function usesOfTalos(world: World, state: NodeState): readonly (readonly string[
 /** Simulates `stats [-k]`. */
 export async function stats(call: Call): Promise<number> {
   const rowsOf = call.line.kubernetes ? usesOfKubernetes : usesOfTalos;
-  const answers = await askAll(call, 'error getting stats', (state) => rowsOf(call.world, state));
+  const answers = await requestAllNodes(call, 'error getting stats', (state) => rowsOf(call.world, state));
   if (!answers) return 1;
   const rows = answers.flatMap(({ target, value }) => value.map((row) => [target, ...row]));
   call.stdout(table([['NODE', 'NAMESPACE', 'ID', 'MEMORY(MB)', 'CPU'], ...rows]));

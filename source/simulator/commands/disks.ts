@@ -1,4 +1,4 @@
-import { askAll, type Call, fail } from '../call.ts';
+import { type Call, fail, requestAllNodes } from '../call.ts';
 import { containersOf } from '../containers.ts';
 import { deviceOf, partitionsOf, systemDiskOf } from '../disks.ts';
 import { humanBytes, table } from '../go-format.ts';
@@ -19,7 +19,7 @@ export async function disks(call: Call): Promise<number> {
     );
     return fail(call, `\`talosctl disks\` is deprecated, please use ${first}, ${second}, ${third} instead`);
   }
-  const answers = await askAll(call, 'error getting disks', systemDiskOf);
+  const answers = await requestAllNodes(call, 'error getting disks', systemDiskOf);
   if (!answers) return 1;
   const rows = answers.map(({ target, value }) => {
     const { id, bytes, busPath, model, serial, wwid, transport } = value;
@@ -41,7 +41,7 @@ interface Mount {
 }
 
 export async function mounts(call: Call): Promise<number> {
-  const answers = await askAll(call, 'error getting interfaces', (state) => [
+  const answers = await requestAllNodes(call, 'error getting interfaces', (state) => [
     ...mountsOf(state),
     ...(state.life ? madeByLife(call.world, state) : []),
   ]);

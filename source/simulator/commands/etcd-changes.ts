@@ -1,4 +1,4 @@
-import { askAll, type Call, fail, notAuthorized, reachOne, roleOf, rpcError, targets } from '../call.ts';
+import { type Call, fail, notAuthorized, reachOne, requestAllNodes, roleOf, rpcError, targets } from '../call.ts';
 import { etcdDataOf, infoOf, snapshotOf } from '../etcd-data.ts';
 import { changeRefusal, listedMembers, memberOf, type Refusal } from '../etcd-member.ts';
 import { holds } from '../faults.ts';
@@ -10,9 +10,9 @@ import type { NodeState, World } from '../world-state.ts';
 /* Simulates the `talosctl etcd` subcommands that change something or write a snapshot. */
 
 /** Prints all alarms once for each queried node, and nothing if there are no alarms. */
-export function showAlarms({ world, stdout }: Call, asked: readonly string[]): void {
+export function showAlarms({ world, stdout }: Call, queriedNodes: readonly string[]): void {
   const raised = world.nodes.filter(({ alarm, node, etcdLost }) => alarm && node.etcdMemberId !== null && !etcdLost);
-  const rows = asked.flatMap((target) => raised.map(({ node }) => [target, node.etcdMemberId ?? '', 'NOSPACE']));
+  const rows = queriedNodes.flatMap((target) => raised.map(({ node }) => [target, node.etcdMemberId ?? '', 'NOSPACE']));
   if (rows.length > 0) stdout(table([['NODE', 'MEMBER', 'ALARM'], ...rows]));
 }
 
@@ -38,7 +38,7 @@ export async function snapshot(call: Call, path: string): Promise<number> {
 
 /** This prints nothing, and has no effect on a member that is not the leader. */
 export async function forfeitLeadership(call: Call): Promise<number> {
-  const answers = await askAll(
+  const answers = await requestAllNodes(
     call,
     '',
     (state) => changeRefusal(call.world, { byOperator: false }) ?? memberOf(state),
@@ -56,7 +56,7 @@ export async function defragment(call: Call): Promise<number> {
     return fail(call, 'command "etcd defrag" is not supported with multiple nodes');
   }
   const { world } = call;
-  const answers = await askAll(call, '', (state) => {
+  const answers = await requestAllNodes(call, '', (state) => {
     const refusal = changeRefusal(world, { byOperator: true });
     if (refusal) return refusal;
     const isBroken = state.learner || holds(world.faults, 'defrag-fails', state.node.address);
@@ -80,7 +80,7 @@ const raisedAgain = 10_000;
  */
 export async function disarmAlarms(call: Call): Promise<number> {
   const { world } = call;
-  const answers = await askAll(
+  const answers = await requestAllNodes(
     call,
     'error disarming alarms',
     (state) => changeRefusal(world, { byOperator: true }) ?? memberOf(state),
@@ -108,7 +108,7 @@ export async function removeMember(call: Call, text: string): Promise<number> {
     return fail(call, `error parsing member ID: ${reason}`);
   }
   const id = text.toLowerCase().padStart(16, '0');
-  const answers = await askAll(call, '', (state) =>
+  const answers = await requestAllNodes(call, '', (state) =>
     change(call, state, { api: 'etcd remove member', failure: 'failed to remove member', id }),
   );
   for (const { state } of answers?.slice(0, 1) ?? []) {
@@ -122,7 +122,7 @@ export async function leave(call: Call): Promise<number> {
   if (targets(call).length > 1) {
     return fail(call, 'command "etcd leave" is not supported with multiple nodes');
   }
-  const answers = await askAll(call, '', (state) =>
+  const answers = await requestAllNodes(call, '', (state) =>
     change(call, state, {
       api: 'etcd leave',
       failure: 'failed to leave cluster',

@@ -1,4 +1,4 @@
-import { askAll, type Call, fail, notAuthorized, roleOf, rpcError } from '../call.ts';
+import { type Call, fail, notAuthorized, requestAllNodes, roleOf, rpcError } from '../call.ts';
 import { listedMembers, type Member, memberOf, type Refusal } from '../etcd-member.ts';
 import { table } from '../go-format.ts';
 import { isTalosctlFrom, minorOf, type SimulatedNode } from '../scenario.ts';
@@ -41,7 +41,11 @@ function refusal(world: World, { talosVersion }: SimulatedNode): Refusal | null 
 
 async function status(call: Call): Promise<number> {
   const { world } = call;
-  const answers = await askAll(call, 'error getting status', (state) => refusal(world, state.node) ?? memberOf(state));
+  const answers = await requestAllNodes(
+    call,
+    'error getting status',
+    (state) => refusal(world, state.node) ?? memberOf(state),
+  );
   if (!answers) return 1;
   const storage = isTalosctlFrom(13, world.scenario);
   const { leader, term, index } = world.etcd;
@@ -86,7 +90,7 @@ async function members(call: Call): Promise<number> {
   const isRefused = scenario.life && state.leader === null;
   // This delay was recorded on a real control plane.
   if (isRefused) await call.wait(3000);
-  const answers = await askAll(call, 'error getting members', (node) => {
+  const answers = await requestAllNodes(call, 'error getting members', (node) => {
     const member = memberOf(node);
     return 'error' in member || !(isRefused || node.etcdStranded)
       ? member
@@ -110,7 +114,11 @@ async function members(call: Call): Promise<number> {
 
 async function alarms(call: Call): Promise<number> {
   const { world } = call;
-  const answers = await askAll(call, 'error getting alarms', (state) => refusal(world, state.node) ?? memberOf(state));
+  const answers = await requestAllNodes(
+    call,
+    'error getting alarms',
+    (state) => refusal(world, state.node) ?? memberOf(state),
+  );
   if (!answers) return 1;
   showAlarms(
     call,

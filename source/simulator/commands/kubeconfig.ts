@@ -31,14 +31,14 @@ export async function kubeconfig(call: Call): Promise<number> {
   if (files.has(path) && !line.force) {
     return fail(call, `kubeconfig file already exists, use --force to overwrite: ${JSON.stringify(path)}`);
   }
-  const answer = await ask(call);
-  if ('error' in answer) return fail(call, `error initializing gzip: ${answer.error}`);
-  if (path === '-' && isTalosctlFrom(13, world.scenario)) call.stdout(answer.text);
-  else files.write(path, answer.text);
+  const response = await requestKubeconfig(call);
+  if ('error' in response) return fail(call, `error initializing gzip: ${response.error}`);
+  if (path === '-' && isTalosctlFrom(13, world.scenario)) call.stdout(response.text);
+  else files.write(path, response.text);
   return 0;
 }
 
-async function ask(call: Call): Promise<{ readonly text: string } | { readonly error: string }> {
+async function requestKubeconfig(call: Call): Promise<{ readonly text: string } | { readonly error: string }> {
   const { world } = call;
   const unreachable = await dialEndpoint(call);
   if (unreachable) return { error: unreachable };

@@ -1,4 +1,4 @@
-import { askAll, type Call } from '../call.ts';
+import { type Call, requestAllNodes } from '../call.ts';
 import { humanBytes } from '../go-format.ts';
 import type { NodeState, World } from '../world-state.ts';
 
@@ -73,7 +73,7 @@ function columns(rows: readonly (readonly string[])[]): string {
 
 /** Simulates `processes`, sorted by descending memory use. The LABEL column was added in talosctl 1.8. */
 export async function processes(call: Call): Promise<number> {
-  const answers = await askAll(call, 'error getting processes', (state) => running(call.world, state));
+  const answers = await requestAllNodes(call, 'error getting processes', (state) => running(call.world, state));
   if (!answers) return 1;
   const hasLabels = call.world.scenario.talosctlVersion !== '1.6.4';
   const rows = answers.flatMap(({ target, value }) =>

@@ -1,5 +1,5 @@
 import type { ServiceAction, ServiceVerb } from '../actions.ts';
-import { type Answer, askAll, type Call, fail, notAuthorized, roleOf } from '../call.ts';
+import { type Call, fail, type NodeResponse, notAuthorized, requestAllNodes, roleOf } from '../call.ts';
 import { holds } from '../faults.ts';
 import { duration, table } from '../go-format.ts';
 import { allows, isServiceVerb, serviceTakes } from '../service-actions.ts';
@@ -16,7 +16,9 @@ const done: Readonly<Record<ServiceVerb, string>> = {
 async function serviceAction(call: Call, id: string, verb: string): Promise<number> {
   if (!isServiceVerb(verb)) return fail(call, `unsupported service action: ${JSON.stringify(verb)}`);
   // Talos uses this prefix whichever action was requested.
-  const answers = await askAll(call, 'error starting service', (state) => planFor(call.world, state, id, verb));
+  const answers = await requestAllNodes(call, 'error starting service', (state) =>
+    planFor(call.world, state, id, verb),
+  );
   if (!answers) return 1;
   for (const { state, value } of answers) {
     if (value !== 'nothing') act(call, state, id, value);
@@ -75,18 +77,18 @@ export async function service(call: Call): Promise<number> {
   const [, id, verb, ...rest] = call.line.words;
   if (rest.length > 0) return fail(call, `accepts at most 2 arg(s), received ${rest.length + 2}`);
   if (id !== undefined && verb !== undefined) return serviceAction(call, id, verb);
-  const answers = await askAll(call, 'error listing services', (state) => servicesOf(state, call.world.now));
+  const answers = await requestAllNodes(call, 'error listing services', (state) => servicesOf(state, call.world.now));
   if (!answers) return 1;
   if (id === undefined) call.stdout(list(answers, call.world.now));
   else {
-    const details = answers.flatMap((answer) => describe(answer, id, call.world.now));
+    const details = answers.flatMap((response) => describe(response, id, call.world.now));
     if (details.length === 0) return fail(call, `service "${id}" is not registered on any nodes`);
     call.stdout(table(details));
   }
   return 0;
 }
 
-type Services = Answer<readonly SimulatedService[]>;
+type Services = NodeResponse<readonly SimulatedService[]>;
 
 function list(answers: readonly Services[], now: number): string {
   const header = ['NODE', 'SERVICE', 'STATE', 'HEALTH', 'LAST CHANGE', 'LAST EVENT'];

@@ -1,4 +1,4 @@
-import { askAll, type Call } from '../call.ts';
+import { type Call, requestAllNodes } from '../call.ts';
 import { table } from '../go-format.ts';
 import { memoryUse } from '../kernel.ts';
 import { lateByFault } from '../resource-specs.ts';
@@ -13,7 +13,7 @@ function goTime(milliseconds: number, nanoseconds: number): string {
 /** Simulates `time`. With `life` on, clocks are off by a few ms. In the recordings they are exact. */
 export async function time(call: Call): Promise<number> {
   const { now } = call.world;
-  const answers = await askAll(call, 'error fetching time', (state) => {
+  const answers = await requestAllNodes(call, 'error fetching time', (state) => {
     const { node, life } = state;
     const drawn = seeded(node.nodeId, 'time', Math.floor(now / 64_000));
     const own = (drawn % 99_999) * 10 + 1;
@@ -30,7 +30,9 @@ const header = ['NODE', 'TOTAL', 'USED', 'FREE', 'SHARED', 'BUFFERS', 'CACHE', '
 
 /** Simulates `memory`, which prints a table in MiB. */
 export async function memory(call: Call): Promise<number> {
-  const answers = await askAll(call, 'error getting memory stats', (state) => memoryUse(state, call.world.now));
+  const answers = await requestAllNodes(call, 'error getting memory stats', (state) =>
+    memoryUse(state, call.world.now),
+  );
   if (!answers) return 1;
   const rows = answers.map(({ target, value }) => {
     const { total, free, shared, buffers, cached, available } = value;

@@ -1,4 +1,4 @@
-import { askAll, type Call, fail } from '../call.ts';
+import { type Call, fail, requestAllNodes } from '../call.ts';
 import { waitingMachine } from '../insecure.ts';
 import { isTalosctlFrom, type Scenario } from '../scenario.ts';
 import type { NodeState } from '../world-state.ts';
@@ -12,7 +12,7 @@ export async function version(call: Call): Promise<number> {
     call.stdout('Server:\n');
   }
   if (line.power.insecure) return ofWaiting(call);
-  const answers = await askAll(call, 'error getting version', serverVersion);
+  const answers = await requestAllNodes(call, 'error getting version', serverVersion);
   for (const { target, value } of answers ?? []) {
     call.stdout(line.json ? asJson(target, value, world.scenario) : asText(target, value));
   }

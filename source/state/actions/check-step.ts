@@ -100,7 +100,7 @@ async function findLiveMemberBlockers(
   const answers = await Promise.all(
     hosts.map(async (host) => {
       const read = (nodes: readonly string[], via: Via) => client.readFact('etcdStatus', nodes, via);
-      const { values } = await feed.askAll([host], read, until);
+      const { values } = await feed.readFromNodes([host], read, until);
       return values.get(host)?.memberId === memberId ? [host] : [];
     }),
   );

@@ -13,7 +13,7 @@ import { applyContacts, applyReading } from '../updates.ts';
 import { changesNodeObject, nodeObjects } from './node-objects.ts';
 import type { ActionOptions } from './options.ts';
 
-const noAnswer: Failure = { kind: 'unavailable', message: 'returned no etcd status', hint: null };
+const noEtcdStatusFailure: Failure = { kind: 'unavailable', message: 'returned no etcd status', hint: null };
 
 async function observeService(
   options: ActionOptions,
@@ -22,7 +22,7 @@ async function observeService(
   signal: AbortSignal,
 ): Promise<StepObservation> {
   const { feed, client, limits, now } = options;
-  const { values } = await feed.askAll([address], (nodes, via) => client.readFact('services', nodes, via), {
+  const { values } = await feed.readFromNodes([address], (nodes, via) => client.readFact('services', nodes, via), {
     signal,
     timeoutMs: limits.call,
   });
@@ -39,10 +39,10 @@ async function observeService(
 function applyEtcdStatuses(state: ClusterState, statuses: readonly Reading<EtcdStatus>[]) {
   const values = new Map(statuses.flatMap((reading) => [...reading.values]));
   const silent = selectNodes(state.nodes).filter(({ address }) => !values.has(address));
-  const errors = new Map(silent.map(({ address }) => [address, noAnswer]));
+  const errors = new Map(silent.map(({ address }) => [address, noEtcdStatusFailure]));
   const heard = new Map([...values.keys()].map((address) => [address, answering]));
-  const asked = applyReading(state, 'etcdStatus', values, errors, 0);
-  return { values, nodes: selectNodes(applyContacts(asked, heard).nodes) };
+  const updated = applyReading(state, 'etcdStatus', values, errors, 0);
+  return { values, nodes: selectNodes(applyContacts(updated, heard).nodes) };
 }
 
 /** Reads the current state of etcd from its members. A hanging member does not delay the others. */
@@ -55,8 +55,10 @@ async function observeEtcd(options: ActionOptions, address: string, signal: Abor
   const groups = [[address], others].filter((group) => group.length > 0);
   const until = { signal, timeoutMs: limits.call };
   const [listed, ...statuses] = await Promise.all([
-    feed.askAll([address], (_, via) => client.readEtcdMembers(address, via), until),
-    ...groups.map((group) => feed.askAll(group, (nodes, via) => client.readFact('etcdStatus', nodes, via), until)),
+    feed.readFromNodes([address], (_, via) => client.readEtcdMembers(address, via), until),
+    ...groups.map((group) =>
+      feed.readFromNodes(group, (nodes, via) => client.readFact('etcdStatus', nodes, via), until),
+    ),
   ]);
   const { values, nodes } = applyEtcdStatuses(cluster.getState(), statuses);
   feed.note('etcdStatus', values);

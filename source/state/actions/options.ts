@@ -60,7 +60,7 @@ export interface ApiLimits {
 
 export interface ActionOptions {
   readonly cluster: ClusterStore;
-  readonly feed: Pick<Feed, 'askAll' | 'readNow' | 'note'>;
+  readonly feed: Pick<Feed, 'readFromNodes' | 'readNow' | 'note'>;
   /** This client is audited, so every command that changes something is logged before and after it runs. */
   readonly client: Client;
   /** This provides the kubeconfig for changing a Node object. */

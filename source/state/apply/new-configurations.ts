@@ -101,7 +101,7 @@ async function withCheckedVersions(
   if (!('documents' in read)) return made;
   const { checkVersions } = await import('../../domain/upgrade-k8s/version-changes.ts');
   const controlPlanes = selectNodes(cluster.getState().nodes).filter(isControlPlane);
-  const answer = checkVersions({
+  const result = checkVersions({
     before: keptOf(there) ?? [],
     after: read.documents,
     role: roleOfNode(node),
@@ -109,9 +109,9 @@ async function withCheckedVersions(
     others: controlPlanes.filter(({ address }) => address !== node.address).map(kubernetesVersionOf),
     isWanted: task.source === 'edit' || task.kubernetes,
   });
-  return 'problem' in answer
-    ? { kind: 'blocked', reason: sanitizeLine(answer.problem), remedy: answer.remedy }
-    : { ...made, notes: [...made.notes, ...answer.notes] };
+  return 'problem' in result
+    ? { kind: 'blocked', reason: sanitizeLine(result.problem), remedy: result.remedy }
+    : { ...made, notes: [...made.notes, ...result.notes] };
 }
 
 async function changeOf(

@@ -7,7 +7,7 @@ import type { Kept, NotReady } from './from-folder.ts';
 
 export interface ReadNodesOptions {
   readonly client: Pick<Client, 'readConfigurations'>;
-  readonly channel: Pick<Channel, 'askAll'>;
+  readonly channel: Pick<Channel, 'readFromNodes'>;
 }
 
 /** Returns each node's configuration by address, or the reason why it cannot be read. */
@@ -16,7 +16,7 @@ export async function readKept(
   addresses: readonly string[],
   signal: AbortSignal,
 ): Promise<ReadonlyMap<string, Kept | NotReady>> {
-  const reading = await channel.askAll(addresses, client.readConfigurations, { signal });
+  const reading = await channel.readFromNodes(addresses, client.readConfigurations, { signal });
   const found = addresses.map((address): readonly [string, Kept | NotReady] => {
     const there = reading.values.get(address);
     const kept = there?.disk?.text ?? there?.active?.text;

@@ -33,7 +33,7 @@ export interface Renewal {
 
 export interface RenewalOptions {
   readonly cluster: ClusterStore;
-  readonly channel: Pick<Channel, 'askAll'>;
+  readonly channel: Pick<Channel, 'readFromNodes'>;
   readonly client: Pick<Client, 'createTalosconfig'>;
   /** The path of the talosconfig. */
   readonly talosconfig: string;
@@ -65,7 +65,7 @@ export function createRenewal(options: RenewalOptions): Renewal {
       let file = '';
       let tries = 0;
       const { signal } = ending;
-      const { values, errors, endpointFailure } = await channel.askAll(
+      const { values, errors, endpointFailure } = await channel.readFromNodes(
         [node],
         (_, via) => {
           // Each attempt uses a new file, so a retry through another endpoint does not find the first one's output.

@@ -1,4 +1,4 @@
-import { awaitedAnswer } from '../../domain/run/while-away.ts';
+import { getPendingQuestion } from '../../domain/run/while-away.ts';
 import type { RunView } from '../run/run-view.ts';
 
 interface QuestionsOptions {
@@ -26,7 +26,7 @@ export function reportUnansweredQuestions({ run, awayMs, patienceMs, notify }: Q
   const checkRun = (): void => {
     const view = run.getState();
     // A run that another talos-tui owns prompts that process's user instead.
-    const awaited = view.kind === 'ours' ? awaitedAnswer(view.run.state) : null;
+    const awaited = view.kind === 'ours' ? getPendingQuestion(view.run.state) : null;
     const key = awaited?.key ?? null;
     if (key === open) return;
     open = key;

@@ -133,7 +133,7 @@ export function watchMachines(options: WatchOptions): () => void {
   /** These members missed the last poll. One miss is tolerated, because the member may just have been slow. */
   const missed = new Set<string>();
 
-  async function askMember(address: string): Promise<MemberObservation | null> {
+  async function observeMember(address: string): Promise<MemberObservation | null> {
     const observation = (await options.members()?.look(address, signal)) ?? null;
     const last = store.getState().seen[address]?.member ?? null;
     const isSlow = last?.response === 'answers' && observation?.response === 'silent' && !missed.has(address);
@@ -157,7 +157,7 @@ export function watchMachines(options: WatchOptions): () => void {
   }
 
   async function observeMachine(address: string): Promise<void> {
-    const member = await askMember(address);
+    const member = await observeMember(address);
     const isKnown = member?.response === 'answers' || member?.response === 'expired';
     const without = isKnown ? 'configured' : await maintenance.look(address, signal);
     if (signal.aborted) return;

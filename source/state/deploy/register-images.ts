@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import type { BareMachine } from '../../domain/deploy/machine.ts';
 import { AppError } from '../../text/errors.ts';
-import { askFactory, type ImageFactory } from '../releases/read-lists.ts';
+import { fetchFactoryJson, type ImageFactory } from '../releases/read-lists.ts';
 
 /** An image that a machine downloads from an Image Factory. */
 export interface FactoryImage {
@@ -25,8 +25,8 @@ export async function missingExtensions(
   wanted: readonly string[],
 ): Promise<readonly string[]> {
   if (wanted.length === 0) return [];
-  const answer = await askFactory(factory, `version/${talos}/extensions/official`);
-  const official = list.safeParse('value' in answer ? answer.value : null).data;
+  const response = await fetchFactoryJson(factory, `version/${talos}/extensions/official`);
+  const official = list.safeParse('value' in response ? response.value : null).data;
   return official ? [...new Set(wanted)].filter((name) => !official.some((one) => one.name === name)) : [];
 }
 
@@ -42,9 +42,9 @@ export async function registerSchematic(factory: ImageFactory, text: string, id:
       `${host} did not accept the schematic of an image: ${reason}`,
       'Without it, the machines cannot download their installer. Check the network, and try again.',
     );
-  const answer = await askFactory(factory, 'schematics', text);
-  if ('problem' in answer) throw refused(answer.problem);
-  if ((answer.value as { readonly id?: unknown } | null)?.id !== id) throw refused('it returned another ID');
+  const response = await fetchFactoryJson(factory, 'schematics', text);
+  if ('problem' in response) throw refused(response.problem);
+  if ((response.value as { readonly id?: unknown } | null)?.id !== id) throw refused('it returned another ID');
 }
 
 /** A signed image, or one with an unknown schematic, can only come from the factory that built it. */

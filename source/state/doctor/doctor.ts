@@ -35,7 +35,7 @@ export interface Doctor {
 export interface DoctorOptions {
   readonly cluster: ClusterStore;
   readonly client: Pick<Client, 'readPart'>;
-  readonly askAll: Channel['askAll'];
+  readonly readFromNodes: Channel['readFromNodes'];
   /** Probes a machine without the talosconfig. */
   readonly look: (address: string, signal: AbortSignal) => Promise<WithoutCredentials>;
   /** @throws AppError if Kubernetes cannot be reached. */
@@ -101,20 +101,20 @@ async function probeUnresponsiveNodes(
 }
 
 export function createDoctor(options: DoctorOptions): Doctor {
-  const { cluster, client, askAll, readWarnings, toFailure, muted, now } = options;
+  const { cluster, client, readFromNodes, readWarnings, toFailure, muted, now } = options;
   const store = createStore<DoctorState>()(() => ({ ...nothingExamined, muted }));
 
-  async function readPart([part, isAsked = () => true, word]: Wanted, signal: AbortSignal): Promise<void> {
+  async function readPart([part, shouldRead = () => true, word]: Wanted, signal: AbortSignal): Promise<void> {
     const all = selectNodes(cluster.getState().nodes);
     const known = store.getState().nodes;
     const nodes = all.filter(
       (node) =>
-        node.contact.state === 'answering' && isAsked(node, { all, read: known.get(node.address) ?? noReadings }),
+        node.contact.state === 'answering' && shouldRead(node, { all, read: known.get(node.address) ?? noReadings }),
     );
     if (signal.aborted || nodes.length === 0) return;
     store.setState({ reading: part });
     const words = word === undefined ? [] : [word];
-    const results = await readTabs(nodes, [{ part, words }], { client, askAll, signal, now });
+    const results = await readTabs(nodes, [{ part, words }], { client, readFromNodes, signal, now });
     if (!signal.aborted) store.setState({ nodes: withReadings(store.getState().nodes, results) });
   }
 
@@ -142,7 +142,7 @@ export function createDoctor(options: DoctorOptions): Doctor {
     if (!signal.aborted) store.setState({ nodes: withoutOldLogs(store.getState().nodes, keys) });
   }
 
-  async function askKubernetes(signal: AbortSignal): Promise<void> {
+  async function loadPodWarnings(signal: AbortSignal): Promise<void> {
     const take = (next: (before: DoctorState['warnings']) => DoctorState['warnings']): void => {
       if (!signal.aborted) store.setState({ warnings: next(store.getState().warnings) });
     };
@@ -167,7 +167,7 @@ export function createDoctor(options: DoctorOptions): Doctor {
       first,
       check?.(first),
       probeUnresponsiveNodes(options, store, signal),
-      askKubernetes(signal),
+      loadPodWarnings(signal),
     ]);
     // Reading the stops needs the boot times, which the live view may still be loading.
     const booted = isSettled(cluster.getState()) ? Promise.resolve() : known;

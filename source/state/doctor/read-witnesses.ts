@@ -8,16 +8,16 @@ export async function readWitnesses(
   wanted: (round: number) => readonly LogToRead[],
   read: (logs: readonly LogToRead[]) => Promise<void>,
 ): Promise<ReadonlySet<string>> {
-  const asked = new Map<string, readonly string[]>();
+  const requested = new Map<string, readonly string[]>();
   for (let round = 0; round < maxEvidenceLogs; round += 1) {
     const logs = wanted(round).map((log) => {
-      const before = asked.get(keyOf(log)) ?? [];
-      asked.set(keyOf(log), [...before, ...log.addresses]);
+      const before = requested.get(keyOf(log)) ?? [];
+      requested.set(keyOf(log), [...before, ...log.addresses]);
       return { ...log, addresses: log.addresses.filter((one) => !before.includes(one)) };
     });
     await read(logs);
   }
-  return new Set(asked.keys());
+  return new Set(requested.keys());
 }
 
 /** Each restart of a container creates a new log, so old ones would pile up. */

@@ -22,7 +22,7 @@ interface Known {
   readonly read: TabsState;
 }
 
-type IsAsked = (node: NodeRecord, known: Known) => boolean;
+type NodeFilter = (node: NodeRecord, known: Known) => boolean;
 
 /** The number is capped, because each kernel log is read in full and many failing nodes usually share one cause. */
 const firstWithSigns = memoize(
@@ -30,7 +30,7 @@ const firstWithSigns = memoize(
     new Set(all.filter((node) => !isSilent(node) && (isNotReady(node) || signsOf(node).length > 0)).slice(0, fewNodes)),
 );
 
-const needsKernelLog: IsAsked = (node, { all, read }) =>
+const needsKernelLog: NodeFilter = (node, { all, read }) =>
   all.length <= fewNodes ||
   isControlPlane(node) ||
   firstWithSigns(all).has(node) ||
@@ -38,20 +38,20 @@ const needsKernelLog: IsAsked = (node, { all, read }) =>
   readingOf(read, 'kernelLog').loaded.status !== 'loading';
 
 /** A container has no kernel log of its own, so only machined's log shows why its boot hangs. */
-const needsBootLog: IsAsked = (node, { read }) =>
+const needsBootLog: NodeFilter = (node, { read }) =>
   isContainer(node) &&
   (lastValue(node.facts.machineStatus)?.stage === 'booting' ||
     readingOf(read, 'serviceLog', ['machined']).loaded.status !== 'loading');
 
-const hasDiskComplaint: IsAsked = (_, { read }) =>
+const hasDiskComplaint: NodeFilter = (_, { read }) =>
   namesDisks(lastValue(readingOf(read, 'kernelLog').loaded) ?? []) ||
   (lastValue(readingOf(read, 'diskHealth').loaded) ?? []).some(({ isHealthy }) => !isHealthy);
 
 /** In a large cluster, a node that is not Ready is compared with the control planes. */
-const isCompared: IsAsked = (node, { all }) => all.length <= fewNodes || isControlPlane(node) || isNotReady(node);
+const isCompared: NodeFilter = (node, { all }) => all.length <= fewNodes || isControlPlane(node) || isNotReady(node);
 
 /** A part to read, a filter for the nodes to read it from (all by default), and the part's argument. */
-export type Wanted = readonly [part: ExamPart & PartName, isAsked?: IsAsked, word?: string | undefined];
+export type Wanted = readonly [part: ExamPart & PartName, isAsked?: NodeFilter, word?: string | undefined];
 
 /** The most informative parts come first. */
 const wanted: readonly Wanted[] = [
@@ -116,9 +116,9 @@ export const firstPass = (nodes: readonly NodeRecord[], now: number): readonly W
 /** `unhealthy` holds the addresses of the nodes that have a problem after the first pass. */
 export const secondPass = (patients: readonly Patient[], ill: ReadonlySet<string>): readonly Wanted[] => [
   ...wantedOfIll.map(
-    ([part, isAsked = () => true, argument]): Wanted => [
+    ([part, shouldRead = () => true, argument]): Wanted => [
       part,
-      (node, known) => ill.has(node.address) && isAsked(node, known),
+      (node, known) => ill.has(node.address) && shouldRead(node, known),
       argument,
     ],
   ),

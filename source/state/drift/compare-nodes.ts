@@ -35,7 +35,7 @@ const nodesPerCall = 25;
 export interface CompareOptions {
   readonly cluster: ClusterStore;
   readonly client: Pick<Client, 'readConfigurations'>;
-  readonly channel: Pick<Channel, 'askAll'>;
+  readonly channel: Pick<Channel, 'readFromNodes'>;
   readonly publicKeyOf: PublicKeyOf;
 }
 
@@ -190,7 +190,7 @@ export async function compareNodes(
     entries: Readonly<Record<string, FolderConfiguration>>,
   ): Promise<void> {
     const addresses = group.map(({ address }) => address);
-    const reading = await channel.askAll(addresses, client.readConfigurations, { signal });
+    const reading = await channel.readFromNodes(addresses, client.readConfigurations, { signal });
     for (const node of group) {
       if (signal.aborted) return;
       const [entry, there] = [entries[node.address], reading.values.get(node.address)];

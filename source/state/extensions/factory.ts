@@ -18,7 +18,7 @@ import { compareVersions } from '../../domain/versions.ts';
 import { listed } from '../../domain/words.ts';
 import { isSchematicOf } from '../../talosctl/parse/resources.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { askFactory, askFactoryForText, type ImageFactory } from '../releases/read-lists.ts';
+import { fetchFactoryJson, fetchFactoryText, type ImageFactory } from '../releases/read-lists.ts';
 
 interface Problem {
   readonly problem: string;
@@ -49,10 +49,10 @@ export async function readOfficial(
   version: string | null,
 ): Promise<readonly OfficialExtension[] | Problem> {
   if (version === null) return noVersion;
-  const answer = await askFactory(factory, `version/${version}/extensions/official`);
-  const list = 'value' in answer ? officialList.safeParse(answer.value).data : undefined;
+  const response = await fetchFactoryJson(factory, `version/${version}/extensions/official`);
+  const list = 'value' in response ? officialList.safeParse(response.value).data : undefined;
   if (!list) {
-    const reason = 'problem' in answer ? answer.problem : 'the response is not a list of extensions';
+    const reason = 'problem' in response ? response.problem : 'the response is not a list of extensions';
     return { problem: `${hostOf(factory)} did not list the extensions of Talos ${version}: ${reason}` };
   }
   return list
@@ -67,9 +67,9 @@ async function contentsOf(factory: ImageFactory, { schematic, list, contents }: 
   }
   const known = contents ?? schematicText(list.map(({ name }) => `siderolabs/${name}`));
   if (isSchematicOf(schematic, known)) return known;
-  const answer = await askFactoryForText(factory, `schematics/${encodeURIComponent(schematic)}`);
-  if ('text' in answer && isSchematicOf(schematic, answer.text)) return answer.text;
-  const reason = 'problem' in answer ? answer.problem : 'the response does not match the id';
+  const response = await fetchFactoryText(factory, `schematics/${encodeURIComponent(schematic)}`);
+  if ('text' in response && isSchematicOf(schematic, response.text)) return response.text;
+  const reason = 'problem' in response ? response.problem : 'the response does not match the id';
   return { problem: `neither the node nor ${hostOf(factory)} shows its schematic: ${reason}` };
 }
 
@@ -123,9 +123,9 @@ async function register(factory: ImageFactory, one: NewSchematic): Promise<NewSc
       problem: `${one.builtBy} built the image of ${listed(one.nodes)}, so its schematic is not sent to ${host}; set upgrade.imageFactory in config.json`,
     };
   }
-  const answer = await askFactory(factory, 'schematics', one.text);
-  if ('problem' in answer) return { problem: `${host} did not accept the schematic: ${answer.problem}` };
-  const { id = '', schematic: text = one.text } = created.safeParse(answer.value).data ?? {};
+  const response = await fetchFactoryJson(factory, 'schematics', one.text);
+  if ('problem' in response) return { problem: `${host} did not accept the schematic: ${response.problem}` };
+  const { id = '', schematic: text = one.text } = created.safeParse(response.value).data ?? {};
   const isSame = isSchematicOf(id, text) && withoutLayout(text) === withoutLayout(one.text);
   return isSame ? { ...one, to: id, text } : { problem: `${host} did not return the id of the schematic` };
 }

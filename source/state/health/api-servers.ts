@@ -12,7 +12,7 @@ import { whenSettled } from '../settled.ts';
 import { type ClusterStore, update } from '../store.ts';
 import { readTabs } from '../tabs/read-tabs.ts';
 import { noReadings, readingOf, type TabsState } from '../tabs/tab-store.ts';
-import type { AskServers } from './ask-servers.ts';
+import type { ApiServerProber } from './ask-servers.ts';
 
 /** The control planes' `pods` and `staticPods` readings, by address. */
 type Pods = Promise<ReadonlyMap<string, TabsState>>;
@@ -32,8 +32,8 @@ export interface ApiServerWatch {
 export interface ApiServerWatchOptions {
   readonly cluster: ClusterStore;
   readonly client: Pick<Client, 'readPart'>;
-  readonly askAll: Channel['askAll'];
-  readonly askServers: AskServers;
+  readonly readFromNodes: Channel['readFromNodes'];
+  readonly probeApiServers: ApiServerProber;
   /** This is true if the user named the nodes, in which case the Node objects are never listed. */
   readonly fixedNodes: boolean;
 }
@@ -90,8 +90,8 @@ function withProblem(state: ClusterState, address: string, problem: ApiServerPro
 export function watchApiServers({
   cluster,
   client,
-  askAll,
-  askServers,
+  readFromNodes,
+  probeApiServers,
   fixedNodes,
 }: ApiServerWatchOptions): ApiServerWatch {
   const stopped = new AbortController();
@@ -109,14 +109,14 @@ export function watchApiServers({
     const isRoutine = !hasReason && isShown && !isListOver(state) && (state.roles?.includes('os:admin') ?? true);
     if (signal.aborted || !(hasReason || isRoutine)) return [];
     const addresses = nodes.map(({ address }) => address);
-    return askServers(addresses, isRoutine, signal);
+    return probeApiServers(addresses, isRoutine, signal);
   }
 
   async function read(isShown: boolean, given?: Pods): Promise<void> {
     const nodes = controlPlanes(cluster.getState());
     if (nodes.length === 0) return;
     const [readings, responses] = await Promise.all([
-      given ?? readTabs(nodes, wanted, { client, askAll, signal, now: Date.now }),
+      given ?? readTabs(nodes, wanted, { client, readFromNodes, signal, now: Date.now }),
       responsesOf(nodes, isShown),
     ]);
     if (signal.aborted) return;

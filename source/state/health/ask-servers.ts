@@ -7,9 +7,9 @@ import type { Result } from '../preflight/survey-store.ts';
 
 export interface ServerAskerOptions {
   readonly client: Pick<Client, 'readSurvey'>;
-  readonly askAll: Channel['askAll'];
+  readonly readFromNodes: Channel['readFromNodes'];
   readonly readKubeconfig: (signal: AbortSignal) => Promise<Result<string>>;
-  readonly askReadyz: (
+  readonly requestReadyz: (
     kubeconfig: string,
     server: { readonly host: string; readonly port: number },
     limits: { readonly signal: AbortSignal; readonly timeoutMs: number; readonly connectMs?: number },
@@ -22,7 +22,7 @@ export interface ServerAskerOptions {
  * Returns each API server's `/readyz` response, or an empty list if there is no kubeconfig.
  * @param isRoutine - nothing suggests a problem, so a firewall that drops packets must not keep the user waiting.
  */
-export type AskServers = (
+export type ApiServerProber = (
   addresses: readonly string[],
   isRoutine: boolean,
   signal: AbortSignal,
@@ -31,8 +31,8 @@ export type AskServers = (
 const routineConnectMs = 1000;
 
 /** Probes each API server on its own port. The port is cached until the server stops responding on it. */
-export function createServerAsker(options: ServerAskerOptions): AskServers {
-  const { readKubeconfig, askReadyz, timeoutMs } = options;
+export function createServerAsker(options: ServerAskerOptions): ApiServerProber {
+  const { readKubeconfig, requestReadyz, timeoutMs } = options;
   const ports = new Map<string, number>();
   const responding = new Set<string>();
 
@@ -47,17 +47,17 @@ export function createServerAsker(options: ServerAskerOptions): AskServers {
     const [kubeconfig] = await Promise.all([readKubeconfig(signal), readPorts(unknown, signal)]);
     if ('problem' in kubeconfig) return [];
     const limits = { signal, timeoutMs, ...(isRoutine && { connectMs: routineConnectMs }) };
-    const ask = async (address: string): Promise<Readyz> => {
+    const probe = async (address: string): Promise<Readyz> => {
       const port = ports.get(address) ?? defaultApiPort;
-      const response = await askReadyz(kubeconfig.value, { host: hostOf(address), port }, limits);
+      const response = await requestReadyz(kubeconfig.value, { host: hostOf(address), port }, limits);
       if (response.kind === 'serving' || response.kind === 'failing') responding.add(address);
       else if (responding.delete(address)) {
         // A new configuration may have changed the port.
         await readPorts([address], signal);
-        if ((ports.get(address) ?? port) !== port) return ask(address);
+        if ((ports.get(address) ?? port) !== port) return probe(address);
       }
       return response;
     };
-    return Promise.all(addresses.map(ask));
+    return Promise.all(addresses.map(probe));
   };
 }

@@ -25,7 +25,7 @@ export interface HealthRunner {
 }
 
 /** The health check needs a responding control plane, because it never runs through a worker. */
-function nobodyToAsk({ trouble }: ClusterState): Failure {
+function getNoControlPlaneFailure({ trouble }: ClusterState): Failure {
   if (trouble) return trouble;
   return {
     kind: 'unavailable',
@@ -55,13 +55,13 @@ export function createHealthRunner({ cluster, follow, now }: HealthRunnerOptions
   async function run(signal: AbortSignal): Promise<void> {
     const controlPlanes = await waitForControlPlanes(cluster, signal);
     if (controlPlanes === null) return;
-    if (controlPlanes.length === 0) return conclude({ problem: nobodyToAsk(cluster.getState()) });
+    if (controlPlanes.length === 0) return conclude({ problem: getNoControlPlaneFailure(cluster.getState()) });
     const result = await attemptHealth({
       follow,
       controlPlanes,
       command: () => healthCommand(cluster.getState()),
       signal,
-      onAsk: (node) => store.setState({ node }),
+      onAttempt: (node) => store.setState({ node }),
       onProgress(report) {
         if (!signal.aborted) store.setState({ report });
       },

@@ -84,27 +84,30 @@ const initial: KubeconfigState = { isReading: false, offered: null, failure: nul
 const controlPlaneTimeoutMs = 30_000;
 
 /** Tries the control planes in turn until one returns the kubeconfig. */
-async function ask({ cluster, survey }: KubeconfigOptions, signal: AbortSignal): Promise<Result<string>> {
-  const asked = new Set<string>();
+async function fetchKubeconfigText(
+  { cluster, survey }: KubeconfigOptions,
+  signal: AbortSignal,
+): Promise<Result<string>> {
+  const tried = new Set<string>();
   let failure: Failure | null = null;
   // The command for getting the kubeconfig depends on the version of talosctl.
   await survey.programVersion(signal);
-  const isKnown = (state: ClusterState): boolean => selectControlPlanesToTry(state, asked) !== null;
+  const isKnown = (state: ClusterState): boolean => selectControlPlanesToTry(state, tried) !== null;
   const until = AbortSignal.any([signal, AbortSignal.timeout(controlPlaneTimeoutMs)]);
   for (;;) {
     await whenIs(cluster, isKnown, until);
-    const controlPlanes = selectControlPlanesToTry(cluster.getState(), asked) ?? [];
+    const controlPlanes = selectControlPlanesToTry(cluster.getState(), tried) ?? [];
     if (controlPlanes.length === 0 || signal.aborted)
       return { problem: failure ?? explainNoControlPlane(cluster.getState()) };
     const result = await survey.readKubeconfig(controlPlanes, signal);
     if (!('problem' in result)) return result;
     failure ??= result.problem;
-    for (const controlPlane of controlPlanes) asked.add(controlPlane);
+    for (const controlPlane of controlPlanes) tried.add(controlPlane);
   }
 }
 
 async function read(options: KubeconfigOptions, signal: AbortSignal): Promise<KubeconfigOffer | Failure> {
-  const result = await ask(options, signal);
+  const result = await fetchKubeconfigText(options, signal);
   if ('problem' in result) return result.problem;
   try {
     return await options.openOffer(result.value);
@@ -212,10 +215,10 @@ export function createKubeconfigFiles(options: KubeconfigOptions): KubeconfigFil
       session = own;
       offer = null;
       store.setState({ ...initial, isReading: true });
-      const answer = await read(options, own.signal);
+      const response = await read(options, own.signal);
       if (own.signal.aborted) return;
-      if ('offered' in answer) offer = answer;
-      const failure = 'offered' in answer ? null : answer;
+      if ('offered' in response) offer = response;
+      const failure = 'offered' in response ? null : response;
       store.setState({ isReading: false, offered: offer?.offered ?? null, failure });
     },
     write() {

@@ -56,7 +56,7 @@ export function createJoining(kind: LogKind, ledger: Ledger) {
   let join: Join | null = null;
   let held = createHeldLines();
   let needsLongTail = false;
-  let askedLong = false;
+  let hasRequestedLong = false;
   let recovery: 'none' | 'needed' | 'tried' = 'none';
   /** This records when the interruption started, and whether the user was told about it. */
   let interruption: { readonly from: number; readonly isTold: boolean } | null = null;
@@ -71,17 +71,17 @@ export function createJoining(kind: LogKind, ledger: Ledger) {
     join = null;
     held = createHeldLines();
     needsLongTail = false;
-    askedLong = false;
+    hasRequestedLong = false;
     recovery = 'none';
     interruption = null;
   }
 
   /** Returns whether more of the backlog should be read before lines count as missing. */
-  function askForMore(): boolean {
+  function requestMoreBacklog(): boolean {
     // The kernel log is always read in full.
     if (kind === 'kernel') return false;
     if (!ledger.isBehindStall()) {
-      needsLongTail = !askedLong;
+      needsLongTail = !hasRequestedLong;
       return needsLongTail;
     }
     recovery = recovery === 'none' ? 'needed' : 'tried';
@@ -90,7 +90,7 @@ export function createJoining(kind: LogKind, ledger: Ledger) {
 
   function conclude(verdict: JoinVerdict): void {
     if (verdict === 'undecided') return;
-    if (verdict === 'apart' && askForMore()) return;
+    if (verdict === 'apart' && requestMoreBacklog()) return;
     const { from, isTold } = interruption ?? { from: Date.now(), isTold: false };
     if (verdict === 'apart') {
       ledger.markMissing(from);
@@ -102,7 +102,7 @@ export function createJoining(kind: LogKind, ledger: Ledger) {
     settle(verdict.known);
   }
 
-  const isWaiting = (): boolean => recovery === 'needed' || (needsLongTail && !askedLong);
+  const isWaiting = (): boolean => recovery === 'needed' || (needsLongTail && !hasRequestedLong);
 
   return {
     isOn: () => join !== null,
@@ -111,7 +111,7 @@ export function createJoining(kind: LogKind, ledger: Ledger) {
     /** `isLong` is true if the maximum backlog was requested. */
     begin(tail: number, isLong: boolean): void {
       if (recovery === 'needed') recovery = 'tried';
-      askedLong = needsLongTail && isLong;
+      hasRequestedLong = needsLongTail && isLong;
       held = createHeldLines();
       ledger.learnBoot();
       const known = ledger.known();
@@ -128,7 +128,7 @@ export function createJoining(kind: LogKind, ledger: Ledger) {
     silent(mayStall: boolean): void {
       if (!join || isWaiting()) return;
       // A short read is cheap and is followed by a long one, so it is not worth waiting for.
-      conclude(join.silent(mayStall && (askedLong || kind === 'kernel')));
+      conclude(join.silent(mayStall && (hasRequestedLong || kind === 'kernel')));
     },
     interrupt(isTold: boolean): void {
       ledger.learnBoot();

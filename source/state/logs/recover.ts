@@ -73,7 +73,7 @@ async function answersWithin(
 /** These numbers of lines are requested in turn, for as long as each response arrives. */
 const tails = [1, 2, 8, 32, 128, 512, 2048, 8192, longTail];
 /** A 64 KiB line stalls the response, which is detected after this much silence. */
-const answerMs = 2000;
+const stallTimeoutMs = 2000;
 /** A node that takes longer than this for an unrelated request is slow in general. */
 const slowMs = 500;
 
@@ -126,15 +126,15 @@ export async function recover(
   since: number,
   signal: AbortSignal,
 ): Promise<boolean> {
-  const ask = (tail: number, silenceMs: number) => readTail(follow, [track.current], tail, silenceMs, signal);
+  const requestTail = (tail: number, silenceMs: number) => readTail(follow, [track.current], tail, silenceMs, signal);
   const read: ReadLines = async (tail) => {
-    let { lines, outcome } = await ask(tail, answerMs);
+    let { lines, outcome } = await requestTail(tail, stallTimeoutMs);
     if (outcome === 'hung') {
       // If other requests hang too, the connection is at fault, and the log is followed again once it recovers.
-      const otherMs = await answersWithin(follow, track.source.address, answerMs, signal);
+      const otherMs = await answersWithin(follow, track.source.address, stallTimeoutMs, signal);
       if (otherMs === null) return 'failed';
       // If the node is slow in general, the log gets a longer timeout.
-      if (otherMs > slowMs) ({ lines, outcome } = await ask(tail, answerMs + 3 * otherMs));
+      if (otherMs > slowMs) ({ lines, outcome } = await requestTail(tail, stallTimeoutMs + 3 * otherMs));
     }
     return outcome === 'whole' ? (lines[0] ?? []) : outcome;
   };

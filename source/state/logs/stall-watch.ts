@@ -71,10 +71,10 @@ async function checkSilence(options: StallWatchOptions): Promise<Finding | null>
   const isBroken = (): boolean => signal.aborted || lastPieceAt() !== begun;
   await gate(signal);
   if (isBroken()) return null;
-  const askedAt = performance.now();
+  const requestedAt = performance.now();
   const finding = await probeLogTail(options);
   // A follower that has just started may need as long as the probe took.
-  const onItsWay = Math.max(onItsWayMs, performance.now() - askedAt);
+  const onItsWay = Math.max(onItsWayMs, performance.now() - requestedAt);
   if (finding === 'behind' && !isBroken()) await pause(onItsWay, signal);
   return isBroken() ? null : finding;
 }

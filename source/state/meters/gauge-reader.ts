@@ -51,7 +51,7 @@ interface Visit {
 interface GaugeReaderOptions {
   readonly store: ClusterStore;
   readonly client: Pick<Client, 'readPart'>;
-  readonly channel: Pick<Channel, 'askAll'>;
+  readonly channel: Pick<Channel, 'readFromNodes'>;
   /** Returns whether the user is watching the screen. The default is always true. */
   readonly isWatched?: () => boolean;
 }
@@ -181,7 +181,7 @@ export class GaugeReader {
     const { signal } = this.#abort;
     return this.#limit(async () => {
       if (signal.aborted) return null;
-      const reading = channel.askAll(addresses, (nodes, via) => client.readPart({ part, words }, nodes, via), {
+      const reading = channel.readFromNodes(addresses, (nodes, via) => client.readPart({ part, words }, nodes, via), {
         signal,
       });
       return (await reading) as Reading<PartValue<K>>;

@@ -23,7 +23,7 @@ const maxCounterAgeMs = 15_000;
 interface LoadSamplerOptions {
   readonly store: ClusterStore;
   readonly client: Pick<Client, 'readPart'>;
-  readonly channel: Pick<Channel, 'askAll'>;
+  readonly channel: Pick<Channel, 'readFromNodes'>;
   readonly isWatched: () => boolean;
 }
 
@@ -77,7 +77,7 @@ export function startLoadSampler({ store, client, channel, isWatched }: LoadSamp
   /** Returns true if these are the node's first counters, which need a second sample to give a value. */
   async function sample(address: string): Promise<boolean> {
     reading.add(address);
-    const { values } = await channel.askAll(
+    const { values } = await channel.readFromNodes(
       [address],
       (nodes, via) => client.readPart({ part: 'kernelCpu', words: [] }, nodes, via),
       { signal: abort.signal },

@@ -6,9 +6,16 @@ export const defaultApiPort = 6443;
 /** Returns each control plane's local API server port by address. Nodes with an unreadable configuration are omitted. */
 export async function readApiPorts(
   addresses: readonly string[],
-  { client, askAll }: { readonly client: Pick<Client, 'readSurvey'>; readonly askAll: Channel['askAll'] },
+  {
+    client,
+    readFromNodes,
+  }: { readonly client: Pick<Client, 'readSurvey'>; readonly readFromNodes: Channel['readFromNodes'] },
   limits: { readonly signal: AbortSignal; readonly timeoutMs: number },
 ): Promise<ReadonlyMap<string, number>> {
-  const { values } = await askAll(addresses, (asked, via) => client.readSurvey('configuration', asked, via), limits);
+  const { values } = await readFromNodes(
+    addresses,
+    (nodes, via) => client.readSurvey('configuration', nodes, via),
+    limits,
+  );
   return new Map([...values].map(([address, { apiServerPort }]) => [address, apiServerPort ?? defaultApiPort]));
 }

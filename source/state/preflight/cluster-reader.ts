@@ -55,7 +55,7 @@ export type ReadApiServers = (signal: AbortSignal) => Promise<readonly ApiServer
 
 interface ClusterReaderOptions extends ClusterSourcesOptions {
   readonly cluster: ClusterStore;
-  readonly channel: Pick<Channel, 'askAll' | 'follow'>;
+  readonly channel: Pick<Channel, 'readFromNodes' | 'follow'>;
   readonly readApiServers: ReadApiServers;
   readonly onIdle: () => void;
 }

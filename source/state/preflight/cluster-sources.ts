@@ -30,9 +30,9 @@ function isRunning({ facts }: NodeRecord): boolean {
  */
 export function selectControlPlanesToTry(
   state: ClusterState,
-  asked: ReadonlySet<string> = nobody,
+  tried: ReadonlySet<string> = nobody,
 ): readonly string[] | null {
-  const nodes = selectNodes(state.nodes).filter(({ address }) => !asked.has(address));
+  const nodes = selectNodes(state.nodes).filter(({ address }) => !tried.has(address));
   const answering = nodes.filter(({ contact }) => contact.state === 'answering');
   const controlPlanes = answering.filter((node) => roleOfNode(node) === 'controlplane');
   if (controlPlanes.length > 0) {
@@ -79,7 +79,7 @@ export const nobodyAnswers: Failure = {
 export interface ClusterSourcesOptions {
   readonly survey: SurveyStore;
   readonly client: Client;
-  readonly channel: Pick<Channel, 'askAll'>;
+  readonly channel: Pick<Channel, 'readFromNodes'>;
   readonly readProgramVersion: ReadProgramVersion;
   readonly readKubernetes: ReadKubernetes;
   readonly signal: AbortSignal;
@@ -110,14 +110,14 @@ export function createClusterSources(options: ClusterSourcesOptions): ClusterSou
   }
 
   /** Returns the value from the first node that has it, or else the first failure. */
-  async function ask<T>(
+  async function readFromFirst<T>(
     controlPlanes: readonly string[],
     read: (node: string, via: Via) => Promise<Reading<T>>,
   ): Promise<Result<T>> {
     let failure: Failure | undefined;
     for (const node of controlPlanes) {
       if (signal.aborted) break;
-      const { values, errors } = await channel.askAll([node], (_, via) => read(node, via), { signal });
+      const { values, errors } = await channel.readFromNodes([node], (_, via) => read(node, via), { signal });
       const value = values.get(node);
       if (value !== undefined) return { value };
       failure ??= errors.get(node);
@@ -138,7 +138,7 @@ export function createClusterSources(options: ClusterSourcesOptions): ClusterSou
     if (way === null) {
       return { problem: { kind: 'other', message: 'talosctl version unknown', hint: null } };
     }
-    return ask(controlPlanes, (node, via) => client.readKubeconfig(node, way, via));
+    return readFromFirst(controlPlanes, (node, via) => client.readKubeconfig(node, way, via));
   }
 
   async function kubernetes(controlPlanes: readonly string[]): Promise<Result<KubernetesReport>> {
@@ -156,7 +156,7 @@ export function createClusterSources(options: ClusterSourcesOptions): ClusterSou
 
   return {
     readPrograms,
-    clusterId: (controlPlanes) => ask(controlPlanes, client.readClusterId),
+    clusterId: (controlPlanes) => readFromFirst(controlPlanes, client.readClusterId),
     kubeconfig: readKubeconfig,
     kubernetes,
   };

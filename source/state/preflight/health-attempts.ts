@@ -10,16 +10,16 @@ export interface HealthAttempts {
   /** The command is rebuilt for each attempt, so that it reflects the current state. */
   readonly command: () => readonly string[];
   readonly signal: AbortSignal;
-  readonly onAsk?: (node: string) => void;
+  readonly onAttempt?: (node: string) => void;
   readonly onProgress: (report: HealthReport) => void;
 }
 
 /** Runs `talosctl health` on the first control plane that can check anything. Returns null if it is aborted. */
 export async function attemptHealth(options: HealthAttempts): Promise<Result<HealthReport> | null> {
-  const { follow, controlPlanes, command, signal, onAsk, onProgress } = options;
+  const { follow, controlPlanes, command, signal, onAttempt, onProgress } = options;
   let last: Result<HealthReport> | null = null;
   for (const node of controlPlanes) {
-    onAsk?.(node);
+    onAttempt?.(node);
     last = await runHealth({ follow, node, command: command(), signal, onProgress });
     if (signal.aborted) return null;
     // An error means that nothing was checked, so the next control plane is tried, except after a timeout.

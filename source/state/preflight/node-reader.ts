@@ -54,7 +54,7 @@ export interface NodeReaderOptions {
   readonly survey: SurveyStore;
   readonly cluster: ClusterStore;
   readonly client: Client;
-  readonly channel: Pick<Channel, 'askAll'>;
+  readonly channel: Pick<Channel, 'readFromNodes'>;
   readonly signal: AbortSignal;
   readonly readPast?: () => RecordedPast;
   /** This is called when all reads have finished. */
@@ -87,7 +87,7 @@ function resultsOf<T>({ values, errors }: Reading<T>, hung: readonly string[]): 
 const isAway = (node: NodeRecord | undefined): boolean => !node || isGivenUp(node, Date.now());
 
 /** One hanging machine delays the whole call, so it is aborted as soon as a node is given up on, even briefly. */
-async function askUnlessGone<K extends SurveyFact>(
+async function readUnlessNodeLost<K extends SurveyFact>(
   { client, channel, signal }: NodeReaderOptions,
   fact: K,
   batch: readonly string[],
@@ -97,7 +97,7 @@ async function askUnlessGone<K extends SurveyFact>(
   const checkTimer = setInterval(() => batch.some(isGone) && lostOne.abort(), lostNodeCheckIntervalMs);
   const ends = AbortSignal.any([signal, lostOne.signal]);
   const read = (nodes: readonly string[], via: Via) => client.readSurvey(fact, nodes, via);
-  const reading = await channel.askAll(batch, read, { signal: ends }).finally(() => clearInterval(checkTimer));
+  const reading = await channel.readFromNodes(batch, read, { signal: ends }).finally(() => clearInterval(checkTimer));
   const isCancelled = [...reading.errors.values()].some(({ kind }) => kind === 'cancelled');
   return lostOne.signal.aborted && isCancelled ? 'ended' : reading;
 }
@@ -129,12 +129,12 @@ export function createNodeReader(options: NodeReaderOptions): NodeReader {
   const isGone = (address: string): boolean => isAway(cluster.getState().nodes.byId[address]);
 
   /** Runs the read when a slot is free. Resolves to null if it was cancelled. */
-  function ask<K extends SurveyFact>(
+  function enqueueRead<K extends SurveyFact>(
     fact: K,
     batch: readonly string[],
   ): Promise<Reading<SurveyValues[K]> | 'ended' | null> {
     const inTurn = (): Promise<Reading<SurveyValues[K]> | 'ended' | null> =>
-      limit(() => (signal.aborted ? null : askUnlessGone(options, fact, batch, isGone)));
+      limit(() => (signal.aborted ? null : readUnlessNodeLost(options, fact, batch, isGone)));
     return fact === 'kernelArguments' || fact === 'defaultVersion' ? oneBatch(inTurn) : inTurn();
   }
 
@@ -146,7 +146,7 @@ export function createNodeReader(options: NodeReaderOptions): NodeReader {
     // The skipped nodes are read once they are back.
     for (const address of whole) if (!batch.includes(address)) begun.delete(address);
     if (batch.length === 0) return;
-    const reading = await ask(fact, batch);
+    const reading = await enqueueRead(fact, batch);
     if (reading === null || signal.aborted) return;
     if (reading === 'ended') return readBatch(fact, batch);
     const late = [...reading.errors].filter(([, error]) => isTimeLimit(error)).map(([address]) => address);

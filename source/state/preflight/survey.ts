@@ -33,7 +33,7 @@ type PullImages = (
 interface PullOptions {
   readonly survey: SurveyStore;
   readonly client: Client;
-  readonly channel: Pick<Channel, 'askAll'>;
+  readonly channel: Pick<Channel, 'readFromNodes'>;
   readonly isReadOnly: () => boolean;
   readonly signal: AbortSignal;
 }
@@ -61,10 +61,14 @@ function createPuller(options: PullOptions): PullImages {
 
   async function pull(address: string, image: string, wanted: AbortSignal): Promise<void> {
     if (!isWanted(address, image)) return;
-    const { values, errors } = await channel.askAll([address], (_, via) => client.pullImage(address, image, via), {
-      signal: wanted,
-      timeoutMs: timeLimitMs,
-    });
+    const { values, errors } = await channel.readFromNodes(
+      [address],
+      (_, via) => client.pullImage(address, image, via),
+      {
+        signal: wanted,
+        timeoutMs: timeLimitMs,
+      },
+    );
     if (!isWanted(address, image)) return;
     if (values.has(address)) {
       updateSurvey(survey, (state) => withPull(state, address, image, { state: 'pulled' }));
@@ -116,7 +120,7 @@ export interface SurveyOptions {
   readonly survey: SurveyStore;
   readonly cluster: ClusterStore;
   readonly client: Client;
-  readonly channel: Pick<Channel, 'askAll' | 'follow'>;
+  readonly channel: Pick<Channel, 'readFromNodes' | 'follow'>;
   readonly readProgramVersion: ReadProgramVersion;
   readonly readKubernetes: ReadKubernetes;
   readonly readApiServers: ReadApiServers;

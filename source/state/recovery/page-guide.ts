@@ -30,8 +30,8 @@ export function pageGuide({ change, nextTicket, signal }: PageGuideOptions): Pag
 
   const announce = (words: string): Promise<void> => show((session) => ({ ...session, words: sanitizeLine(words) }));
 
-  function ask(asked: Omit<RecoveryQuestion, 'ticket'>): Promise<string> {
-    const question = { ...asked, ticket: nextTicket() };
+  function ask(content: Omit<RecoveryQuestion, 'ticket'>): Promise<string> {
+    const question = { ...content, ticket: nextTicket() };
     return new Promise((resolve) => {
       open = { question, resolve };
       void show((session) => ({ ...session, question, running: null }));

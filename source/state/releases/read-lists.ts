@@ -1,6 +1,6 @@
 import type { KubernetesReleases } from '../../domain/kubernetes-releases.ts';
 import { minorOf } from '../../domain/minors.ts';
-import { latestOf, minorsToAsk, stableVersionsIn, withdrawnIn } from '../../domain/releases/listed.ts';
+import { latestOf, listMinorsToFetch, stableVersionsIn, withdrawnIn } from '../../domain/releases/listed.ts';
 
 interface Problem {
   readonly problem: string;
@@ -21,18 +21,18 @@ export interface ImageFactory {
 }
 
 /** Redirects are not followed, because only the configured factory may be contacted. */
-export const askFactoryForText = ({ url, download }: ImageFactory, path: string, body?: string): ReturnType<Download> =>
+export const fetchFactoryText = ({ url, download }: ImageFactory, path: string, body?: string): ReturnType<Download> =>
   download(at(url, path), 0, body);
 
-export async function askFactory(
+export async function fetchFactoryJson(
   factory: ImageFactory,
   path: string,
   body?: string,
 ): Promise<{ readonly value: unknown } | Problem> {
-  const answer = await askFactoryForText(factory, path, body);
-  if ('problem' in answer) return answer;
+  const response = await fetchFactoryText(factory, path, body);
+  if ('problem' in response) return response;
   try {
-    return { value: JSON.parse(answer.text) };
+    return { value: JSON.parse(response.text) };
   } catch {
     return { problem: 'the response is not valid JSON' };
   }
@@ -48,8 +48,8 @@ interface TalosList {
 /** `url` is the address of an Image Factory. */
 export async function readTalosList(download: Download, url: string): Promise<TalosList | Problem> {
   const [good, broken] = await Promise.all([
-    askFactory({ url, download }, 'versions'),
-    askFactory({ url, download }, 'versions?broken=true'),
+    fetchFactoryJson({ url, download }, 'versions'),
+    fetchFactoryJson({ url, download }, 'versions?broken=true'),
   ]);
   if ('problem' in good) return good;
   const offered = stableVersionsIn(good.value);
@@ -70,19 +70,19 @@ export async function readKubernetesList(
   known: KubernetesReleases,
 ): Promise<{ readonly latest: readonly string[] } | Problem> {
   async function versionIn(file: string): Promise<string | Problem> {
-    const answer = await download(at(address, file), 3);
-    return 'problem' in answer ? answer : (stableVersionsIn([answer.text.trim()])[0] ?? notAVersion);
+    const response = await download(at(address, file), 3);
+    return 'problem' in response ? response : (stableVersionsIn([response.text.trim()])[0] ?? notAVersion);
   }
   const newest = await versionIn('stable.txt');
   if (typeof newest !== 'string') return newest;
-  const minors = minorsToAsk(known, newest);
+  const minors = listMinorsToFetch(known, newest);
   if (minors === null) return notAVersion;
   const answers = await Promise.all(minors.map((minor) => versionIn(`stable-${minor}.txt`)));
   const latest: string[] = [];
-  for (const [index, answer] of answers.entries()) {
-    if (typeof answer !== 'string') return answer;
-    if (minorOf(answer) !== minors[index]) return notAVersion;
-    latest.push(answer);
+  for (const [index, response] of answers.entries()) {
+    if (typeof response !== 'string') return response;
+    if (minorOf(response) !== minors[index]) return notAVersion;
+    latest.push(response);
   }
   return { latest };
 }

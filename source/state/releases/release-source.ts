@@ -103,25 +103,25 @@ export function createReleaseSource(options: ReleaseSourceOptions): ReleaseSourc
   }
 
   /** Returns an error message, or null on success. */
-  async function askTalos(): Promise<string | null> {
+  async function fetchTalos(): Promise<string | null> {
     const list = await readTalosList(download, factory);
     if ('problem' in list) return list.problem;
     keep({ date: dayOf(now()), latest: list.latest, withdrawn: list.withdrawn ?? kept.withdrawn });
     return null;
   }
 
-  async function askKubernetes(address: string): Promise<string | null> {
+  async function fetchKubernetes(address: string): Promise<string | null> {
     const list = await readKubernetesList(download, address, known.kubernetes);
     if ('problem' in list) return list.problem;
     keep({ kubernetes: { address, date: dayOf(now()), latest: list.latest } });
     return null;
   }
 
-  async function askAll(): Promise<string> {
+  async function fetchAll(): Promise<string> {
     // The time is saved first, so that a request that hangs or is interrupted also counts.
     keep({ askedAt: now() });
     const hosts = [factory, ...(address === null ? [] : [address])].map(hostOf);
-    const problems = await Promise.all([askTalos(), ...(address === null ? [] : [askKubernetes(address)])]);
+    const problems = await Promise.all([fetchTalos(), ...(address === null ? [] : [fetchKubernetes(address)])]);
     const updated = hosts.filter((_, index) => problems[index] === null).join(' and ');
     const saved = notSaved === null ? '' : `, but not saved for the next start (${notSaved})`;
     // Problems come first, because a narrow screen truncates the line.
@@ -133,8 +133,8 @@ export function createReleaseSource(options: ReleaseSourceOptions): ReleaseSourc
     ].join('; ');
   }
 
-  function ask(): Promise<string> {
-    asking ??= askAll().finally(() => {
+  function startUpdate(): Promise<string> {
+    asking ??= fetchAll().finally(() => {
       asking = null;
     });
     return asking;
@@ -145,7 +145,7 @@ export function createReleaseSource(options: ReleaseSourceOptions): ReleaseSourc
     subscribe: store.subscribe,
     update() {
       keep({ agreed: true });
-      return ask();
+      return startUpdate();
     },
     async refresh() {
       if (asking) return asking;
@@ -154,7 +154,7 @@ export function createReleaseSource(options: ReleaseSourceOptions): ReleaseSourc
       const { agreed, askedAt = Number.NEGATIVE_INFINITY } = kept;
       // A time far in the future comes from a wrong clock, so it also makes a refresh due.
       const isDue = Math.abs(now() - askedAt) >= refreshEveryMs;
-      return (agreed || options.isAllowed) && isDue ? ask() : null;
+      return (agreed || options.isAllowed) && isDue ? startUpdate() : null;
     },
   };
 }

@@ -1,4 +1,4 @@
-import { awaitedFor, listReducedBlockers, type StorageAnswer } from '../../domain/run/storage-wait.ts';
+import { awaitedFor, listReducedBlockers, type StorageReadResult } from '../../domain/run/storage-wait.ts';
 import { turnOf } from '../../domain/run/turn.ts';
 import type { RunEvent, RunState } from '../../domain/run/types.ts';
 import { type StatusMarks, type StorageBlocker, summarizeStorageBlockers } from '../../domain/storage/obstacles.ts';
@@ -14,7 +14,7 @@ const stallMinutes = 30;
 export async function readRunStorage(
   { tools, state, answer }: EffectContext,
   signal: AbortSignal,
-): Promise<StorageAnswer> {
+): Promise<StorageReadResult> {
   const node = turnOf(state())?.node ?? nodeOf(state(), '');
   const read = await tools.hands
     .readStorage(node, signal)

@@ -18,8 +18,8 @@ import { createWatching } from './watching.ts';
 function watchTrial({ tools, tasks, state, answer }: EffectContext, { address, ticket }: Of<'ask'>): void {
   const { hands, limits } = tools;
   const node = nodeOf(state(), address);
-  const isOpen = ({ phase, ticket: asked }: RunState): boolean =>
-    (phase === 'confirming' || phase === 'paused') && asked === ticket;
+  const isOpen = ({ phase, ticket: currentTicket }: RunState): boolean =>
+    (phase === 'confirming' || phase === 'paused') && currentTicket === ticket;
   // A trial without a timeout stays active until the next reboot, whatever is on the disk.
   if (turnOf(state())?.own.condition !== 'on trial') return;
   tasks.begin('trial watch', isOpen, async (signal) => {
@@ -53,11 +53,11 @@ export function createEffects(context: EffectContext): Effects {
     begin(effect, before) {
       switch (effect.type) {
         case 'prepare':
-          return ask(context, effect, 'preparing');
+          return startCheckEffect(context, effect, 'preparing');
         case 'check':
-          return ask(context, effect, 'checking');
+          return startCheckEffect(context, effect, 'checking');
         case 'gate':
-          return ask(context, effect, 'between');
+          return startCheckEffect(context, effect, 'between');
         case 'await storage':
           return awaitStorage(context, effect);
         case 'final check':
@@ -98,7 +98,7 @@ export function createEffects(context: EffectContext): Effects {
 }
 
 /** Runs a preparation, check or gate. An internal error becomes a failure, because it must stop the run. */
-async function answerTo(
+async function runCheckEffect(
   { tools, state, onChecks }: EffectContext,
   effect: Of<'prepare' | 'check' | 'gate'>,
   tell: StatusReporter,
@@ -131,11 +131,15 @@ async function answerTo(
   };
 }
 
-function ask(context: EffectContext, effect: Of<'prepare' | 'check' | 'gate'>, phase: RunState['phase']): void {
+function startCheckEffect(
+  context: EffectContext,
+  effect: Of<'prepare' | 'check' | 'gate'>,
+  phase: RunState['phase'],
+): void {
   const isWanted = (now: RunState): boolean => now.phase === phase && now.ticket === effect.ticket;
   context.tasks.begin('question', isWanted, async (signal) => {
     const { notify, done } = context.reporter(signal);
-    const answer = await answerTo(context, effect, notify, signal);
+    const answer = await runCheckEffect(context, effect, notify, signal);
     done();
     if (!signal.aborted) context.answer(answer);
   });

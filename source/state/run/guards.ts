@@ -108,7 +108,7 @@ async function objectionsTo(context: EffectContext, { node, step }: StepOf, isDr
   const { hands } = context.tools;
   const run = context.state();
   const [members, server, data] = await Promise.all([
-    hands.askMembers(run, node, signal).catch((error: unknown) => ({
+    hands.checkQuorum(run, node, signal).catch((error: unknown) => ({
       blocker: `could not check the other etcd members: ${explainError(error)}`,
       isHeard: false,
     })),

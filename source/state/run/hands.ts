@@ -3,11 +3,11 @@ import type { ReleaseTable } from '../../domain/releases.ts';
 import type { CordonedNode } from '../../domain/run/left-running.ts';
 import type { RunCheck } from '../../domain/run/recheck-power.ts';
 import type { InstallImage } from '../../domain/run/report.ts';
-import type { StorageAnswer } from '../../domain/run/storage-wait.ts';
+import type { StorageReadResult } from '../../domain/run/storage-wait.ts';
 import type {
   Action,
-  Asked,
   Observation,
+  PendingConfirmation,
   RunNode,
   RunOverride,
   RunPlan,
@@ -41,13 +41,13 @@ export interface DrainProgress {
 /** This becomes the payload of the `checked` event. */
 export interface CheckResult {
   readonly blocked: readonly string[];
-  readonly found: Asked | null;
+  readonly found: PendingConfirmation | null;
   readonly checks: readonly RunCheck[];
   /** These overrides are no longer needed because their blocker has gone. It is absent if there are none. */
   readonly endedOverrides?: readonly RunOverride[];
 }
 
-export interface MembersAnswer {
+export interface QuorumCheckResult {
   /** This explains why etcd would lose quorum without the node. It is null if the node may go down. */
   readonly blocker: string | null;
   /** This is false if no other member responded, in which case the local network may be down. */
@@ -74,7 +74,7 @@ export interface Hands {
     signal: AbortSignal,
   ): Promise<CheckResult>;
   /** Checks with the other etcd members, using a short timeout, whether this node may go down. */
-  askMembers(state: RunState, node: RunNode, signal: AbortSignal): Promise<MembersAnswer>;
+  checkQuorum(state: RunState, node: RunNode, signal: AbortSignal): Promise<QuorumCheckResult>;
   /** Checks which machine would receive the command. Returns a reason if it is not this node, or null. */
   findMachineMismatch(node: RunNode, command: PlannedCommand, signal: AbortSignal): Promise<string | null>;
   /**
@@ -111,7 +111,7 @@ export interface Hands {
   /** Returns true if Kubernetes had a storage system when it was last read for a check. */
   hasStorage(): boolean;
   /** Reads the storage systems now, before this node goes down. */
-  readStorage(node: RunNode, signal: AbortSignal): Promise<StorageAnswer>;
+  readStorage(node: RunNode, signal: AbortSignal): Promise<StorageReadResult>;
   /** Collects the node's support bundle. Returns a sentence that says where it is, or why there is none. */
   collectSupport(node: RunNode, signal: AbortSignal): Promise<string>;
   /**
@@ -140,7 +140,7 @@ type SetCordon = (
 
 export interface HandsOptions {
   readonly cluster: ClusterStore;
-  readonly feed: Pick<Feed, 'ask' | 'askAll' | 'readNow' | 'note' | 'seek'>;
+  readonly feed: Pick<Feed, 'ask' | 'readFromNodes' | 'readNow' | 'note' | 'seek'>;
   readonly client: Client;
   /** The survey is started if necessary. Stopping it in the middle of a run blocks the run's checks. */
   readonly survey: SurveyReader;
@@ -154,7 +154,7 @@ export interface HandsOptions {
   /** This path is passed to the gate command. */
   readonly talosconfig: string;
   readonly setCordon: SetCordon;
-  readonly askReadyz: ControlPlanesOptions['askReadyz'];
+  readonly requestReadyz: ControlPlanesOptions['requestReadyz'];
   readonly evictPods: ActionOptions['evictPods'];
   /** Lists the volumes attached to a node that no pod there uses. @throws AppError (free of secrets) */
   readonly listDetaching: (kubeconfig: string, name: string, limits: ApiLimits) => Promise<readonly string[]>;

@@ -162,7 +162,7 @@ const before = z.object({
     .optional(),
 });
 
-const asked = z.object({
+const confirmationSchema = z.object({
   before,
   command,
   isAimed: z.boolean().optional(),
@@ -215,15 +215,15 @@ const choice = z.enum([
   'skip',
   'abort',
 ]);
-const answer = { ticket: z.int() };
-const ofNode = { ...answer, address: text };
+const ticketFields = { ticket: z.int() };
+const ofNode = { ...ticketFields, address: text };
 
 const event: z.ZodType<RunEvent> = z.discriminatedUnion('type', [
-  z.object({ type: z.literal('prepared'), problems: texts, snapshot: snapshot.nullable(), ...answer }),
+  z.object({ type: z.literal('prepared'), problems: texts, snapshot: snapshot.nullable(), ...ticketFields }),
   z.object({
     type: z.literal('checked'),
     blocked: texts,
-    found: asked.nullable(),
+    found: confirmationSchema.nullable(),
     isStorageFound: z.boolean().optional(),
     endedOverrides: z
       .array(
@@ -260,15 +260,15 @@ const event: z.ZodType<RunEvent> = z.discriminatedUnion('type', [
   z.object({ type: z.literal('trial changed'), ...ofNode }),
   z.object({ type: z.literal('cordon failed'), reason: text, ...ofNode }),
   z.object({ type: z.literal('chosen'), address: text, choice }),
-  z.object({ type: z.literal('gate passed'), ...answer }),
-  z.object({ type: z.literal('gate failed'), reason: text, ...answer }),
-  z.object({ type: z.literal('storage awaited'), awaited: z.array(blockerSchema), ...answer }),
-  z.object({ type: z.literal('storage whole'), ...answer }),
+  z.object({ type: z.literal('gate passed'), ...ticketFields }),
+  z.object({ type: z.literal('gate failed'), reason: text, ...ticketFields }),
+  z.object({ type: z.literal('storage awaited'), awaited: z.array(blockerSchema), ...ticketFields }),
+  z.object({ type: z.literal('storage whole'), ...ticketFields }),
   z.object({
     type: z.literal('storage improved'),
     reduced: z.array(z.object({ key: text, extent: z.number().nullable() })),
   }),
-  z.object({ type: z.literal('cluster checked'), problems: texts, isFinal: z.boolean(), ...answer }),
+  z.object({ type: z.literal('cluster checked'), problems: texts, isFinal: z.boolean(), ...ticketFields }),
   z.object({ type: z.literal('disturbed'), reasons: texts }),
   z.object({ type: z.literal('paused') }),
   z.object({ type: z.literal('continued') }),

@@ -1,4 +1,4 @@
-import { coveredAnswer } from '../../domain/run/choices.ts';
+import { getAutoConfirmation } from '../../domain/run/choices.ts';
 import { begin } from '../../domain/run/machine.ts';
 import { trialEndOf } from '../../domain/run/trial.ts';
 import { turnOf } from '../../domain/run/turn.ts';
@@ -171,7 +171,7 @@ function createSession(options: SessionOptions, entries: readonly JournalEntry[]
     followTrial(live.track);
     if (next.state.phase === 'ended') endWatch();
     updateResumeSummary(live, hand.isRunning);
-    const confirmed = coveredAnswer(next.state, isPresent);
+    const confirmed = getAutoConfirmation(next.state, isPresent);
     if (confirmed) dispatcher.answer(confirmed);
     else {
       onAdvance();

@@ -76,7 +76,7 @@ type Collected = { readonly bundle: Bundle } | { readonly problem: string };
 
 interface BundleOptions {
   readonly client: Pick<Client, 'collectSupport'>;
-  readonly channel: Pick<Channel, 'askAll'>;
+  readonly channel: Pick<Channel, 'readFromNodes'>;
 }
 
 /** Turns a talosctl progress bar into "100 % · intel: collect dmesg.log". Returns null for other lines. */
@@ -138,7 +138,7 @@ function reasonsOf(problems: readonly SupportProblem[]): readonly string[] {
 async function collect({ client, channel }: BundleOptions, job: BundleJob): Promise<Collected> {
   const { address, file, isPlain, signal } = job;
   const onOutput = follow(job.notify);
-  const { values, errors } = await channel.askAll(
+  const { values, errors } = await channel.readFromNodes(
     [address],
     async (_, via) => {
       // An earlier endpoint may have left a file, and talosctl would hang at its prompt to overwrite it.

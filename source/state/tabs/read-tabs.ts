@@ -21,7 +21,7 @@ const callsAtOnce = 8;
 
 export interface ReadTabsOptions {
   readonly client: Pick<Client, 'readPart'>;
-  readonly askAll: Channel['askAll'];
+  readonly readFromNodes: Channel['readFromNodes'];
   readonly signal: AbortSignal;
   readonly now: () => number;
 }
@@ -59,7 +59,7 @@ interface Late {
  * If some nodes responded, a slow link ran out of time midway, so the rest are retried together. If none did, one node
  * hangs and blocks the others, so they are retried in smaller groups.
  */
-function askAgain({ nodes, isHeard }: Late): readonly (readonly string[])[] {
+function planRetryGroups({ nodes, isHeard }: Late): readonly (readonly string[])[] {
   if (isHeard) return nodes.length === 0 ? [] : [nodes];
   return nodes.length < 2 ? [] : inGroups(nodes, Math.ceil(nodes.length / callsAtOnce));
 }
@@ -71,7 +71,7 @@ function askAgain({ nodes, isHeard }: Late): readonly (readonly string[])[] {
 export async function readTabs(
   nodes: readonly NodeRecord[],
   wanted: readonly WantedPart[],
-  { client, askAll, signal, now }: ReadTabsOptions,
+  { client, readFromNodes, signal, now }: ReadTabsOptions,
   before: ReadonlyMap<string, TabsState> = new Map(),
 ): Promise<ReadonlyMap<string, TabsState>> {
   const limit = pLimit(callsAtOnce);
@@ -82,7 +82,7 @@ export async function readTabs(
   };
 
   async function readGroup(group: readonly string[], part: WantedPart): Promise<Late> {
-    const reading = await askAll(group, (asked, via) => client.readPart(part, asked, via), {
+    const reading = await readFromNodes(group, (targets, via) => client.readPart(part, targets, via), {
       signal,
       ...limitsOf(part.part),
     });
@@ -97,19 +97,19 @@ export async function readTabs(
   }
 
   async function readPart(part: WantedPart): Promise<void> {
-    const asked = nodes.filter((node) => {
+    const targets = nodes.filter((node) => {
       const { contact } = node;
       const silent = contact.state === 'answering' ? null : (contact.error ?? unanswered);
       const error = silent ?? findUnsupportedError(node, partOf(part.part));
       if (error !== null) take(node.address, part, { problem: error });
       return error === null;
     });
-    let groups = groupsOf(asked, sizeOf(part, asked.length));
+    let groups = groupsOf(targets, sizeOf(part, targets.length));
     while (groups.length > 0) {
       const late = await Promise.all(groups.map((group) => limit(() => readGroup(group, part))));
       // If several groups get no response at all, the cause is not a single hanging node.
       const isHopeless = groups.length > 1 && !late.some(({ isHeard }) => isHeard);
-      groups = isHopeless || signal.aborted ? [] : late.flatMap(askAgain);
+      groups = isHopeless || signal.aborted ? [] : late.flatMap(planRetryGroups);
     }
   }
 

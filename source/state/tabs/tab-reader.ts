@@ -136,7 +136,7 @@ interface TabReader {
 interface TabReaderOptions {
   readonly cluster: ClusterStore;
   readonly client: Pick<Client, 'readPart'>;
-  readonly channel: Pick<Channel, 'askAll' | 'follow'>;
+  readonly channel: Pick<Channel, 'readFromNodes' | 'follow'>;
   readonly now: () => number;
 }
 
@@ -165,9 +165,9 @@ export function createTabReader({ cluster, client, channel, now }: TabReaderOpti
   }
 
   /** Returns the node's response, or null if the read was cancelled. */
-  async function ask(address: string, part: WantedPart, signal: AbortSignal) {
+  async function request(address: string, part: WantedPart, signal: AbortSignal) {
     const options = { signal, ...limitsOf(part.part) };
-    const read = () => channel.askAll([address], (nodes, via) => client.readPart(part, nodes, via), options);
+    const read = () => channel.readFromNodes([address], (nodes, via) => client.readPart(part, nodes, via), options);
     const reading = await limit(() => (signal.aborted ? null : read()));
     if (reading === null || signal.aborted) return null;
     const error = reading.errors.get(address);
@@ -176,7 +176,7 @@ export function createTabReader({ cluster, client, channel, now }: TabReaderOpti
 
   /** Returns true if the node responded. */
   async function readOne(address: string, part: WantedPart, signal: AbortSignal): Promise<boolean> {
-    const result = await ask(address, part, signal);
+    const result = await request(address, part, signal);
     if (result === null) return false;
     take(address, part, result);
     return !('problem' in result) || result.problem.answered;
@@ -188,7 +188,7 @@ export function createTabReader({ cluster, client, channel, now }: TabReaderOpti
     if (part.kind !== 'each') return;
     await readEach(wanted.part, part, {
       state: store.getState,
-      read: (word) => ask(address, { part: wanted.part, words: [word] }, signal),
+      read: (word) => request(address, { part: wanted.part, words: [word] }, signal),
       take: (result) => take(address, wanted, result),
     });
   }

@@ -6,9 +6,9 @@ import { parseDmesg } from '../../domain/timeline/boots.ts';
 import { notesByMachine, notesOf, type TimelineNote } from '../../domain/timeline/notes.ts';
 import { bootNoteOf } from '../../domain/timeline/observe.ts';
 import {
-  type AskedMachine,
   changedServices,
   logNote,
+  type MachineHistoryContext,
   newConfiguration,
   newKills,
   pastFailures,
@@ -23,7 +23,7 @@ import { noReadings, readingOf } from '../tabs/tab-store.ts';
 import type { Notebook } from './notebook.ts';
 import { mayKeepBoots, type readBoots } from './read-boots.ts';
 
-export interface AskOptions extends Omit<ReadTabsOptions, 'signal'> {
+export interface HistoryReaderOptions extends Omit<ReadTabsOptions, 'signal'> {
   readonly readBoots: (address: string, options: Parameters<typeof readBoots>[2]) => ReturnType<typeof readBoots>;
 }
 
@@ -61,21 +61,21 @@ interface Round extends ReadTabsOptions {
 }
 
 async function read<K extends PartName>(
-  asked: readonly AskedMachine[],
+  targets: readonly MachineHistoryContext[],
   part: K,
   words: readonly string[],
   round: Round,
 ) {
-  const nodes = asked.map(({ node }) => node);
+  const nodes = targets.map(({ node }) => node);
   const states = await readTabs(nodes, [{ part, words }], round);
-  return (round.signal.aborted ? [] : asked).map((one) => {
+  return (round.signal.aborted ? [] : targets).map((one) => {
     const { loaded } = readingOf(states.get(one.node.address) ?? noReadings, part, words);
     return { one, value: lastValue(loaded), error: errorOf(loaded) };
   });
 }
 
 /** The kubelet has a log directory for each pod, so the pod's name can be found without a kubeconfig. */
-async function noteKills(one: AskedMachine, kills: readonly MemoryKill[], round: Round): Promise<void> {
+async function noteKills(one: MachineHistoryContext, kills: readonly MemoryKill[], round: Round): Promise<void> {
   const fresh = newKills(one, kills);
   const [pods] = fresh.some(({ podUid }) => podUid !== null) ? await read([one], 'list', ['/var/log/pods'], round) : [];
   const directories = pods?.value?.entries.map(({ name }) => name) ?? [];
@@ -83,16 +83,19 @@ async function noteKills(one: AskedMachine, kills: readonly MemoryKill[], round:
 }
 
 /** One directory listing covers all machines, whereas reading the log takes two calls for each. */
-async function withoutKeptLog(asked: readonly AskedMachine[], round: Round): Promise<readonly AskedMachine[]> {
-  const keeping = asked.filter(({ boot }) => mayKeepBoots(boot.version));
+async function withoutKeptLog(
+  targets: readonly MachineHistoryContext[],
+  round: Round,
+): Promise<readonly MachineHistoryContext[]> {
+  const keeping = targets.filter(({ boot }) => mayKeepBoots(boot.version));
   if (keeping.length < 2) return [];
   return (await read(keeping, 'list', [keptLog.directory], round)).flatMap(({ one, value }) =>
     value && !value.mayLack && !value.entries.some(({ name }) => name.startsWith(keptLog.name)) ? one : [],
   );
 }
 
-async function readDmesg(asked: readonly AskedMachine[], round: Round): Promise<void> {
-  for (const { one, value, error } of await read(asked, 'kernelLog', [], round)) {
+async function readDmesg(targets: readonly MachineHistoryContext[], round: Round): Promise<void> {
+  for (const { one, value, error } of await read(targets, 'kernelLog', [], round)) {
     if (error) round.problems.dmesg.set(one.node.address, `recent memory kills are unknown: ${error.message}`);
     else round.problems.dmesg.delete(one.node.address);
     const current = parseDmesg(value ?? []);
@@ -105,22 +108,26 @@ async function readDmesg(asked: readonly AskedMachine[], round: Round): Promise<
   }
 }
 
-async function readConfigurations(asked: readonly AskedMachine[], allowed: Allowed, round: Round): Promise<void> {
+async function readConfigurations(
+  targets: readonly MachineHistoryContext[],
+  allowed: Allowed,
+  round: Round,
+): Promise<void> {
   const unknown = 'configuration changes made elsewhere are unknown';
   const refusal = findPermissionBlocker(allowed, 'read secrets');
-  for (const { node } of asked) round.problems.config.delete(node.address);
+  for (const { node } of targets) round.problems.config.delete(node.address);
   if (refusal !== null) {
-    for (const { node } of asked) round.problems.config.set(node.address, `${unknown}: ${refusal}`);
+    for (const { node } of targets) round.problems.config.set(node.address, `${unknown}: ${refusal}`);
     return;
   }
-  for (const { one, value, error } of await read(asked, 'configurationAt', [], round)) {
+  for (const { one, value, error } of await read(targets, 'configurationAt', [], round)) {
     if (error) round.problems.config.set(one.node.address, `${unknown}: ${error.message}`);
     round.book.add(newConfiguration(one, value));
   }
 }
 
-async function readServices(asked: readonly AskedMachine[], round: Round): Promise<void> {
-  const changed = asked.flatMap((one) => changedServices(one, round.since).map((id) => ({ one, id })));
+async function readServices(targets: readonly MachineHistoryContext[], round: Round): Promise<void> {
+  const changed = targets.flatMap((one) => changedServices(one, round.since).map((id) => ({ one, id })));
   for (const [id, some] of [...Map.groupBy(changed, ({ id }) => id)].slice(0, maxServiceHistories)) {
     const histories = await read(
       some.map(({ one }) => one),
@@ -144,7 +151,7 @@ function missingLinesOf(problems: Round['problems'], nodes: readonly NodeRecord[
 }
 
 /** `since` is when a live view last watched. Service failures before that are already recorded. */
-export function createAsker(book: Notebook, options: AskOptions, since: number): Asker {
+export function createAsker(book: Notebook, options: HistoryReaderOptions, since: number): Asker {
   const { now } = options;
   /** This counts the failed reads of log files, by address and boot. */
   const tries = new Map<string, { readonly count: number; readonly at: number }>();
@@ -154,9 +161,9 @@ export function createAsker(book: Notebook, options: AskOptions, since: number):
     config: new Map<string, string>(),
   };
   const roundOf = (signal: AbortSignal): Round => ({ ...options, book, since, problems, signal });
-  const tryKey = ({ node, boot }: AskedMachine): string => `${node.address} ${boot.marker}`;
+  const tryKey = ({ node, boot }: MachineHistoryContext): string => `${node.address} ${boot.marker}`;
 
-  function askable(nodes: readonly NodeRecord[]): readonly AskedMachine[] {
+  function askable(nodes: readonly NodeRecord[]): readonly MachineHistoryContext[] {
     const { of } = notesByMachine(book.all(), nodes);
     return nodes.flatMap((node) => {
       const notes = of(node);
@@ -165,10 +172,10 @@ export function createAsker(book: Notebook, options: AskOptions, since: number):
     });
   }
 
-  const hasRebooted = ({ boot, notes }: AskedMachine): boolean =>
+  const hasRebooted = ({ boot, notes }: MachineHistoryContext): boolean =>
     notesOf(notes, 'boot').some(({ marker }) => marker !== boot.marker);
 
-  const dueLogs = (nodes: readonly NodeRecord[]): readonly AskedMachine[] =>
+  const dueLogs = (nodes: readonly NodeRecord[]): readonly MachineHistoryContext[] =>
     askable(nodes).filter((one) => {
       const { count = 0, at = 0 } = tries.get(tryKey(one)) ?? {};
       const isRead = notesOf(one.notes, 'log').some(({ marker }) => marker === one.boot.marker);
@@ -182,7 +189,7 @@ export function createAsker(book: Notebook, options: AskOptions, since: number):
       );
     });
 
-  async function readLog(one: AskedMachine, isMissing: boolean, signal: AbortSignal): Promise<void> {
+  async function readLog(one: MachineHistoryContext, isMissing: boolean, signal: AbortSignal): Promise<void> {
     const { address } = one.node;
     if (signal.aborted) return;
     const before = notesOf(one.notes, 'log').at(-1)?.at;
@@ -212,15 +219,15 @@ export function createAsker(book: Notebook, options: AskOptions, since: number):
       await pLimit(2).map(due, (one) => readLog(one, missing.includes(one), signal));
     },
     async readRecent(nodes, only, allowed, signal) {
-      const asked = askable(nodes).filter(({ node }) => only?.has(node.address) ?? true);
-      const isFew = asked.length <= smallCluster;
+      const targets = askable(nodes).filter(({ node }) => only?.has(node.address) ?? true);
+      const isFew = targets.length <= smallCluster;
       // A container has the kernel log of its host.
-      const logged = asked.filter(
+      const logged = targets.filter(
         (one) => !isContainer(one.node) && (isFew || (hasRebooted(one) && one.boot.at > since)),
       );
       await readDmesg(logged.slice(0, smallCluster), roundOf(signal));
-      await readConfigurations(asked, allowed, roundOf(signal));
-      await readServices(asked, roundOf(signal));
+      await readConfigurations(targets, allowed, roundOf(signal));
+      await readServices(targets, roundOf(signal));
     },
     missing: (nodes) => missingLinesOf(problems, nodes),
   };

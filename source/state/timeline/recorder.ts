@@ -16,10 +16,10 @@ import { selectLiveProblems } from '../findings.ts';
 import { selectEtcd, selectNodes } from '../selectors.ts';
 import { isSettled } from '../settled.ts';
 import type { ClusterStore } from '../store.ts';
-import { type AskOptions, createAsker } from './ask-machines.ts';
+import { createAsker, type HistoryReaderOptions } from './ask-machines.ts';
 import { openNotebook } from './notebook.ts';
 
-export interface RecorderOptions extends AskOptions {
+export interface RecorderOptions extends HistoryReaderOptions {
   readonly cluster: ClusterStore;
   /** See `getTimelineFolder`. */
   readonly folder: string;
@@ -141,7 +141,7 @@ function followLive({ cluster, now }: RecorderOptions, record: () => OpenRecord)
   let timer: NodeJS.Timeout | undefined;
   /** The current boot's history should be read from these addresses, or from all nodes if this is null. */
   let wanted: Set<string> | null = null;
-  let askedAt = 0;
+  let requestedAt = 0;
   let publishedAt: number | null = null;
   let isAsking = false;
   let isReading = true;
@@ -152,7 +152,7 @@ function followLive({ cluster, now }: RecorderOptions, record: () => OpenRecord)
     record().publish(true, isReading);
   }
 
-  async function ask(only: ReadonlySet<string> | null): Promise<void> {
+  async function readHistory(only: ReadonlySet<string> | null): Promise<void> {
     isAsking = true;
     await record().readLogs(running.signal);
     publish();
@@ -162,11 +162,11 @@ function followLive({ cluster, now }: RecorderOptions, record: () => OpenRecord)
     if (wanted === null) soon();
   }
 
-  function askIfDue(): void {
-    if (wanted === null || (wanted.size > 0 && now() - askedAt >= minute)) {
-      void ask(wanted);
-      [wanted, askedAt] = [new Set(), now()];
-    } else if (record().isLogDue()) void ask(new Set());
+  function readIfDue(): void {
+    if (wanted === null || (wanted.size > 0 && now() - requestedAt >= minute)) {
+      void readHistory(wanted);
+      [wanted, requestedAt] = [new Set(), now()];
+    } else if (record().isLogDue()) void readHistory(new Set());
   }
 
   function tick(): void {
@@ -178,7 +178,7 @@ function followLive({ cluster, now }: RecorderOptions, record: () => OpenRecord)
     if (isDue) record().book.reload();
     if (record().look(true) || isDue || givesUp) publish();
     if (!isSettled(state) && now() - startedAt < patienceMs) soon();
-    else if (!isAsking && state.trouble === null) askIfDue();
+    else if (!isAsking && state.trouble === null) readIfDue();
   }
 
   function soon(): void {

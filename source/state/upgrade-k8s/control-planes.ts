@@ -19,9 +19,9 @@ const firstConnectMs = 3000;
 export interface ControlPlanesOptions {
   readonly cluster: ClusterStore;
   readonly client: Client;
-  readonly feed: Pick<Feed, 'askAll'>;
+  readonly feed: Pick<Feed, 'readFromNodes'>;
   readonly survey: Pick<SurveyReader, 'readKubeconfig' | 'programVersion'>;
-  readonly askReadyz: (
+  readonly requestReadyz: (
     kubeconfig: string,
     server: { readonly host: string; readonly port: number },
     limits: { readonly signal: AbortSignal; readonly timeoutMs: number; readonly connectMs?: number },
@@ -45,32 +45,36 @@ export interface ControlPlanes {
 }
 
 export function createControlPlanes(options: ControlPlanesOptions): ControlPlanes {
-  const { cluster, client, feed, survey, askReadyz, now } = options;
+  const { cluster, client, feed, survey, requestReadyz, now } = options;
   /** Each entry has the form "address port". */
   const responded = new Set<string>();
   const ports = new Map<string, number>();
   let kubeconfig: string | null = null;
 
   async function readPods(addresses: readonly string[], signal: AbortSignal) {
-    const { values } = await feed.askAll(
+    const { values } = await feed.readFromNodes(
       addresses,
-      (asked, via) => client.readPart({ part: 'staticPods', words: [] }, asked, via),
+      (targets, via) => client.readPart({ part: 'staticPods', words: [] }, targets, via),
       { signal, timeoutMs: readMs },
     );
     return values as ReadonlyMap<string, readonly StaticPod[]>;
   }
 
   async function readPort(address: string, signal: AbortSignal): Promise<number> {
-    const found = await readApiPorts([address], { client, askAll: feed.askAll }, { signal, timeoutMs: readMs });
+    const found = await readApiPorts(
+      [address],
+      { client, readFromNodes: feed.readFromNodes },
+      { signal, timeoutMs: readMs },
+    );
     const port = found.get(address);
     if (port !== undefined) ports.set(address, port);
     return ports.get(address) ?? defaultApiPort;
   }
 
-  async function ask(address: string, port: number, signal: AbortSignal): Promise<Readyz> {
+  async function probe(address: string, port: number, signal: AbortSignal): Promise<Readyz> {
     const read = kubeconfig === null ? await kubeconfigNow(survey, cluster, signal) : { value: kubeconfig };
     if ('problem' in read) return { kind: 'unasked', problem: `no kubeconfig: ${read.problem.message}` };
-    const readyz = await askReadyz(
+    const readyz = await requestReadyz(
       read.value,
       { host: hostOf(address), port },
       {
@@ -88,11 +92,11 @@ export function createControlPlanes(options: ControlPlanesOptions): ControlPlane
   async function serverOf(address: string, pods: Pods, signal: AbortSignal): Promise<ApiServerState> {
     const known = ports.get(address);
     let port = known ?? (await readPort(address, signal));
-    let readyz = await ask(address, port, signal);
+    let readyz = await probe(address, port, signal);
     if (readyz.kind === 'silent' && known !== undefined) {
       // A new configuration may have changed the port.
       port = await readPort(address, signal);
-      if (port !== known) readyz = await ask(address, port, signal);
+      if (port !== known) readyz = await probe(address, port, signal);
     }
     return apiServerStateOf({ readyz, hasResponded: responded.has(`${address} ${port}`), pods, now: now() });
   }

@@ -27,7 +27,7 @@ import { readCells } from './table.ts';
  * Parses `get TYPE` with whatever columns talosctl prints. For a node without such a resource, talosctl prints nothing,
  * not even a header, so that node's table is empty.
  */
-export const parseResourceTable: Parser<ResourceTable> = (stdout, asked, answered) => {
+export const parseResourceTable: Parser<ResourceTable> = (stdout, requested, answered) => {
   const table = readCells(stdout, ['NODE', 'NAMESPACE']);
   const hasNode = table?.columns[0] === 'NODE';
   const columns = (table?.columns ?? []).slice(hasNode ? 1 : 0).map(sanitizeLine);
@@ -35,11 +35,11 @@ export const parseResourceTable: Parser<ResourceTable> = (stdout, asked, answere
     node: hasNode ? cells[0] : null,
     value: cells.slice(hasNode ? 1 : 0).map(sanitizeLine),
   }));
-  const { byNode, unnamed, garbage } = sortByNode(pieces, asked);
+  const { byNode, unnamed, garbage } = sortByNode(pieces, requested);
   const isNoTable = table === null && stdout.trim() !== '';
   const isCut = stdout !== '' && !stdout.endsWith('\n');
   const values = new Map<string, ResourceTable>();
-  for (const node of asked) {
+  for (const node of requested) {
     const rows = byNode.get(node);
     // If the output is cut off within a line, there is no way to know which node's rows are missing.
     if (isCut || isNoTable || (rows === undefined && (garbage || unnamed || !answered(node)))) continue;

@@ -75,10 +75,10 @@ function tableIn(stdout: string, header: RegExp): readonly string[] | null {
 
 function byNode<T, V>(
   pieces: readonly Piece<T>[] | null,
-  [stdout, asked, answered]: Parameters<Parser<V>>,
+  [stdout, requested, answered]: Parameters<Parser<V>>,
   combine: (rows: readonly T[], mayLack: boolean) => V,
 ): Parsed<V> {
-  const sorted = sortByNode(pieces ?? [], asked);
+  const sorted = sortByNode(pieces ?? [], requested);
   const values = [...sorted.byNode].map(([node, rows]) => [node, combine(rows, !answered(node))] as const);
   const garbage = sorted.garbage || (pieces === null && stdout.trim() !== '');
   return { values: new Map(values), unreadable: new Map(), unnamed: sorted.unnamed, garbage };

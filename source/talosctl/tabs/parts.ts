@@ -228,8 +228,8 @@ const securityParts = {
 } as const;
 
 /** Parses the events from the `talosctl service ID` output of one node. */
-const parseServiceEvents: Parser<readonly ServiceEvent[]> = (stdout, asked, answered, now) => {
-  const [node] = asked;
+const parseServiceEvents: Parser<readonly ServiceEvent[]> = (stdout, requested, answered, now) => {
+  const [node] = requested;
   const events = readServiceEvents(stdout, now);
   const isUnderstood = /^EVENTS\b/m.test(stdout) ? events.length > 0 : /^ID\b/m.test(stdout);
   const hasResponse = node !== undefined && answered(node) && isUnderstood;
@@ -308,7 +308,7 @@ export interface PartsClient {
 }
 
 interface PartsClientOptions {
-  read<T>(reader: Reader<T>, asked: readonly string[], via: Via): Promise<Reading<T>>;
+  read<T>(reader: Reader<T>, requested: readonly string[], via: Via): Promise<Reading<T>>;
 }
 
 /** `talosctl time` queries this server unless the machine config sets another. It ignores servers from DHCP. */

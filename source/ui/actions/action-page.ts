@@ -155,7 +155,7 @@ function rowsOf(steps: readonly StepAt[], now: number): readonly Line[] {
   });
 }
 
-function askedBy(state: ActionState | null): ConfirmQuestion | null {
+function getStepQuestion(state: ActionState | null): ConfirmQuestion | null {
   const step = state && stepAtTurn(state)?.step;
   return step ? { word: step.word, purpose: stepPurpose(state.plan, step) } : null;
 }
@@ -177,7 +177,7 @@ function nextLine(screen: Screen, state: ActionState, columns: number): readonly
     return [lineOf(` Esc ${escapeHint}.`, 'dim')];
   }
   const { question, isHeld } = screen.view.getState().action;
-  const asked = askedBy(state);
+  const asked = getStepQuestion(state);
   if (!asked || question === null || isHeld) return [lineOf(' … preparing the question', 'dim')];
   const isOpen = pageView(screen, 'action').field !== null;
   if (isOnly && isOpen) return [lineOf(' Confirm below, or press Esc twice to cancel.')];
@@ -212,7 +212,7 @@ function content(screen: Screen, columns: number): PageContent {
 }
 
 const field = confirmField('action', {
-  ask: (screen) => askedBy(openRequest(screen)),
+  ask: (screen) => getStepQuestion(openRequest(screen)),
   confirmed: ({ everyday }, { ticket, state }) =>
     everyday.actions.confirm(ticket, state.text) ? null : 'something has changed; checking again',
 });

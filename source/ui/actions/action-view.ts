@@ -31,7 +31,7 @@ export function openRequest(screen: Screen): ActionState | null {
   return state && stepAtTurn(state) ? state : null;
 }
 
-function askedTicket(state: ActionState | null): number | null {
+function getQuestionTicket(state: ActionState | null): number | null {
   return state && stepAtTurn(state)?.progress.state === 'confirming' ? state.ticket : null;
 }
 
@@ -152,7 +152,7 @@ export function actionSilencePage(
   }
 
   return {
-    question: () => (isHere() ? askedTicket(actions.getState()) : null),
+    question: () => (isHere() ? getQuestionTicket(actions.getState()) : null),
     asked: () => view.getState().action,
     isTypedForNothing: (question) => {
       const { field } = pageOf();

@@ -34,7 +34,7 @@ export function openActionsPage(screen: Screen): void {
   openPage(screen, screen.everyday.actions.getState() === null ? 'actions' : 'action');
 }
 
-const notAsked = {
+const confirmBlockerByState = {
   waiting: 'the previous step comes first',
   checking: 'nothing to confirm yet; still checking',
   confirming: 'the question is not shown yet',
@@ -52,7 +52,7 @@ export function findActionConfirmBlocker(screen: Screen): string | null {
   const isReadOnly = readOnly(screen);
   if (isReadOnly !== null) return isReadOnly;
   const { question, isHeld } = screen.view.getState().action;
-  return question !== null && !isHeld ? null : notAsked[turn.progress.state];
+  return question !== null && !isHeld ? null : confirmBlockerByState[turn.progress.state];
 }
 
 export function openActionConfirm(screen: Screen): void {
@@ -63,7 +63,7 @@ export function openActionConfirm(screen: Screen): void {
 }
 
 /** Opens the confirmation field only if the question already accepts keys. */
-export function openAskedActionConfirm(screen: Screen): void {
+export function tryOpenActionConfirm(screen: Screen): void {
   if (findActionConfirmBlocker(screen) === null) openActionConfirm(screen);
 }
 

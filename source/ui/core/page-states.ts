@@ -50,7 +50,7 @@ export interface SilenceQuestion {
   readonly isHeld: boolean;
 }
 
-export const notAsked: SilenceQuestion = { question: null, isHeld: false };
+export const noPromptState: SilenceQuestion = { question: null, isHeld: false };
 
 /** Holds the node screen's node and the choices in its tabs. The visible tab is the top page. */
 export interface NodeScreenView {
@@ -77,7 +77,7 @@ export interface DeployView {
   readonly asked: SilenceQuestion;
 }
 
-export const initialDeploy: DeployView = { choices: null, asked: notAsked };
+export const initialDeploy: DeployView = { choices: null, asked: noPromptState };
 
 /** The settings for the kubeconfig while its page is open. */
 export interface KubeconfigView {
@@ -140,7 +140,7 @@ export interface RunPageView extends SilenceQuestion {
 }
 
 export const initialRunPage: RunPageView = {
-  ...notAsked,
+  ...noPromptState,
   log: null,
   isNewsRead: false,
 };

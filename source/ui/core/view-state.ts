@@ -16,7 +16,7 @@ import {
   initialUpgradeView,
   type KubeconfigView,
   type NodeScreenView,
-  notAsked,
+  noPromptState,
   type PageView,
   type PowerView,
   type RehearsalView,
@@ -119,7 +119,7 @@ export const initialView: ViewState = {
   markedServices: [],
   node: initialNodeScreen,
   deploy: initialDeploy,
-  action: notAsked,
+  action: noPromptState,
   hasMouse: false,
 };
 

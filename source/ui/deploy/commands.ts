@@ -189,7 +189,7 @@ export function findDeployConfirmBlocker(screen: Screen): string | null {
   return isFinished(screen) || deployQuestion(screen) ? null : 'nothing to confirm yet';
 }
 
-export function answer(screen: Screen): void {
+export function confirmOrOpenLiveView(screen: Screen): void {
   if (isFinished(screen)) deployOf(screen).end('view');
   else openQuestion(screen);
 }

@@ -20,7 +20,7 @@ export type Key = string;
  * ones or reports them without text or name.
  */
 export function splitInput(input: string, key: InkKey): Key[] {
-  if (key.eventType === 'release' || key.super || key.hyper || isAnswer.test(input)) return [];
+  if (key.eventType === 'release' || key.super || key.hyper || terminalResponsePattern.test(input)) return [];
   // Ink reads two ESC bytes as Alt+Escape, but the user pressed Escape twice or held it.
   if (key.escape) return key.meta ? ['escape', 'escape'] : ['escape'];
   const name = nameOf(key);
@@ -33,7 +33,7 @@ export function splitInput(input: string, key: InkKey): Key[] {
  * Ink reports an OSC or DCS response (a colour, XTVERSION, DECRQSS or XTGETTCAP) as typed text after Alt+] or Alt+P. We
  * request none of these, but responses to an earlier program may arrive late, and their letters must not act as keys.
  */
-const isAnswer = /^(?:\d+;(?:\d+;)?rgba?:[\da-f/]+|>\|.+|[01][$+]r.*)\x07?$/i;
+const terminalResponsePattern = /^(?:\d+;(?:\d+;)?rgba?:[\da-f/]+|>\|.+|[01][$+]r.*)\x07?$/i;
 
 /** A text key is a single character, which may have several code points. */
 export function isText(key: Key): boolean {

@@ -3,8 +3,8 @@ import type { Binding, Screen } from '../core/screen.ts';
 import { choiceAt, chooseForDeployment } from '../deploy/choices-page.ts';
 import {
   addressAt,
-  answer,
   back,
+  confirmOrOpenLiveView,
   findChoicesPageBlocker,
   findDeployBackBlocker,
   findDeployConfirmBlocker,
@@ -92,7 +92,7 @@ export const deployBindings: readonly Binding[] = [
     footerNow: (screen) => (isFinished(screen) ? 'live view' : 'confirm'),
     description: 'answer the question; once the cluster runs, open the live view',
     unavailable: findDeployConfirmBlocker,
-    run: answer,
+    run: confirmOrOpenLiveView,
   }),
   on('deploy-run', {
     name: 'exclude',

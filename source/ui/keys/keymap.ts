@@ -23,7 +23,7 @@ import { pageBindings, toggleWhole } from '../pages/commands.ts';
 import { nodeAtTurn, runOf } from '../pages/run-view.ts';
 import { openPalette } from '../palette/palette-page.ts';
 import { rehearsalBindings } from '../rehearsal/bindings.ts';
-import { askQuit } from '../run/quit.ts';
+import { requestQuit } from '../run/quit.ts';
 import { supportBindings } from '../support/support-page.ts';
 import { openAnew } from '../upgrade/commands.ts';
 import { actionsBindings } from './actions.ts';
@@ -317,14 +317,14 @@ const ownBindings: readonly Binding[] = [
     focus: panes,
     footer: 'quit',
     description: 'quit; on a page, go back',
-    run: askQuit,
+    run: requestQuit,
   },
   {
     keys: ['ctrl+c'],
     focus: alsoTyping,
     footer: null,
     description: 'quit from anywhere; asks first if something is in progress',
-    run: askQuit,
+    run: requestQuit,
   },
   {
     keys: ['ctrl+z'],

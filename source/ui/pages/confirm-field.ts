@@ -30,8 +30,8 @@ function whatToType({ word, purpose }: ConfirmQuestion): string {
  * Returns the line above the field, e.g. "Confirm below. To skip, press Esc first."
  * @param instead - what else the user can do; the footer names those keys once the field is closed
  */
-export function confirmHint(asked: ConfirmQuestion, isOpen: boolean, instead: string): string {
-  return isOpen ? `Confirm below. To ${instead}, press Esc first.` : `Press Enter, then type ${whatToType(asked)}.`;
+export function confirmHint(prompt: ConfirmQuestion, isOpen: boolean, instead: string): string {
+  return isOpen ? `Confirm below. To ${instead}, press Esc first.` : `Press Enter, then type ${whatToType(prompt)}.`;
 }
 
 const over = 'nothing to confirm any more';
@@ -40,21 +40,21 @@ const over = 'nothing to confirm any more';
 export function confirmField(page: PageName, { ask, confirmed, ...rest }: ConfirmOptions): FieldDefinition {
   return {
     label(screen, field) {
-      const asked = ask(screen, field);
-      return asked ? ` Type ${whatToType(asked)}:` : ` ${over}`;
+      const prompt = ask(screen, field);
+      return prompt ? ` Type ${whatToType(prompt)}:` : ` ${over}`;
     },
     // If a prompt opened the field, that prompt is still pending after Esc.
     hint: ({ ticket }) => (ticket === 0 ? 'Esc cancels' : 'Esc: other keys'),
     submit(screen, field) {
-      const asked = ask(screen, field);
+      const prompt = ask(screen, field);
       const { text } = field.state;
-      if (asked && ![asked.word].flat().includes(text)) {
+      if (prompt && ![prompt.word].flat().includes(text)) {
         refuseField(screen, page, field, text ? `${JSON.stringify(text)} does not match` : 'nothing typed');
         return;
       }
       // The field is closed first because confirming ends the prompt.
       closePageField(screen, page);
-      const problem = asked ? confirmed(screen, field) : screen.showNote(over);
+      const problem = prompt ? confirmed(screen, field) : screen.showNote(over);
       if (typeof problem === 'string') refuseField(screen, page, field, problem);
     },
     confirms: () => true,

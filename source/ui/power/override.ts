@@ -62,7 +62,7 @@ export function openPowerOverride(screen: Screen): void {
 }
 
 /** Asks for the words that override the next blockers of the selected check. */
-export function askOverride(screen: Screen): ConfirmQuestion | null {
+export function getPowerOverridePrompt(screen: Screen): ConfirmQuestion | null {
   const check = checkAtCursor(screen);
   const word = check ? listPowerOverrideWords(screen, check) : [];
   return word.length === 0 ? null : { word, purpose: 'override it' };

@@ -12,7 +12,7 @@ import { foldedText, formatChecks } from '../text/check-lines.ts';
 import { exactCommandLines, quieted } from '../text/commands.ts';
 import { hanging, type Line, labelled, paragraphs, piece, statusGlyphs } from '../text/lines.ts';
 import { closePower, findPowerStartBlocker, submitOption, targetOfUpgrade } from './commands.ts';
-import { askOverride, listPowerOverrideWords, overrideHint, overrideTyped } from './override.ts';
+import { getPowerOverridePrompt, listPowerOverrideWords, overrideHint, overrideTyped } from './override.ts';
 import { findingsAbout, overridden, type PowerNow, powerNow } from './plan.ts';
 import { type PowerRow, powerRowAtCursor, powerRows } from './rows.ts';
 import { powerTitle, storyOf } from './tasks.ts';
@@ -51,7 +51,7 @@ function checkLines(screen: Screen, check: PowerCheck, columns: number): readonl
   ];
 }
 
-const askedFor: Readonly<Record<PowerNode['confirmation'], string>> = {
+const confirmationHints: Readonly<Record<PowerNode['confirmation'], string>> = {
   y: 'type y',
   name: 'type the node’s name',
   cluster: 'type the cluster’s name, because this destroys the cluster',
@@ -76,7 +76,7 @@ function nodeLines(screen: Screen, plan: PowerPlan, node: PowerNode, columns: nu
       : labelled('command', explainMissingCommand(node), columns, 'dim')),
     ...listedBelow('while down', meanwhile, columns),
     ...(place === null ? [] : labelled('place', place, columns)),
-    ...labelled('to confirm', askedFor[confirmation], columns, confirmation === 'cluster' ? 'warning' : 'dim'),
+    ...labelled('to confirm', confirmationHints[confirmation], columns, confirmation === 'cluster' ? 'warning' : 'dim'),
   ];
 }
 
@@ -199,7 +199,7 @@ function content(screen: Screen, columns: number): PageContent {
 export const powerPage: PageDefinition = {
   content,
   field: fieldByKind(
-    { override: confirmField('power', { ask: askOverride, confirmed: overrideTyped }) },
+    { override: confirmField('power', { ask: getPowerOverridePrompt, confirmed: overrideTyped }) },
     {
       label: () => ' user disks to wipe:',
       hint: () => '/dev/sdb, /dev/nvme1n1; leave empty for none',

@@ -3,7 +3,7 @@ import { keyOfTask, type RecoveryRequest, type RecoverySession, recoveryNouns } 
 import { findPermissionBlocker } from '../../domain/roles.ts';
 import { readSnapshotName } from '../../domain/snapshot-names.ts';
 import type { RecoveriesState } from '../../state/recovery/recoveries.ts';
-import { notAsked } from '../core/page-states.ts';
+import { noPromptState } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
 import { focusOf } from '../core/view-state.ts';
 import {
@@ -99,7 +99,7 @@ export function openRecoveryField(screen: Screen): void {
 export function followRecovery(screen: Screen): ReturnType<typeof createSilence> {
   const { view, everyday } = screen;
   const isHere = (): boolean => focusOf(view.getState()) === 'recovery';
-  let asked = notAsked;
+  let asked = noPromptState;
   const silence = createSilence(
     {
       question: () => (isHere() ? (sessionOf(screen)?.question?.ticket ?? null) : null),

@@ -69,12 +69,12 @@ export function openConfirm(screen: Screen): void {
 }
 
 /** Opens the field once the prompt accepts keys, unless the user is typing something else. */
-export function openAskedConfirm(screen: Screen): void {
+export function openNodeConfirmIfReady(screen: Screen): void {
   if (findRunConfirmBlocker(screen) === null && pageView(screen, 'run').field === null) openConfirm(screen);
 }
 
 /** Returns what the user must type to confirm the current node, or null if there is no prompt. */
-export function askedOfNode(screen: Screen): ConfirmQuestion | null {
+export function getNodeConfirmPrompt(screen: Screen): ConfirmQuestion | null {
   const state = stateOf(screen);
   return state && getRunConfirmationText(state);
 }

@@ -3,11 +3,11 @@ import { fieldByKind } from '../pages/commands.ts';
 import { confirmField } from '../pages/confirm-field.ts';
 import { choiceQuestion, isTyped, runOf } from '../pages/run-view.ts';
 import { saveField } from '../pages/save-field.ts';
-import { askedOfNode, changeRun, choose, openAskedConfirm } from './commands.ts';
+import { changeRun, choose, getNodeConfirmPrompt, openNodeConfirmIfReady } from './commands.ts';
 
 /** The run checks the ticket and the text again, because only the run decides whether a node goes down. */
 const nodeField = confirmField('run', {
-  ask: askedOfNode,
+  ask: getNodeConfirmPrompt,
   confirmed(screen, { ticket, state }) {
     changeRun(screen, { isNewsRead: true });
     return screen.upgrade.run.confirm(ticket, state.text) ? null : 'something has changed; not confirmed';
@@ -22,7 +22,7 @@ const choiceField = confirmField('run', {
   },
   confirmed: (screen, { kind }) => isTyped(kind) && choose(screen, kind),
   // The node still needs its confirmation.
-  cancelled: openAskedConfirm,
+  cancelled: openNodeConfirmIfReady,
 });
 
 export const runField = fieldByKind({ confirm: nodeField }, choiceField);

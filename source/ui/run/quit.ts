@@ -25,7 +25,7 @@ export function actionUnderWay(screen: Screen): string | null {
 }
 
 /** Quits. If a run or an action is in progress, explains the consequences first. */
-export function askQuit(screen: Screen): void {
+export function requestQuit(screen: Screen): void {
   if (!isRunUnderWay(screen.upgrade.run.getState()) && actionUnderWay(screen) === null) {
     screen.quit();
     return;

@@ -1,5 +1,5 @@
 import { timeSince } from '../../domain/age.ts';
-import { type MemberView, memberToAsk } from '../../domain/etcd-members.ts';
+import { type MemberView, pickMemberToQuery } from '../../domain/etcd-members.ts';
 import { findPermissionBlocker } from '../../domain/roles.ts';
 import { selectMembers } from '../../state/selectors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
@@ -11,21 +11,21 @@ import { pageOfView, viewRowAtCursor } from '../pages/view-table.ts';
 import { blank, hanging, type Line } from '../text/lines.ts';
 
 /** Returns the selected member, unless another one is better suited to take the snapshot. */
-function askedMember(screen: Screen): MemberView | undefined {
+function pickSnapshotMember(screen: Screen): MemberView | undefined {
   const selected = viewRowAtCursor(screen, 'etcd') as MemberView | undefined;
-  return memberToAsk(selectMembers(screen.cluster()), selected);
+  return pickMemberToQuery(selectMembers(screen.cluster()), selected);
 }
 
 function findSnapshotBlocker(screen: Screen): string | null {
   const blocker = findPermissionBlocker(screen.cluster(), 'etcd snapshot');
   if (blocker !== null) return blocker;
   if (screen.view.getState().etcdSnapshot?.state === 'taking') return 'a snapshot is already in progress';
-  return askedMember(screen) ? null : 'no snapshot, because no etcd member responds';
+  return pickSnapshotMember(screen) ? null : 'no snapshot, because no etcd member responds';
 }
 
 /** Takes the snapshot. If the path cannot be used, the field stays open for another one. */
 async function submitSnapshot(screen: Screen, field: PageField): Promise<void> {
-  const node = askedMember(screen);
+  const node = pickSnapshotMember(screen);
   const place = pageOfView(screen, 'etcd');
   const path = field.state.text;
   if (!node?.address) {
@@ -42,7 +42,7 @@ async function submitSnapshot(screen: Screen, field: PageField): Promise<void> {
 }
 
 export const snapshotField: FieldDefinition = {
-  label: (screen) => ` save etcd snapshot from ${askedMember(screen)?.name ?? '–'} to:`,
+  label: (screen) => ` save etcd snapshot from ${pickSnapshotMember(screen)?.name ?? '–'} to:`,
   hint: () => 'path on this machine; never overwrites a file',
   submit: (screen, submitted) => void submitSnapshot(screen, submitted),
   confirms: () => false,

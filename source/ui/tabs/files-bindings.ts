@@ -99,9 +99,9 @@ function open(screen: Screen, { entry, path }: EntryAtCursor): void {
   const { asked } = chosenFiles(screen);
   // The name of a link's target may reveal more than the path.
   const isSecret = mayHoldSecrets(path) || mayHoldSecrets(entry.name);
-  const isAsked = !isSecret || asked === path;
-  chooseFiles(screen, { asked: isAsked ? null : path });
-  if (isAsked) void openFile(screen, path);
+  const isConfirmed = !isSecret || asked === path;
+  chooseFiles(screen, { asked: isConfirmed ? null : path });
+  if (isConfirmed) void openFile(screen, path);
 }
 
 function toggleUsage(screen: Screen): void {

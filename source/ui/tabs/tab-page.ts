@@ -8,7 +8,7 @@ import type { PartReading } from '../../state/tabs/tab-store.ts';
 import { displayWidth, fitParts } from '../../text/width.ts';
 import type { Detail, Section, Sheet, SheetRow, TabName } from '../../views/sheet.ts';
 import { tabNames, tabs } from '../../views/tabs/tabs.ts';
-import { askedText } from '../../views/tabs/wanted.ts';
+import { partCommandText } from '../../views/tabs/wanted.ts';
 import { clockTime, failureAdvice } from '../../views/words.ts';
 import { pageOfTab, type TabPage } from '../core/page-names.ts';
 import type { Screen } from '../core/screen.ts';
@@ -84,7 +84,7 @@ function staleLines(sections: readonly Section[], readings: Readings, columns: n
   const stale = keys.flatMap((key) => {
     const { loaded, at } = readings[key] ?? {};
     if (loaded?.status !== 'stale' || lastValue(loaded) === null) return [];
-    return [{ name: askedText(key), at: at ?? null, message: loaded.error.message }];
+    return [{ name: partCommandText(key), at: at ?? null, message: loaded.error.message }];
   });
   return [...Map.groupBy(stale, ({ message }) => message)].flatMap(([message, same]) => {
     const moments = same.flatMap(({ at }) => (at === null ? [] : [at]));

@@ -38,12 +38,12 @@ export function openAnew(screen: Screen): void {
 }
 
 /** Node choices from the command line are merged with the user's own once the node names are known. */
-export function openAsked(screen: Screen, asked: () => Promise<Choices>): void {
+export function openWizardFromArgs(screen: Screen, resolveChoices: () => Promise<Choices>): void {
   if (hasTarget(upgradeViewOf(screen).choices.target)) changeUpgrade(screen, { page: 'nodes' });
   openWizard(screen);
   const reason = 'still looking for the nodes from the command line';
   changeUpgrade(screen, { unknownNodes: { verdict: 'reading', reason } });
-  asked().then(
+  resolveChoices().then(
     ({ leftOut, canary }) => {
       const { choices } = upgradeViewOf(screen);
       const all = [...new Set([...choices.leftOut, ...leftOut])];

@@ -52,7 +52,7 @@ function refusalLines({ image }: NodePlan, reportedReasons: readonly string[], c
 function nodeDetails(screen: Screen, node: NodePlan, columns: number): readonly Line[] {
   const findings = findingsAtNode(screen.plan(), node.address);
   const reportedReasons = findings.map(({ reason }) => reason);
-  const asked = node.confirmation === 'name' ? 'type the node’s name' : 'type y';
+  const confirmHint = node.confirmation === 'name' ? 'type the node’s name' : 'type y';
   const problems = [
     ...findings.flatMap((one) => findingLines(one, null, columns)),
     ...refusalLines(node, reportedReasons, columns),
@@ -61,7 +61,7 @@ function nodeDetails(screen: Screen, node: NodePlan, columns: number): readonly 
     ...(node.image ? imageLines(node.image, columns) : []),
     ...node.meanwhile.flatMap((sentence, index) => labelled(index === 0 ? 'while down' : '', sentence, columns)),
     ...(node.part === 'upgrade' && node.place !== null ? labelled('place', node.place, columns) : []),
-    ...(node.part === 'upgrade' ? labelled('to confirm', asked, columns, 'dim') : []),
+    ...(node.part === 'upgrade' ? labelled('to confirm', confirmHint, columns, 'dim') : []),
     ...(node.part === 'upgrade' || node.place === null ? [] : hanging(' ', node.place, columns)),
   ];
   return paragraphs([problems, facts]);

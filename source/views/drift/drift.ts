@@ -1,12 +1,12 @@
 import { talosTuiLine } from '../../domain/command-line.ts';
-import { type Assignments, answerLines, assignmentLines } from '../../domain/drift/assignment.ts';
+import { type Assignments, assignmentLines, configSnippetLines } from '../../domain/drift/assignment.ts';
 import { type Difference, type KeyStep, placeText } from '../../domain/drift/difference.ts';
 import {
-  askedCommand,
   type DriftState,
   type FolderPlace,
   type FolderView,
   getDriftStatus,
+  getUntrustedCommand,
   placeIn,
   sharedDifferences,
 } from '../../domain/drift/drift-state.ts';
@@ -48,7 +48,7 @@ const unseen = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Default_Ignorable_Code_Point}]/gu;
 
 /** Returns the command that renders the folder, fully visible, or null if none is waiting to be allowed. */
 export function untrustedCommand(folder: FolderView): string | null {
-  const command = askedCommand(folder);
+  const command = getUntrustedCommand(folder);
   if (command === null) return null;
   return quoteForShell(command).replace(unseen, (character) => `\\u{${character.codePointAt(0)?.toString(16)}}`);
 }
@@ -358,7 +358,7 @@ function unconfirmed(folder: string, assignments: Assignments | undefined): read
     'the patches are assigned as follows:',
     ...assignmentLines(patches).map((line) => `  ${line}`),
     `→ ${talosTuiLine('apply')} asks you to confirm this once; or add it to config.json:`,
-    ...answerLines(folder, patches).map((line) => `  ${line}`),
+    ...configSnippetLines(folder, patches).map((line) => `  ${line}`),
   ];
   return [lines.join('\n')];
 }

@@ -213,7 +213,7 @@ function usageSheet(input: TabInput): Sheet {
   };
 }
 
-const askedAgain = (path: string): Detail => ({
+const confirmSecretFileNote = (path: string): Detail => ({
   label: null,
   text: `▲ ${path} may hold secrets. It is copied to this machine for the pager; only you can read the copy, and it is deleted afterwards. Press ↵ again to open it`,
   tone: 'warning',
@@ -228,7 +228,7 @@ function makeSheet(input: TabInput): Sheet {
   const { path, mode, asked } = input.choices.files;
   const isFile = lastValue(input.read('list', [path]).loaded)?.isFolder === false;
   const sheet = mode === 'usage' && !isFile ? usageSheet(input) : folderSheet(input);
-  return asked === null ? sheet : { ...sheet, notes: [askedAgain(asked), ...sheet.notes] };
+  return asked === null ? sheet : { ...sheet, notes: [confirmSecretFileNote(asked), ...sheet.notes] };
 }
 
 let made: { readonly of: readonly unknown[]; readonly sheet: Sheet } | null = null;

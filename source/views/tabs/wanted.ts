@@ -11,7 +11,7 @@ export function want(part: PartName, ...args: readonly string[]): WantedPart {
 export const wantedKey = (part: PartName, ...args: readonly string[]): string => partKey(want(part, ...args));
 
 /** Returns the talosctl command of the part with this key, e.g. "get links" or "read /proc/loadavg". */
-export function askedText(key: string): string {
+export function partCommandText(key: string): string {
   const [part, ...args]: readonly [PartName, ...string[]] = JSON.parse(key);
   return commandOf({ part, words: args })
     .join(' ')

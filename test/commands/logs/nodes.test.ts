@@ -5,7 +5,7 @@ import type { Settings } from '../../../source/config/settings.ts';
 import { createChannel } from '../../../source/state/channel.ts';
 import { createEndpoints } from '../../../source/state/endpoints.ts';
 import { createClient } from '../../../source/talosctl/client.ts';
-import type { Answer, Call, Runner } from '../../../source/talosctl/runner.ts';
+import type { Call, CallResult, Runner } from '../../../source/talosctl/runner.ts';
 
 const member = (hostname: string, address: string) => ({
   node: '192.0.2.1',
@@ -37,7 +37,7 @@ const settings = {
   certificateNotAfter: null,
 } as unknown as Settings;
 
-function open(answer: (call: Call) => Partial<Answer>) {
+function open(answer: (call: Call) => Partial<CallResult>) {
   const calls: string[] = [];
   const runner: Runner = {
     async run(call) {

@@ -1,5 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { answerTo, option, promptOf, type Question, questionLines } from '../../../source/commands/shared/question.ts';
+import {
+  option,
+  parseAnswer,
+  promptOf,
+  type Question,
+  questionLines,
+} from '../../../source/commands/shared/question.ts';
 
 const ask = (patch: Partial<Question> = {}): Question => ({
   key: 'key',
@@ -32,23 +38,23 @@ describe('a question', () => {
 
   it('takes a word to the letter, and a number', () => {
     const question = ask({ typed: typed('intel') });
-    expect(answerTo(question, 'intel')).toEqual({ kind: 'typed' });
-    expect(answerTo(question, ' 2 ')).toEqual({ kind: 'option', index: 1 });
+    expect(parseAnswer(question, 'intel')).toEqual({ kind: 'typed' });
+    expect(parseAnswer(question, ' 2 ')).toEqual({ kind: 'option', index: 1 });
     for (const line of ['', ' ', 'Intel', 'intel ', ' intel', 'inte', '0', '4', '1.', '01', 'skip'])
-      expect(answerTo(question, line), JSON.stringify(line)).toBeNull();
+      expect(parseAnswer(question, line), JSON.stringify(line)).toBeNull();
   });
 
   it('takes any other text only where one is asked for', () => {
-    expect(answerTo(ask({ other: 'a version' }), ' v1.13.9 ')).toEqual({ kind: 'other', text: 'v1.13.9' });
-    expect(answerTo(ask({ other: 'a version' }), '  ')).toBeNull();
+    expect(parseAnswer(ask({ other: 'a version' }), ' v1.13.9 ')).toEqual({ kind: 'other', text: 'v1.13.9' });
+    expect(parseAnswer(ask({ other: 'a version' }), '  ')).toBeNull();
   });
 
   it('keeps a node that is called like a number apart from the numbers', () => {
     const question = ask({ typed: typed('1') });
     expect(promptOf(question)).toBe('Type 1 to continue, or a number: #1 skip, #2 pause, #3 abort.');
-    expect(answerTo(question, '1')).toEqual({ kind: 'typed' });
-    expect(answerTo(question, '#1')).toEqual({ kind: 'option', index: 0 });
-    expect(answerTo(question, '2')).toBeNull();
+    expect(parseAnswer(question, '1')).toEqual({ kind: 'typed' });
+    expect(parseAnswer(question, '#1')).toEqual({ kind: 'option', index: 0 });
+    expect(parseAnswer(question, '2')).toBeNull();
   });
 });
 
@@ -56,14 +62,14 @@ it('takes an option by its label, and still by its number', () => {
   const typed = { word: 'intel', prompt: 'Type intel to continue' };
   const question = ask({ typed, isByLabel: true });
   expect(promptOf(question)).toBe('Type intel to continue, or "skip", "pause" or "abort".');
-  for (const line of ['pause', '2']) expect(answerTo(question, line)).toEqual({ kind: 'option', index: 1 });
+  for (const line of ['pause', '2']) expect(parseAnswer(question, line)).toEqual({ kind: 'option', index: 1 });
   // A node with the name of an option.
   expect(promptOf({ ...question, typed: { ...typed, word: 'skip' } })).toContain('1 skip');
 });
 
 it.each([[['intel', '1']], [['intel', 'intel']]])('numbers the nodes %j', (names) => {
   const question = ask({ options: names.map((name) => option(name)), isByLabel: true });
-  expect([promptOf(question), answerTo(question, '1')]).toEqual([
+  expect([promptOf(question), parseAnswer(question, '1')]).toEqual([
     `Type a number: 1 intel, 2 ${names[1]}.`,
     { kind: 'option', index: 0 },
   ]);

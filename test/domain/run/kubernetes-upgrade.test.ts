@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { nextLines } from '../../../source/commands/run/next-lines.ts';
 import type { PowerTask } from '../../../source/domain/power/types.ts';
-import { choicesOf, coveredAnswer } from '../../../source/domain/run/choices.ts';
+import { choicesOf, getAutoConfirmation } from '../../../source/domain/run/choices.ts';
 import { nextOf, reportOf } from '../../../source/domain/run/report.ts';
 import { reportMarkdown } from '../../../source/domain/run/report-text.ts';
 import type { RunTask } from '../../../source/domain/run/types.ts';
@@ -69,7 +69,7 @@ describe('a new image', () => {
     run.see({ ...onTrial, lacks: [] });
     expect(run.state()).toMatchObject({ phase: 'checking', action: 'keep' });
     run.check({ before: beforeApply('trial') });
-    expect(coveredAnswer(run.state(), false)).toMatchObject({ type: 'confirmed', typed: names[0] });
+    expect(getAutoConfirmation(run.state(), false)).toMatchObject({ type: 'confirmed', typed: names[0] });
   });
 
   it('reverts if it never does, and can be tried again', () => {
@@ -122,10 +122,10 @@ it('a cordon of a drain that was interrupted is taken away afterwards', () => {
 
 describe('the confirmation of a part', () => {
   it('covers the other control planes, while the one who gave it is there', () => {
-    expect(coveredAnswer(asked('kube-apiserver').state(), true)).toBeNull();
+    expect(getAutoConfirmation(asked('kube-apiserver').state(), true)).toBeNull();
     const run = second('kube-apiserver');
-    expect(coveredAnswer(run.state(), true)).toMatchObject({ typed: names[1] });
-    expect(coveredAnswer(run.state(), false)).toBeNull();
+    expect(getAutoConfirmation(run.state(), true)).toMatchObject({ typed: names[1] });
+    expect(getAutoConfirmation(run.state(), false)).toBeNull();
   });
 
   it('names the nodes that follow without a question', () => {
@@ -139,9 +139,9 @@ describe('the confirmation of a part', () => {
     const run = second('kube-apiserver');
     const { asked: found } = run.state();
     const state = { ...run.state(), asked: found && { ...found, warnings: ['news'] } };
-    expect(coveredAnswer(state, true)).toBeNull();
+    expect(getAutoConfirmation(state, true)).toBeNull();
     // Of the whole upgrade, and confirmed with its first step.
-    expect(coveredAnswer({ ...state, accepted: ['news'] }, true)).not.toBeNull();
+    expect(getAutoConfirmation({ ...state, accepted: ['news'] }, true)).not.toBeNull();
   });
 
   it('covers the kubelets of other workers, if the user wants that', () => {
@@ -162,14 +162,14 @@ describe('the confirmation of a part', () => {
           })),
         },
       }) as typeof state;
-    expect(coveredAnswer(inRow('worker', true), true)).not.toBeNull();
-    expect(coveredAnswer(inRow('worker', true), false)).toBeNull();
-    expect(coveredAnswer(inRow('worker', false), true)).toBeNull();
-    expect(coveredAnswer(inRow('controlplane', true), true)).toBeNull();
+    expect(getAutoConfirmation(inRow('worker', true), true)).not.toBeNull();
+    expect(getAutoConfirmation(inRow('worker', true), false)).toBeNull();
+    expect(getAutoConfirmation(inRow('worker', false), true)).toBeNull();
+    expect(getAutoConfirmation(inRow('controlplane', true), true)).toBeNull();
   });
 
   it('covers no other kubelet', () => {
-    expect(coveredAnswer(second('kubelet').state(), true)).toBeNull();
+    expect(getAutoConfirmation(second('kubelet').state(), true)).toBeNull();
   });
 });
 

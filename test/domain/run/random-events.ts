@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import type {
-  Asked,
   Choice,
   Observation,
+  PendingConfirmation,
   RunEvent,
   RunSnapshot,
   RunState,
@@ -148,7 +148,7 @@ const snapshotOf = ({ isFound, nth }: Draw): RunSnapshot | null =>
   isFound ? { path: `/state/${nth}.db`, bytes: nth, sha256: `${nth}` } : null;
 
 /** Each check finds another command: through another endpoint, or for another node. */
-function foundBy(draw: Draw, address: string): Asked | null {
+function foundBy(draw: Draw, address: string): PendingConfirmation | null {
   const { before: now, isFound, isOwnCommand, address: other, nth } = draw;
   if (!isFound) return null;
   const found = foundAt(isOwnCommand ? address : other, now);

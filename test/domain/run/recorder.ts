@@ -2,10 +2,10 @@ import { getConfirmationWord } from '../../../source/domain/run/choices.ts';
 import { advance, begin } from '../../../source/domain/run/machine.ts';
 import type { TimedEvent } from '../../../source/domain/run/report-history.ts';
 import type {
-  Asked,
   Choice,
   Installed,
   Observation,
+  PendingConfirmation,
   RunEvent,
   RunPlan,
   RunSnapshot,
@@ -23,7 +23,7 @@ export interface Recorder {
   readonly entries: () => readonly TimedEvent[];
   readonly send: (event: RunEvent) => void;
   readonly prepare: (snapshot: RunSnapshot | null, problems?: readonly string[]) => void;
-  readonly check: (patch?: Partial<Asked>) => void;
+  readonly check: (patch?: Partial<PendingConfirmation>) => void;
   readonly confirm: () => void;
   readonly started: () => void;
   readonly end: (end: StepEnd, installed: Installed) => void;
@@ -53,7 +53,7 @@ export function record(plan: RunPlan): Recorder {
     check(patch = {}) {
       if (state.phase === 'between') send({ type: 'gate passed', ticket: state.ticket });
       const { command } = turn();
-      const found: Asked = { before, command, does: [], meanwhile: [], warnings: [], ...patch };
+      const found: PendingConfirmation = { before, command, does: [], meanwhile: [], warnings: [], ...patch };
       send({ type: 'checked', blocked: [], found, ...asked() });
     },
     confirm: () => send({ type: 'confirmed', typed: getConfirmationWord(turn(), state.plan), ...asked() }),

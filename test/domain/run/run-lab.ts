@@ -4,11 +4,11 @@ import { getConfirmationWord } from '../../../source/domain/run/choices.ts';
 import { advance, begin } from '../../../source/domain/run/machine.ts';
 import type {
   Advance,
-  Asked,
   Before,
   Choice,
   Installed,
   Observation,
+  PendingConfirmation,
   RunEffect,
   RunEvent,
   RunNode,
@@ -80,7 +80,7 @@ export const before: Before = {
 };
 
 /** What a check finds of this node, that nothing blocks. */
-export function foundAt(address: string, now: Partial<Before> = {}): Asked {
+export function foundAt(address: string, now: Partial<Before> = {}): PendingConfirmation {
   const command = { program: 'talosctl', command: ['upgrade'], endpoint: '10.0.0.9', node: address };
   return { before: { ...before, ...now }, command, does: [], meanwhile: [], warnings: [] };
 }

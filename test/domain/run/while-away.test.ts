@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { begin } from '../../../source/domain/run/machine.ts';
 import type { RunState } from '../../../source/domain/run/types.ts';
-import { awaitedAnswer, sinceOf } from '../../../source/domain/run/while-away.ts';
+import { getPendingQuestion, sinceOf } from '../../../source/domain/run/while-away.ts';
 import { type Recorder, record, upgradeNext } from './recorder.ts';
 import { exit, rolledBack, runPlan, silent, unchanged, upgraded } from './run-lab.ts';
 
@@ -154,7 +154,7 @@ describe('a run that has ended', () => {
 });
 
 const { state } = begin(runPlan());
-const words = (patch: Partial<RunState>) => awaitedAnswer({ ...state, ...patch })?.words ?? null;
+const words = (patch: Partial<RunState>) => getPendingQuestion({ ...state, ...patch })?.words ?? null;
 
 it('says what a run waits for, without details', () => {
   expect(words({ phase: 'confirming' })).toBe('upgrade of m1mac waits for your confirmation');

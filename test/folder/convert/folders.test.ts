@@ -168,8 +168,8 @@ describe('a heap of patches', () => {
     const guessed = await convertedFolder(folder, { nodes: mixed });
     expect(summary(guessed)['extra.yaml']).toEqual(forWorkersToo);
     expect(guessed.guesses).toContain('extra.yaml: all nodes (a guess)');
-    const askAll = async () => new Map([['127.0.0.21', documentsOf(files['extra.yaml'])]]);
-    for (const known of [{ askAll }, { answers: { 'extra.yaml': 'controlplane' } } as const]) {
+    const readFromNodes = async () => new Map([['127.0.0.21', documentsOf(files['extra.yaml'])]]);
+    for (const known of [{ readFromNodes }, { answers: { 'extra.yaml': 'controlplane' } } as const]) {
       const found = await convertedFolder(folder, { nodes: mixed, ...known });
       expect(summary(found)['extra.yaml']).toEqual(['talos-api-access']);
     }

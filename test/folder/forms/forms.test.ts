@@ -2,7 +2,7 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { afterEach, describe, expect, it } from 'vitest';
 import { commandOfForm } from '../../../source/folder/forms/read-form.ts';
 import type { LocalProgram } from '../../../source/talosctl/child.ts';
-import type { Answer } from '../../../source/talosctl/runner.ts';
+import type { CallResult } from '../../../source/talosctl/runner.ts';
 import { answer } from '../../helpers/fake-runner.ts';
 import { copyOf, expectedOf, openCompared, recordedRun } from '../../helpers/folders.ts';
 
@@ -28,7 +28,7 @@ const forms = {
   talstomize: {
     made: (node: string) => expectedOf('talstomize', node),
     command: 'talstomize build . --output {output}',
-    run: (program: LocalProgram): Answer =>
+    run: (program: LocalProgram): CallResult =>
       program.file === 'talosctl' ? answer({}) : recordedRun('talstomize', 'build-to-another-folder')(program),
     // talosctl checks each result.
     starts: 4,
@@ -36,7 +36,7 @@ const forms = {
   talm: {
     made: withNodeFile,
     command: 'talm template --offline --full -f {file}',
-    run({ file, arguments: words }: LocalProgram): Answer {
+    run({ file, arguments: words }: LocalProgram): CallResult {
       const node = /(\w+)\.yaml$/.exec(words.at(-1) ?? '')?.[1] ?? '';
       return file === 'talosctl'
         ? answer({ stdout: withNodeFile(node) })
@@ -47,7 +47,7 @@ const forms = {
   'just-jinja': {
     made: (node: string) => expectedOf('just-jinja', node),
     command: 'just talos render-config {node}',
-    run: (program: LocalProgram): Answer =>
+    run: (program: LocalProgram): CallResult =>
       recordedRun('just-jinja', `render-config-${program.arguments.at(-1)}`)(program),
     starts: 3,
   },
@@ -130,7 +130,7 @@ it.each([
 it('a patch that was cut off after a whole line is still valid: what it lacks is a difference', async () => {
   const { top } = open('talstomize');
   const recorded = recordedRun('talstomize', 'build-patch-cut-after-a-full-line');
-  const run = async (program: LocalProgram): Promise<Answer> => {
+  const run = async (program: LocalProgram): Promise<CallResult> => {
     if (program.file === 'talosctl') return answer({});
     const made = recorded({ ...program, arguments: ['--output', program.arguments.at(-1) ?? ''] });
     const file = `${program.arguments.at(-1)}/m1mac.yaml`;
@@ -149,7 +149,7 @@ it('talstomize ignores fields that only newer versions know, and so does the com
   const { top, put, text } = open('talstomize');
   put('talstomize.yaml', `${text('talstomize.yaml')}talosVersion: v1.14.4\n`);
   const whole = recordedRun('talstomize', 'build-to-another-folder');
-  const run = async (program: LocalProgram): Promise<Answer> =>
+  const run = async (program: LocalProgram): Promise<CallResult> =>
     program.file === 'talosctl' ? answer({}) : whole(program);
   expect((await openCompared(top, forms.talstomize.made, untrusted).compare()).of('ryzen')).toEqual([]);
   expect((await openCompared(top, forms.talstomize.made, { run }).compare()).states.ryzen).toBe('in sync');
@@ -178,7 +178,7 @@ it('a program that is not installed is named, and its folder compared in part', 
 });
 
 describe('a program that fails, or says that it has not', () => {
-  const failing = async (name: keyof typeof forms, run: (program: LocalProgram) => Answer, put = '') => {
+  const failing = async (name: keyof typeof forms, run: (program: LocalProgram) => CallResult, put = '') => {
     const { top, put: write } = open(name);
     if (put !== '') write(put, 'machine:\n  install:\n  dis\n');
     const { folder, states } = await openCompared(top, forms[name].made, {
@@ -229,7 +229,7 @@ describe('a program that fails, or says that it has not', () => {
 
   it('talm hides encrypted values, and is asked for them', async () => {
     const { top } = open('talm');
-    const run = async (program: LocalProgram): Promise<Answer> => {
+    const run = async (program: LocalProgram): Promise<CallResult> => {
       const words = program.arguments.filter((word) => word !== '--show-secrets');
       const made = forms.talm.run({ ...program, arguments: words });
       const isHidden = words.length === program.arguments.length;

@@ -53,7 +53,7 @@ function editor({ disk = whole, active = disk, isSilent = false, validate = () =
   const options = {
     engine: {
       store: { getState: () => state },
-      feed: { askAll: async () => reading },
+      feed: { readFromNodes: async () => reading },
       client: {},
       beforeStop: () => {},
     },

@@ -49,7 +49,7 @@ function opened() {
   const engine = {
     client,
     store: cluster,
-    feed: { askAll: (nodes: readonly string[], read: (nodes: readonly string[]) => unknown) => read(nodes) },
+    feed: { readFromNodes: (nodes: readonly string[], read: (nodes: readonly string[]) => unknown) => read(nodes) },
     beforeStop: (stop: () => Promise<void>) => stops.push(stop),
   } as unknown as Engine;
   // A talosctl that accepts everything.

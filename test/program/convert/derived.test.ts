@@ -28,8 +28,8 @@ function engineWith(image: string, trial = old, kept = old, updatedAt = 1) {
     readPart: async ({ words: [type] }: { readonly words: readonly string[] }) =>
       reading(type === 'kubeletspecs' ? [{ id: 'kubelet', spec: { image, token: 'abcdef' } }] : null),
   };
-  const askAll = (nodes: readonly string[], read: (nodes: readonly string[]) => unknown) => read(nodes);
-  return { client, feed: { askAll } } as unknown as Parameters<typeof readDerived>[0];
+  const readFromNodes = (nodes: readonly string[], read: (nodes: readonly string[]) => unknown) => read(nodes);
+  return { client, feed: { readFromNodes } } as unknown as Parameters<typeof readDerived>[0];
 }
 
 it('keeps what a node makes of its configuration, once for each boot, and no secret', async () => {

@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { lastValue } from '../../../source/domain/loaded.ts';
-import { askClusterId, openOnce } from '../../../source/program/run/unfinished-run.ts';
+import { loadClusterIdIntoSurvey, openOnce } from '../../../source/program/run/unfinished-run.ts';
 import { createSurveyStore, updateSurvey } from '../../../source/state/preflight/survey-store.ts';
 import { createClusterStore } from '../../../source/state/store.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
@@ -19,7 +19,7 @@ it('the cluster ID is asked of the next node if the first refuses to tell it', a
       },
     },
   };
-  await askClusterId(engine as unknown as Parameters<typeof askClusterId>[0]);
+  await loadClusterIdIntoSurvey(engine as unknown as Parameters<typeof loadClusterIdIntoSurvey>[0]);
   expect(asked).toEqual(['192.168.1.101', '192.168.1.102']);
   expect(lastValue(surveyStore.getState().cluster.clusterId)).toBe('the id');
 });

@@ -9,7 +9,7 @@ import { createSurvey } from '../../../source/state/preflight/survey.ts';
 import { createSurveyStore, type SurveyStore } from '../../../source/state/preflight/survey-store.ts';
 import { auditedRunner } from '../../../source/talosctl/audited-runner.ts';
 import { createClient } from '../../../source/talosctl/client.ts';
-import type { Answer, Call } from '../../../source/talosctl/runner.ts';
+import type { Call, CallResult } from '../../../source/talosctl/runner.ts';
 import { callText } from '../../helpers/fake-runner.ts';
 import { type FeedLab, type FeedLabOptions, startLab } from '../../helpers/feed-lab.ts';
 import { releases } from '../../helpers/releases.ts';
@@ -39,7 +39,7 @@ export interface ActionsLab extends FeedLab {
   readonly readKubernetes: ReturnType<typeof vi.fn<ActionOptions['readKubernetes']>>;
   readonly evictPods: ReturnType<typeof vi.fn<ActionOptions['evictPods']>>;
   /** Takes the place of single answers; `answer` has the simulated talosctl give its own. */
-  intercept: (call: Call, answer: () => Promise<Answer>) => Promise<Answer>;
+  intercept: (call: Call, answer: () => Promise<CallResult>) => Promise<CallResult>;
   /** Keeps the audit log from being written. */
   noteProblem: Error | null;
   getBusyReason: (address: string) => string | null;
@@ -159,7 +159,7 @@ export async function startActionsLab(given: FeedLabOptions = {}): Promise<Actio
 }
 
 /** What talosctl answers at once. */
-export function answered(parts: Partial<Answer>): Promise<Answer> {
+export function answered(parts: Partial<CallResult>): Promise<CallResult> {
   return Promise.resolve({ stdout: '', stderr: '', exitCode: 0, durationMs: 10, failure: null, ...parts });
 }
 

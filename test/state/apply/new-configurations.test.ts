@@ -32,7 +32,7 @@ function open(options: Partial<NewConfigurationsOptions> = {}, source: 'edit' | 
     cluster: createStore(() => clusterOf(nodes)),
     surveyStore,
     client: { readConfigurations: () => Promise.reject(new Error('only the channel asks')) },
-    channel: { askAll: askAll as never },
+    channel: { readFromNodes: askAll as never },
     publicKeyOf: () => null,
     readFolder: async () => ({ kind: 'none' }),
     checkText: async () => null,

@@ -30,7 +30,7 @@ async function setUp(options: Partial<RenewalOptions> = {}) {
   const renewal = createRenewal({
     cluster: createClusterStore(clusterOf(homelabNodes)),
     channel: {
-      askAll: (nodes, read, { signal, timeoutMs = 1 }) => read(nodes, { endpoint: 'e', signal, timeoutMs }),
+      readFromNodes: (nodes, read, { signal, timeoutMs = 1 }) => read(nodes, { endpoint: 'e', signal, timeoutMs }),
     },
     client: {
       async createTalosconfig(node: string, roles: readonly string[], file: string, _: Via) {

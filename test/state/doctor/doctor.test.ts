@@ -13,7 +13,7 @@ afterEach(() => vi.useRealTimers());
 /** No machine says anything beyond the live view. */
 const silentMachines: Omit<DoctorOptions, 'cluster'> = {
   client: { readPart: () => Promise.reject(new Error('not used')) },
-  askAll: async (nodes) => ({
+  readFromNodes: async (nodes) => ({
     values: new Map(),
     errors: new Map(nodes.map((node) => [node, { ...timeout, connection: false, answered: true }])),
     endpointFailure: null,

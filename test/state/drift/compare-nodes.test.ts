@@ -25,8 +25,8 @@ const fleet = (count: number) =>
 it('a role that may not read configurations is said once, and no node is asked', async () => {
   const cluster = createStore(() => clusterOf(fleet(40), { roles: ['os:reader'] }));
   const store = createStore<DriftState>(() => ({ folder: { kind: 'reading' }, nodes: {} }));
-  const askAll = () => Promise.reject(new Error('nobody is to be asked'));
-  const options = { cluster, client, channel: { askAll }, publicKeyOf: () => null };
+  const readFromNodes = () => Promise.reject(new Error('nobody is to be asked'));
+  const options = { cluster, client, channel: { readFromNodes }, publicKeyOf: () => null };
   await compareNodes(forAll, options, store, new AbortController().signal);
   const { ids } = cluster.getState().nodes;
   const input = { cluster: cluster.getState(), own: store.getState(), nodes: ids, now: readAt };
@@ -44,7 +44,7 @@ it('200 nodes are read with a few calls', async () => {
     return { values: new Map(addresses.map((one) => [one, own])), errors: new Map(), endpointFailure: null };
   };
   const cluster = createStore(() => clusterOf(fleet(200)));
-  const options = { cluster, client, channel: { askAll: askAll as never }, publicKeyOf: () => null };
+  const options = { cluster, client, channel: { readFromNodes: askAll as never }, publicKeyOf: () => null };
   await compareNodes(forAll, options, store, new AbortController().signal);
   expect(calls).toEqual(Array(8).fill(25));
   expect(Object.values(store.getState().nodes).map(getDriftStatus)).toEqual(Array(200).fill('in step'));
@@ -67,7 +67,7 @@ it('a node that has never answered is not read, and its file is not called one f
     {
       cluster: createStore(() => clusterOf([silent])),
       client: { readConfigurations: never },
-      channel: { askAll: never },
+      channel: { readFromNodes: never },
       publicKeyOf: () => null,
     },
     store,
@@ -96,7 +96,7 @@ it('settings in new documents are compared with those of a node that has them in
   });
   const store = createStore<DriftState>(() => ({ folder: { kind: 'reading' }, nodes: {} }));
   const cluster = createStore(() => clusterOf(nodes));
-  const options = { cluster, client, channel: { askAll: askAll as never }, publicKeyOf: () => null };
+  const options = { cluster, client, channel: { readFromNodes: askAll as never }, publicKeyOf: () => null };
   await compareNodes(reading, options, store, new AbortController().signal);
   const input = {
     cluster: cluster.getState(),
@@ -128,7 +128,7 @@ it('a new form that is staged is not in step yet, though all values are the same
   });
   const store = createStore<DriftState>(() => ({ folder: { kind: 'reading' }, nodes: {} }));
   const cluster = createStore(() => clusterOf(fleet(1)));
-  const options = { cluster, client, channel: { askAll: askAll as never }, publicKeyOf: () => null };
+  const options = { cluster, client, channel: { readFromNodes: askAll as never }, publicKeyOf: () => null };
   const reading = { ...forAll, entries: [{ ...factsOf(documents), file: 'worker.yaml', documents }] };
   await compareNodes(reading, options, store, new AbortController().signal);
   expect(Object.values(store.getState().nodes).map(getDriftStatus)).toEqual(['staged']);

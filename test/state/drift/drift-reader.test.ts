@@ -11,7 +11,7 @@ it('the folder is compared again when a node runs another version', async () => 
   const reader = createDriftReader({
     cluster,
     client: { readConfigurations: never },
-    channel: { askAll: never },
+    channel: { readFromNodes: never },
     publicKeyOf: () => null,
     folder: {
       async read() {

@@ -36,12 +36,12 @@ async function watched(options: Watched = {}) {
   const client = createClient(lab.runner);
   const readPart = vi.fn(client.readPart);
   const server = { readyz };
-  const askServers = vi.fn(async (addresses: readonly string[]) => addresses.map(() => server.readyz));
+  const probeApiServers = vi.fn(async (addresses: readonly string[]) => addresses.map(() => server.readyz));
   const watch = watchApiServers({
     cluster: lab.store,
     client: { readPart },
-    askAll: lab.feed.askAll,
-    askServers,
+    readFromNodes: lab.feed.readFromNodes,
+    probeApiServers,
     fixedNodes,
   });
   watch.keepUp(isShown);
@@ -54,24 +54,24 @@ async function watched(options: Watched = {}) {
     );
   }
   await vi.advanceTimersByTimeAsync(10_000);
-  return { seen, lab, server, readPart, askServers, health };
+  return { seen, lab, server, readPart, probeApiServers, health };
 }
 
 describe('the API servers', () => {
   it('of an idle cluster cost two calls in ten minutes, and no request to Kubernetes', async () => {
-    const { readPart, askServers, health } = await watched();
+    const { readPart, probeApiServers, health } = await watched();
     await vi.advanceTimersByTimeAsync(11 * minute);
     expect(readPart).toHaveBeenCalledTimes(4);
-    expect(askServers).not.toHaveBeenCalled();
+    expect(probeApiServers).not.toHaveBeenCalled();
     expect(health()).toBe('healthy');
   });
 
   it('that this computer cannot reach are no fault of the cluster', async () => {
-    const { lab, server, askServers, health } = await watched();
+    const { lab, server, probeApiServers, health } = await watched();
     server.readyz = { kind: 'silent', problem: 'refused' };
     lab.feed.noteKubernetes(refused);
     await vi.advanceTimersByTimeAsync(10_000);
-    expect(askServers).toHaveBeenCalledOnce();
+    expect(probeApiServers).toHaveBeenCalledOnce();
     expect(health()).toBe('healthy');
   });
 
@@ -88,8 +88,8 @@ describe('the API servers', () => {
   it.each<Watched>([{ isShown: false }, { roles: ['os:reader'] }])(
     'of named nodes are not asked: %j',
     async (options) => {
-      const { askServers, health } = await watched({ ...options, fixedNodes: true });
-      expect(askServers).not.toHaveBeenCalled();
+      const { probeApiServers, health } = await watched({ ...options, fixedNodes: true });
+      expect(probeApiServers).not.toHaveBeenCalled();
       expect(health()).toBe('healthy');
     },
   );

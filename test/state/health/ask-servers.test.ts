@@ -6,29 +6,29 @@ const address = '192.168.1.101';
 /** A control plane whose API server listens at the configured port. */
 function openServer(port: number) {
   const server = { port, isReachable: true, isReadable: true };
-  const askAll = vi.fn(async () => ({
+  const readFromNodes = vi.fn(async () => ({
     values: new Map(server.isReadable ? [[address, { apiServerPort: server.port }]] : []),
   }));
   const asker = createServerAsker({
     client: { readSurvey: vi.fn() },
-    askAll: askAll as unknown as ServerAskerOptions['askAll'],
+    readFromNodes: readFromNodes as unknown as ServerAskerOptions['readFromNodes'],
     readKubeconfig: async () => ({ value: 'kubeconfig' }),
-    askReadyz: async (_, at) =>
+    requestReadyz: async (_, at) =>
       server.isReachable && at.port === server.port ? { kind: 'serving' } : { kind: 'silent', problem: 'refused' },
     timeoutMs: 1000,
   });
   const ask = async () => (await asker([address], false, new AbortController().signal))[0]?.kind;
-  return { server, askAll, ask };
+  return { server, readFromNodes, ask };
 }
 
 it.each([
   [true, 'serving'],
   [false, 'silent'],
 ])('reads the port once (reachable: %s)', async (isReachable, kind) => {
-  const { server, askAll, ask } = openServer(7443);
+  const { server, readFromNodes, ask } = openServer(7443);
   server.isReachable = isReachable;
   expect([await ask(), await ask(), await ask()]).toEqual([kind, kind, kind]);
-  expect(askAll).toHaveBeenCalledOnce();
+  expect(readFromNodes).toHaveBeenCalledOnce();
 });
 
 it('follows an API server to its new port', async () => {

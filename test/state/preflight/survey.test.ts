@@ -4,7 +4,7 @@ import type { NodeRecord } from '../../../source/domain/node.ts';
 import { surveyOf, unreadNode } from '../../../source/domain/preflight/survey.ts';
 import { whenSurveyed } from '../../../source/state/preflight/survey.ts';
 import { update } from '../../../source/state/store.ts';
-import type { Answer } from '../../../source/talosctl/runner.ts';
+import type { CallResult } from '../../../source/talosctl/runner.ts';
 import { AppError } from '../../../source/text/errors.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { answer } from '../../helpers/fake-runner.ts';
@@ -14,7 +14,7 @@ import { noPods, type SurveyLab, type SurveyLabOptions, startSurveyLab } from '.
 
 const [ryzen, intel, m1mac] = ['192.168.1.101', '192.168.1.102', '192.168.1.103'] as const;
 const facts = Object.keys(unreadNode) as (keyof typeof unreadNode)[];
-const forever = new Promise<Answer>(() => {});
+const forever = new Promise<CallResult>(() => {});
 
 beforeEach(() => vi.useFakeTimers());
 const labs: SurveyLab[] = [];
@@ -363,9 +363,9 @@ describe('pulling', () => {
   const isPull = (call: { readonly command: readonly string[] }) => call.command[1] === 'pull';
 
   it('is done on one node a call, few at once, and told as it goes', async () => {
-    const answers: ((one: Answer) => void)[] = [];
+    const answers: ((one: CallResult) => void)[] = [];
     const run = (call: { readonly command: readonly string[] }) =>
-      isPull(call) ? new Promise<Answer>((resolve) => answers.push(resolve)) : undefined;
+      isPull(call) ? new Promise<CallResult>((resolve) => answers.push(resolve)) : undefined;
     const lab = begin({ run });
     await complete(lab);
     const addresses = Array.from({ length: 10 }, (_, index) => `10.0.0.${index}`);

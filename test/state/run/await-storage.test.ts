@@ -2,14 +2,14 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { nextLines } from '../../../source/commands/run/next-lines.ts';
 import { runQuestion, standOf } from '../../../source/commands/run/run-question.ts';
 import { choicesOf } from '../../../source/domain/run/choices.ts';
-import type { StorageAnswer } from '../../../source/domain/run/storage-wait.ts';
+import type { StorageReadResult } from '../../../source/domain/run/storage-wait.ts';
 import type { StorageReading } from '../../../source/domain/storage/types.ts';
 import type { RunDriver } from '../../../source/state/run/runner.ts';
 import { attend, attendToEnd, clusterId, type Lab, openLab, plan, runOf, stateOf, until } from './runner-lab.ts';
 import { acceptedWith, degraded, lastCopy, vault } from './storage-world.ts';
 
 let lab: Lab;
-let reported: StorageReading | Extract<StorageAnswer, { problem: string }>;
+let reported: StorageReading | Extract<StorageReadResult, { problem: string }>;
 beforeEach(() => {
   lab = openLab();
   reported = vault();

@@ -70,7 +70,7 @@ export function createHands(world: World, watches: Set<(reasons: readonly string
     },
     configurationFor: () => null,
     changedPlaces: () => [],
-    async askMembers(_state, { address }) {
+    async checkQuorum(_state, { address }) {
       calls.push(`askMembers ${address}`);
       return { blocker: null, isHeard: true };
     },

@@ -39,12 +39,12 @@ describe('the quorum of etcd', () => {
   const lost = { blocker, isHeard: true };
 
   it('is asked for between the word and the start: without it nothing is started', async () => {
-    lab.hands.askMembers = async () => lost;
+    lab.hands.checkQuorum = async () => lost;
     const runner = await confirmed();
     await pass(second);
     expect(lab.world.started).toEqual([]);
     expect(stateOf(runner)).toMatchObject({ phase: 'failed', step: null, reasons: [blocker] });
-    lab.hands.askMembers = async () => ({ blocker: null, isHeard: true });
+    lab.hands.checkQuorum = async () => ({ blocker: null, isHeard: true });
     runner.choose('retry');
     const { ticket } = await until(runner, 'confirming');
     runner.confirm(ticket, 'm1mac');
@@ -53,7 +53,7 @@ describe('the quorum of etcd', () => {
   });
 
   it.each(['abort', 'end talosctl'] as const)('is no longer waited for after %s', async (choice) => {
-    lab.hands.askMembers = (_state, _node, signal) =>
+    lab.hands.checkQuorum = (_state, _node, signal) =>
       new Promise((resolve) => {
         const answer = () => resolve({ blocker: null, isHeard: true });
         signal.addEventListener('abort', answer);
@@ -84,7 +84,7 @@ describe('the quorum of etcd', () => {
     const runner = await confirmed();
     await pass(second);
     expect(lab.world.started).toHaveLength(1);
-    lab.hands.askMembers = async () => later;
+    lab.hands.checkQuorum = async () => later;
     await pass(15 * second);
     return runner;
   }

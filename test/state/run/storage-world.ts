@@ -1,4 +1,4 @@
-import { plannedStorage, type StorageAnswer } from '../../../source/domain/run/storage-wait.ts';
+import { plannedStorage, type StorageReadResult } from '../../../source/domain/run/storage-wait.ts';
 import type { RunPlan } from '../../../source/domain/run/types.ts';
 import type { Damage, StorageReading, StorageState } from '../../../source/domain/storage/types.ts';
 import { createSurveyStore } from '../../../source/state/preflight/survey-store.ts';
@@ -82,7 +82,7 @@ export function createStorageWorld({ volumes, rebuild, status, lag, skew }: Stor
 
   return {
     reading,
-    answer(node: string): StorageAnswer {
+    answer(node: string): StorageReadResult {
       if (Date.now() >= outage.until) return { readings: [reading()], node };
       if (outage.kind === 'unreachable') return { problem: 'connection refused' };
       const unreadable = { id: 'vault', title: 'Vault', problem: 'forbidden' };

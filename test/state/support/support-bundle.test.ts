@@ -7,7 +7,7 @@ import { createChannel } from '../../../source/state/channel.ts';
 import { createEndpoints } from '../../../source/state/endpoints.ts';
 import { collectBundle, createSupportFiles, encryptsBundles } from '../../../source/state/support/support-bundle.ts';
 import { createClient } from '../../../source/talosctl/client.ts';
-import type { Answer, Call } from '../../../source/talosctl/runner.ts';
+import type { Call, CallResult } from '../../../source/talosctl/runner.ts';
 import { answer } from '../../helpers/fake-runner.ts';
 
 const intel = '192.168.1.102';
@@ -30,7 +30,7 @@ Support bundle is written to x
 const archive = zipOf([{ name: 'dmesg.log', text: 'up' }]);
 
 /** A talosctl that does this at its one call, or at each, through endpoints in turn. */
-function talosctl(run: (call: Call) => Answer | Promise<Answer>, endpoints: readonly string[] = ['e']) {
+function talosctl(run: (call: Call) => CallResult | Promise<CallResult>, endpoints: readonly string[] = ['e']) {
   const calls: Call[] = [];
   const client = createClient({
     async run(call) {

@@ -30,7 +30,8 @@ it('what takes long has its own time limit, and is not read again when one comes
       },
     },
     channel: {
-      askAll: (nodes, read, { signal, timeoutMs = 25_000 }) => read(nodes, { endpoint: ryzen, timeoutMs, signal }),
+      readFromNodes: (nodes, read, { signal, timeoutMs = 25_000 }) =>
+        read(nodes, { endpoint: ryzen, timeoutMs, signal }),
       follow: () => Promise.reject(new Error('nothing is followed')),
     },
     now: () => 0,

@@ -25,7 +25,7 @@ async function callsFor(
         };
       },
     },
-    askAll: (nodes, read, { signal, timeoutMs = 25_000 }) =>
+    readFromNodes: (nodes, read, { signal, timeoutMs = 25_000 }) =>
       read(nodes, { endpoint: '192.168.1.101', timeoutMs, signal }),
     signal: new AbortController().signal,
     now: () => 0,
@@ -75,7 +75,7 @@ it('reads everybody but the one that hangs, wherever it stands in the list', asy
             durationMs: 1,
           }),
         },
-        askAll: (nodes, read, { signal }) => read(nodes, { endpoint: '10.0.0.1', timeoutMs: 1, signal }),
+        readFromNodes: (nodes, read, { signal }) => read(nodes, { endpoint: '10.0.0.1', timeoutMs: 1, signal }),
         signal: new AbortController().signal,
         now: () => 0,
       });

@@ -55,7 +55,7 @@ function lab(answer: (part: WantedPart, call: number) => Told | Promise<Told>) {
       },
     },
     channel: {
-      askAll: (nodes, read, { signal }) => read(nodes, { endpoint: ryzen, timeoutMs: 1000, signal }),
+      readFromNodes: (nodes, read, { signal }) => read(nodes, { endpoint: ryzen, timeoutMs: 1000, signal }),
       follow: (nodes, { command, signal, onBytes }) => {
         follows.push([...nodes, ...command].join(' '));
         return new Promise((resolve) => {

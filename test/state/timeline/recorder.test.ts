@@ -54,7 +54,7 @@ function open(nodes: readonly NodeRecord[], more: Partial<RecorderOptions> = {},
         return { values: new Map(asked.map((node) => [node, parts[part] ?? null])), errors: new Map() };
       }) as never,
     },
-    askAll: (asked, read) => read(asked, {} as never),
+    readFromNodes: (asked, read) => read(asked, {} as never),
     async readBoots(address) {
       calls.push(`log ${address}`);
       return { boots: [] };

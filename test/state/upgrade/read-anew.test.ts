@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { errorOf, lastValue } from '../../../source/domain/loaded.ts';
 import { update } from '../../../source/state/store.ts';
-import type { Answer } from '../../../source/talosctl/runner.ts';
+import type { CallResult } from '../../../source/talosctl/runner.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { answer } from '../../helpers/fake-runner.ts';
 import { failingContact } from '../../helpers/nodes.ts';
@@ -42,7 +42,7 @@ describe('reading again', () => {
     const lab = open({
       run: ({ command }) =>
         command[1] === 'securitystate'
-          ? new Promise<Answer>((resolve) => {
+          ? new Promise<CallResult>((resolve) => {
               answers.push(() => resolve(answer({ exitCode: 1, stderr: 'error: no\n' })));
             })
           : undefined,
@@ -119,7 +119,7 @@ describe('a pull', () => {
     (isDone: () => boolean): NonNullable<SurveyLabOptions['run']> =>
     (call) => {
       if (call.command[1] !== 'pull') return undefined;
-      return isDone() ? Promise.resolve(answer({})) : new Promise<Answer>(() => {});
+      return isDone() ? Promise.resolve(answer({})) : new Promise<CallResult>(() => {});
     };
 
   it('is made again only where that is asked for', async () => {

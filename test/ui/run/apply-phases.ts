@@ -1,4 +1,4 @@
-import type { Asked, RunPlan } from '../../../source/domain/run/types.ts';
+import type { PendingConfirmation, RunPlan } from '../../../source/domain/run/types.ts';
 import type { RunView } from '../../../source/state/run/run-view.ts';
 import { apply, beforeApply, has } from '../../domain/run/apply-lab.ts';
 import { type Drive, exit } from '../../domain/run/run-lab.ts';
@@ -13,7 +13,7 @@ const plan: RunPlan = {
   nodes: homelabPlan.nodes.map((node) => ({ ...node, toVersion: node.fromVersion, image: null })),
 };
 
-const command = (...mode: readonly string[]): Asked['command'] => ({
+const command = (...mode: readonly string[]): PendingConfirmation['command'] => ({
   program: 'talosctl',
   command: ['apply-config', '--file', '/dev/fd/3', '--mode', ...mode],
   endpoint: '192.168.1.101',

@@ -1,6 +1,6 @@
 import type { ReportedProgress } from '../../../source/domain/run/progress.ts';
 import { reportOf } from '../../../source/domain/run/report.ts';
-import type { Asked, RunPlan, RunState } from '../../../source/domain/run/types.ts';
+import type { PendingConfirmation, RunPlan, RunState } from '../../../source/domain/run/types.ts';
 import type { FollowedStep, RunProgress, RunView } from '../../../source/state/run/run-view.ts';
 import { reset } from '../../domain/run/power-lab.ts';
 import { type Drive, drive, exit, rolledBack, silent, unchanged, upgraded } from '../../domain/run/run-lab.ts';
@@ -15,7 +15,7 @@ const snapshot = {
 };
 
 /** To the question for the node whose turn it is, with everything that a check tells. */
-export function toQuestion(run: Drive, patch: Partial<Asked> = {}): void {
+export function toQuestion(run: Drive, patch: Partial<PendingConfirmation> = {}): void {
   if (run.state().phase === 'preparing')
     run.send({ type: 'prepared', problems: [], snapshot, ticket: run.state().ticket });
   if (run.state().phase === 'between') run.send({ type: 'gate passed', ticket: run.state().ticket });

@@ -135,12 +135,12 @@ const facts = [
 /** Checks that the boot loader keeps its kernel arguments, and that a board gets its firmware. */
 export const bootLoaderCheck: CheckRule = (input, draft) => {
   const targets = targetsOf(draft);
-  const asked = facts.map(({ fact, isNeeded }) =>
+  const results = facts.map(({ fact, isNeeded }) =>
     answersOf<unknown>(targets.filter(isNeeded), input, (address) => surveyOf(input.survey, address)[fact]),
   );
   // A default entry that cannot be read does not produce a finding.
   const defaults = answersOf(targets, input, (address) => surveyOf(input.survey, address).defaultVersion);
-  const reading = targets.filter((node) => [...asked, defaults].some((answers) => answers.reading.includes(node)));
+  const reading = targets.filter((node) => [...results, defaults].some((answers) => answers.reading.includes(node)));
   return conclude(
     {
       id: 'boot-loader',
@@ -151,7 +151,7 @@ export const bootLoaderCheck: CheckRule = (input, draft) => {
         ...targets.flatMap((node) => [...defaultFindings(node, input), ...nodeFindings(node, input)]),
         ...unreadFindings(
           what,
-          asked.flatMap(({ unread }) => unread),
+          results.flatMap(({ unread }) => unread),
         ),
       ],
       reading: readingText(what, reading),

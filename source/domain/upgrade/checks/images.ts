@@ -127,9 +127,9 @@ function failedFindings(nodes: readonly NodePlan[], input: PlanInput): readonly 
   });
 }
 
-function reading(pulling: readonly NodePlan[], asked: readonly NodePlan[]): string | null {
+function reading(pulling: readonly NodePlan[], pending: readonly NodePlan[]): string | null {
   if (pulling.length > 0) return `the image: pulling it on ${namesOf(pulling)}`;
-  return readingText('the images', asked);
+  return readingText('the images', pending);
 }
 
 /** Checks that the image exists, and that every node has pulled it before the first one goes down. */

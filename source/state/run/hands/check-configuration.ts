@@ -11,7 +11,7 @@ import { lastValue } from '../../../domain/loaded.ts';
 import { commandOn } from '../../../domain/preflight/planned-commands.ts';
 import { ailmentsOf } from '../../../domain/run/health.ts';
 import { taskAt, upgradeIn } from '../../../domain/run/turn.ts';
-import type { Asked, Observation, Replacement, RunNode, RunState } from '../../../domain/run/types.ts';
+import type { Observation, PendingConfirmation, Replacement, RunNode, RunState } from '../../../domain/run/types.ts';
 import { isDrainedFor, type KubernetesUpgrade, withRemedy } from '../../../domain/upgrade-k8s/images.ts';
 import { othersDown } from '../../../domain/upgrade-k8s/step-blockers.ts';
 import { listed } from '../../../domain/words.ts';
@@ -133,8 +133,8 @@ export function createConfigurationChecks(
       const ailments = ailmentsIn(state, node, observation).filter((one) => !baseline?.ailments.includes(one));
       const worse = [...new Set([...ailments, ...(observation.lacks ?? [])])];
       // The user is not asked during a Kubernetes upgrade: the node is rechecked until it is healthy or reverts.
-      const isAsked = upgradeIn(taskAt(state.plan, state.at)) === null;
-      if (!isAsked && worse.length > 0) return blockedBy(worse.join('; '));
+      const isUserAsked = upgradeIn(taskAt(state.plan, state.at)) === null;
+      if (!isUserAsked && worse.length > 0) return blockedBy(worse.join('; '));
       return {
         blocked: [],
         checks: [],
@@ -169,7 +169,11 @@ const withPods = (replacement: Replacement, pods: ChangedPods): Replacement =>
   pods.length > 0 ? { ...replacement, pods } : replacement;
 
 /** Adds the new configuration to the details that the user confirms. */
-function withConfiguration(found: Asked, configuration: Replacement, upgrade?: KubernetesUpgrade): Asked {
+function withConfiguration(
+  found: PendingConfirmation,
+  configuration: Replacement,
+  upgrade?: KubernetesUpgrade,
+): PendingConfirmation {
   const evicted = isDrainedFor(upgrade) ? ['Its pods are evicted first. It is uncordoned afterwards.'] : [];
   return { ...found, does: [...evicted, ...found.does], before: { ...found.before, configuration } };
 }

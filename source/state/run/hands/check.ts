@@ -13,7 +13,7 @@ import { updateSurvey, withFact } from '../../preflight/survey-store.ts';
 import { selectNodes } from '../../selectors.ts';
 import type { CheckResult, HandsOptions, StatusReporter } from '../hands.ts';
 import { pullImages } from './prepare.ts';
-import { awaitKubernetes, inputNow, isAsked, readSurvey, refreshSurvey } from './read.ts';
+import { awaitKubernetes, hasClusterFacts, inputNow, readSurvey, refreshSurvey } from './read.ts';
 
 const bootIdMs = 30_000;
 
@@ -79,7 +79,7 @@ async function readFor(
   if (action === 'rollback') {
     // The configuration is needed to check that the previous Talos version supports all of it.
     const isRead = (survey: Survey): boolean => surveyOf(survey, node.address).configuration.status !== 'loading';
-    return awaitKubernetes(options, signal, (survey) => isAsked(survey) && isRead(survey));
+    return awaitKubernetes(options, signal, (survey) => hasClusterFacts(survey) && isRead(survey));
   }
   // Repairing an unhealthy node should not wait for the upgrade preflight, which may take a minute.
   if (action !== 'upgrade') return awaitKubernetes(options, signal);

@@ -107,10 +107,14 @@ export async function listCordons(
     .map(({ address }) => address);
   await Promise.all(
     inGroups(answering, nodesPerCall).map(async (group) => {
-      const { values } = await feed.askAll(group, (asked, via) => client.readFact('kubernetes', asked, via), {
-        signal,
-        timeoutMs: callMs,
-      });
+      const { values } = await feed.readFromNodes(
+        group,
+        (addresses, via) => client.readFact('kubernetes', addresses, via),
+        {
+          signal,
+          timeoutMs: callMs,
+        },
+      );
       feed.note('kubernetes', values);
     }),
   );

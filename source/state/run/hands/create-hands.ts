@@ -21,7 +21,7 @@ import { drain } from './drain.ts';
 import { gate } from './gate.ts';
 import { createClusterJudge } from './judge-cluster.ts';
 import { createKubernetesReader } from './kubernetes-reader.ts';
-import { askMembers } from './members.ts';
+import { checkQuorumWithoutNode } from './members.ts';
 import { observe } from './observe.ts';
 import { createPodWatch } from './pod-watch.ts';
 import { prepare } from './prepare.ts';
@@ -43,7 +43,7 @@ async function installImages(
   const addresses = [...planned.keys()].filter((address) => byId[address]?.contact.state === 'answering');
   const images: Record<string, InstallImage | null> = {};
   for (const group of inGroups(addresses, nodesPerCall)) {
-    const { values } = await feed.askAll(group, (asked, via) => client.readSurvey('configuration', asked, via), {
+    const { values } = await feed.readFromNodes(group, (batch, via) => client.readSurvey('configuration', batch, via), {
       signal,
     });
     for (const [address, { installImage: image, isUnattendedInstall, diskSelector }] of values) {
@@ -105,7 +105,7 @@ export function createHands(given: Omit<HandsOptions, 'runGate'> & Partial<Pick<
       return aimed(options, node, await completeCheck({ ...run, action }, planned, result, signal), signal);
     },
     ...judge,
-    askMembers: (run, node, ...rest) => askMembers(options, now(run), at(node), ...rest),
+    checkQuorum: (run, node, ...rest) => checkQuorumWithoutNode(options, now(run), at(node), ...rest),
     findMachineMismatch: (...rest) => findMachineMismatch(options, ...rest),
     async findConfigMismatch(run, node, action, signal) {
       const digests = await digestsNow(run, node, signal);
@@ -135,7 +135,7 @@ export function createHands(given: Omit<HandsOptions, 'runGate'> & Partial<Pick<
     listCordons: (signal) => listCordons(options, signal),
     async manifestsLeft(signal) {
       const { older } = await readDeployed(options.cluster, {
-        ...{ client: options.client, askAll: options.feed.askAll },
+        ...{ client: options.client, readFromNodes: options.feed.readFromNodes },
         ...{ signal, now: options.now },
       });
       return manifestsLeft(older, nodes().map(kubernetesVersionOf));

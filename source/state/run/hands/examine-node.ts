@@ -21,7 +21,7 @@ export async function examineNode(
     readTabs(
       [node],
       parts.map((part) => ({ part, words: [] })),
-      { client, askAll: feed.askAll, signal, now },
+      { client, readFromNodes: feed.readFromNodes, signal, now },
       before,
     );
   const first = await read(faultParts);

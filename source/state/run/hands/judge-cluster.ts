@@ -7,7 +7,7 @@ import { nodeNow, runNow } from '../../../domain/run/plan-run.ts';
 import { areOverridesOver } from '../../../domain/run/recheck.ts';
 import { onlyCopiesOn, storageIn } from '../../../domain/run/storage-wait.ts';
 import { taskAt, upgradeIn } from '../../../domain/run/turn.ts';
-import type { Asked, RunNode, RunState } from '../../../domain/run/types.ts';
+import type { PendingConfirmation, RunNode, RunState } from '../../../domain/run/types.ts';
 import { findApiRestartBlocker } from '../../../domain/upgrade-k8s/step-blockers.ts';
 import { pause } from '../../pause.ts';
 import { readLive } from '../../preflight/read-live.ts';
@@ -58,7 +58,7 @@ export function createClusterJudge(
     }
   }
 
-  function withStorage(run: RunState, node: RunNode, found: Asked): Asked {
+  function withStorage(run: RunState, node: RunNode, found: PendingConfirmation): PendingConfirmation {
     const survey = surveyStore.getState();
     const { kubernetes } = survey.cluster;
     const name = nameInKubernetes(options, node);

@@ -46,7 +46,7 @@ export async function findImageUpgradeBlockers(
   if (image === null) return [`the new image of ${part} is unknown`];
   report(`pulling ${image} on ${name}`);
   const namespace = part === 'kubelet' ? 'system' : 'cri';
-  const pulled = await feed.askAll([address], (_, via) => client.pullImage(address, image, via, namespace), {
+  const pulled = await feed.readFromNodes([address], (_, via) => client.pullImage(address, image, via, namespace), {
     signal,
     timeoutMs: pullMs,
   });

@@ -9,10 +9,10 @@ import type { ClusterState } from '../../cluster.ts';
 import { answering } from '../../retries.ts';
 import { selectEtcd, selectNodes } from '../../selectors.ts';
 import { applyContacts, applyReading } from '../../updates.ts';
-import type { HandsOptions, MembersAnswer } from '../hands.ts';
+import type { HandsOptions, QuorumCheckResult } from '../hands.ts';
 import { inputNow } from './read.ts';
 
-const noAnswer: Failure = { kind: 'unavailable', message: 'returned no etcd status', hint: null };
+const noStatusFailure: Failure = { kind: 'unavailable', message: 'returned no etcd status', hint: null };
 
 /**
  * Returns the cluster state with these etcd statuses only, discarding any read earlier. `responding` lists nodes that
@@ -24,7 +24,7 @@ function withStatuses(
   heard: readonly string[] = [],
 ): ClusterState {
   const silent = selectNodes(state.nodes).filter((node) => !statuses.has(node.address));
-  const errors = new Map(silent.map((node) => [node.address, noAnswer]));
+  const errors = new Map(silent.map((node) => [node.address, noStatusFailure]));
   const contacts = new Map([...heard, ...statuses.keys()].map((one) => [one, answering]));
   return applyContacts(applyReading(state, 'etcdStatus', statuses, errors, 0), contacts);
 }
@@ -51,12 +51,13 @@ async function statusOf(
 ): Promise<EtcdStatus | null> {
   const { endpoints, endpoint: inUse } = cluster.getState();
   const [first, ...others] = endpointsTo(address, endpoints, inUse);
-  const ask = (endpoint: string) => client.readFact('etcdStatus', [address], { endpoint, timeoutMs: callMs, signal });
+  const request = (endpoint: string) =>
+    client.readFact('etcdStatus', [address], { endpoint, timeoutMs: callMs, signal });
   if (first === undefined) return null;
-  const { values, errors } = await ask(first);
+  const { values, errors } = await request(first);
   const status = values.get(address);
   if (status || errors.get(address)?.answered || signal.aborted) return status ?? null;
-  const again = await Promise.all(others.slice(0, otherEndpoints).map(ask));
+  const again = await Promise.all(others.slice(0, otherEndpoints).map(request));
   return again.flatMap((reading) => reading.values.get(address) ?? [])[0] ?? null;
 }
 
@@ -64,12 +65,12 @@ async function statusOf(
  * Checks with each other etcd member whether etcd keeps quorum without this node. It is skipped if the user has
  * overridden this check.
  */
-export async function askMembers(
+export async function checkQuorumWithoutNode(
   options: HandsOptions,
   state: RunState,
   node: RunNode,
   signal: AbortSignal,
-): Promise<MembersAnswer> {
+): Promise<QuorumCheckResult> {
   const { cluster, feed } = options;
   const before = inputNow(options, state.plan.choices);
   const { members } = before.etcd;
@@ -107,8 +108,8 @@ function applyEtcdReadings(
   { statuses, memberId }: EtcdReadings,
 ): readonly NodeRecord[] {
   const values = new Map(statuses.flatMap((reading) => [...reading.values]));
-  const asked = withStatuses(state, values, [address]);
-  return selectNodes(applyReading(asked, 'etcdMemberId', memberId.values, new Map(), 0).nodes);
+  const updated = withStatuses(state, values, [address]);
+  return selectNodes(applyReading(updated, 'etcdMemberId', memberId.values, new Map(), 0).nodes);
 }
 
 function conditionOf(nodes: readonly NodeRecord[], address: string, list: readonly EtcdMember[]): Member {

@@ -26,7 +26,7 @@ interface Answered {
  * Reads the machine status through a working endpoint, preferring another control plane to the node itself. Returns
  * null if no endpoint is up.
  */
-async function askFirst(
+async function readStatusViaAnyEndpoint(
   { client }: HandsOptions,
   { address }: RunNode,
   input: PlanInput,
@@ -91,7 +91,7 @@ export async function observe(
   const record = cluster.getState().nodes.byId[address];
   const isMember = (node.role ?? (record ? roleOfNode(record) : null)) !== 'worker';
   const silent = observationOf({ member: isMember ? 'not known' : null });
-  const first = await askFirst(options, node, inputNow(options, plan.choices), signal);
+  const first = await readStatusViaAnyEndpoint(options, node, inputNow(options, plan.choices), signal);
   const error = first?.reading.errors.get(address);
   if (first === null) return silent;
   const { via } = first;

@@ -14,7 +14,7 @@ async function readList<T>(
   address: string,
   signal: AbortSignal,
 ): Promise<readonly T[]> {
-  const { values } = await feed.askAll([address], (asked, via) => client.readPart(request, asked, via), {
+  const { values } = await feed.readFromNodes([address], (addresses, via) => client.readPart(request, addresses, via), {
     signal,
     timeoutMs: readMs,
   });

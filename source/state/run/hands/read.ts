@@ -34,7 +34,7 @@ export async function awaitSurvey({ survey }: HandsOptions, signal: AbortSignal)
 }
 
 /** Returns true once the cluster-wide facts have been read, successfully or not. */
-export const isAsked = ({ cluster }: Survey): boolean =>
+export const hasClusterFacts = ({ cluster }: Survey): boolean =>
   cluster.kubernetes.status !== 'loading' &&
   cluster.clusterId.status !== 'loading' &&
   cluster.programs.every(({ version }) => version.status !== 'loading');
@@ -58,7 +58,7 @@ export async function refreshSurvey(
 export async function awaitKubernetes(
   { survey, surveyStore }: HandsOptions,
   signal: AbortSignal,
-  isEnough: (survey: Survey) => boolean = isAsked,
+  isEnough: (survey: Survey) => boolean = hasClusterFacts,
 ): Promise<null> {
   survey.start();
   await within(kubernetesMs, signal, async (until) => {

@@ -2,7 +2,7 @@ import { isContainer } from '../../../domain/node.ts';
 import { judgeFaults, noteFaults } from '../../../domain/run/faults.ts';
 import { hasRebooted } from '../../../domain/run/health.ts';
 import { taskAt, turnOf } from '../../../domain/run/turn.ts';
-import type { Asked, NotedWorkloads, Observation, RunNode, RunState } from '../../../domain/run/types.ts';
+import type { NotedWorkloads, Observation, PendingConfirmation, RunNode, RunState } from '../../../domain/run/types.ts';
 import {
   judgeWorkloads,
   newWorkloadTimer,
@@ -20,7 +20,12 @@ import type { KubernetesReader } from './kubernetes-reader.ts';
 /** Verifies that the workloads that ran on a node before its reboot also run afterwards. */
 export interface WorkloadWatch {
   /** Adds the workloads that are ready on the node now to the result of its check. */
-  readonly note: (run: RunState, node: RunNode, found: Asked, signal: AbortSignal) => Promise<Asked>;
+  readonly note: (
+    run: RunState,
+    node: RunNode,
+    found: PendingConfirmation,
+    signal: AbortSignal,
+  ) => Promise<PendingConfirmation>;
   /** Adds the state of the recorded workloads to an observation of the rebooted node. */
   readonly complete: (
     run: RunState,
@@ -63,7 +68,7 @@ export function createWorkloadWatch(
     const [node, noted] = [plan.nodes[index], nodes[index]?.before?.workloads];
     if (!node || !noted) return [];
     const { address, name } = node;
-    const { values } = await feed.askAll([address], (all, via) => client.readFact('services', all, via), {
+    const { values } = await feed.readFromNodes([address], (all, via) => client.readFact('services', all, via), {
       signal,
     });
     // Other checks report a node that does not respond.

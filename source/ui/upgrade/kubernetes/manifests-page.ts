@@ -33,7 +33,11 @@ function questionLines({ text, command }: ManifestsQuestion, columns: number): r
 }
 
 /** @param isTyping - whether the confirmation field is open, in which case `n` is typed as a letter */
-function answerLines({ key, word, purpose }: ManifestsQuestion, isTyping: boolean, columns: number): readonly Line[] {
+function answerHintLines(
+  { key, word, purpose }: ManifestsQuestion,
+  isTyping: boolean,
+  columns: number,
+): readonly Line[] {
   if (isTyping) return hanging(' ', `Type ${word} below to ${purpose}. Esc cancels.`, columns, 'accent');
   const decline = key === 'delete objects' ? 'delete nothing' : 'leave the manifests as they are';
   const agree = word === null ? `Press Enter to ${purpose}` : `Press Enter, then type ${word} to ${purpose}`;
@@ -43,7 +47,7 @@ function answerLines({ key, word, purpose }: ManifestsQuestion, isTyping: boolea
 /** Shows the open question, the work in progress or the result. */
 function standingLines(screen: Screen, columns: number): readonly Line[] {
   const { question, work, end } = progressOf(screen);
-  if (question) return answerLines(question, pageView(screen, 'manifests').field !== null, columns);
+  if (question) return answerHintLines(question, pageView(screen, 'manifests').field !== null, columns);
   if (work) {
     const took = durationText(Math.max(0, screen.now() - work.since));
     return hanging(` ${statusGlyphs.reading} `, `${work.words} · ${took}`, columns, 'reading');
@@ -75,7 +79,7 @@ function content(screen: Screen, columns: number): PageContent {
   };
 }
 
-function answer(screen: Screen, isAgreed: boolean): void {
+function answerQuestion(screen: Screen, isAgreed: boolean): void {
   changePage(screen, 'manifests', { top: 0 });
   screen.everyday.manifests.answer(isAgreed);
 }
@@ -93,7 +97,7 @@ export const manifestsPage: PageDefinition = {
       const { word = null, purpose = '' } = progressOf(screen).question ?? {};
       return word === null ? null : { word, purpose };
     },
-    confirmed: (screen) => answer(screen, true),
+    confirmed: (screen) => answerQuestion(screen, true),
   }),
 };
 
@@ -140,7 +144,7 @@ export const manifestsBindings: readonly Binding[] = [
       const { question } = progressOf(screen);
       if (question === null) return 'nothing to confirm';
       const open = () =>
-        question.word === null ? answer(screen, true) : openPageField(screen, 'manifests', 'confirm');
+        question.word === null ? answerQuestion(screen, true) : openPageField(screen, 'manifests', 'confirm');
       return findManifestsBlocker(screen) ?? open;
     }),
   },
@@ -151,7 +155,7 @@ export const manifestsBindings: readonly Binding[] = [
     footer: 'no',
     description: 'keep the objects, or leave the manifests as they are',
     yields: true,
-    ...planned((screen) => (progressOf(screen).question ? () => answer(screen, false) : 'nothing to decline')),
+    ...planned((screen) => (progressOf(screen).question ? () => answerQuestion(screen, false) : 'nothing to decline')),
   },
   {
     name: 'refresh',

@@ -80,14 +80,14 @@ function nodeDetails(screen: Screen, now: KubernetesNow, node: PowerNode, column
     const change = differences.find((one) => partsIn([one]).includes(part));
     return change ? labelled(partNames[part], sanitizeLine(String(change.folder)), columns, 'plain', width) : [];
   });
-  const asked = node.confirmation === 'y' ? 'type y' : 'type the node’s name';
+  const confirmHint = node.confirmation === 'y' ? 'type y' : 'type the node’s name';
   return [
     ...findingsAbout(now.plan, node.address).flatMap((one) =>
       findingLines({ ...one, canOverride: false }, null, columns),
     ),
     ...images,
     ...(node.place === null ? [] : labelled('place', node.place, columns, 'plain', width)),
-    ...labelled('to confirm', asked, columns, 'dim', width),
+    ...labelled('to confirm', confirmHint, columns, 'dim', width),
   ];
 }
 

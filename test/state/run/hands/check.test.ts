@@ -5,7 +5,7 @@ import type { PowerOverride } from '../../../../source/domain/power/types.ts';
 import type { Action, RunState, RunTask } from '../../../../source/domain/run/types.ts';
 import { updateSurvey } from '../../../../source/state/preflight/survey-store.ts';
 import { update } from '../../../../source/state/store.ts';
-import type { Answer } from '../../../../source/talosctl/runner.ts';
+import type { CallResult } from '../../../../source/talosctl/runner.ts';
 import { createAddresses } from '../../../helpers/addresses.ts';
 import { answer } from '../../../helpers/fake-runner.ts';
 import { type HandsLab, nodeNamed, passUntil, startHandsLab } from '../../../helpers/hands-lab.ts';
@@ -209,7 +209,7 @@ describe('without a list of etcd members', () => {
 });
 
 describe('what is not answered in time', () => {
-  const hangs = new Promise<Answer>(() => {});
+  const hangs = new Promise<CallResult>(() => {});
 
   it('blocks, of the plan', async () => {
     const { lab, state } = await prepared();

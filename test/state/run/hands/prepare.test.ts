@@ -6,7 +6,7 @@ import type { RunState } from '../../../../source/domain/run/types.ts';
 import { snapshotOf } from '../../../../source/simulator/etcd-data.ts';
 import { createJournal } from '../../../../source/state/run/journal.ts';
 import { update } from '../../../../source/state/store.ts';
-import type { Answer, Call } from '../../../../source/talosctl/runner.ts';
+import type { Call, CallResult } from '../../../../source/talosctl/runner.ts';
 import { snapshotFile } from '../../../helpers/etcd-snapshot.ts';
 import { answer } from '../../../helpers/fake-runner.ts';
 import { type HandsLab, passUntil, startHandsLab } from '../../../helpers/hands-lab.ts';
@@ -16,7 +16,7 @@ afterEach(() => vi.useRealTimers());
 
 const never = new AbortController().signal;
 const content = snapshotFile();
-const saved = (file: string, bytes: number): Answer =>
+const saved = (file: string, bytes: number): CallResult =>
   answer({ stdout: `etcd snapshot saved to "${file}" (${bytes} bytes)\n` });
 
 const isSnapshot = ({ command }: Call): boolean => command[1] === 'snapshot';
@@ -135,7 +135,7 @@ describe('no snapshot', () => {
     stderr: 'error reading: rpc error: code = PermissionDenied desc = not authorized\n',
   });
 
-  it.each<[string, string | null, (file: string) => Answer, string]>([
+  it.each<[string, string | null, (file: string) => CallResult, string]>([
     ['that is empty', '', (file) => saved(file, 0), 'is empty'],
     ['that was never written', null, (file) => saved(file, 19), 'talosctl wrote no etcd snapshot'],
     ['that is cut', 'all', (file) => saved(file, 19), 'has 3 bytes, but talosctl reports 19'],
@@ -190,7 +190,7 @@ it('an abort ends the pulls, and nothing is begun after it', async () => {
   lab.intercept = (call) => {
     if (!isPull(call)) return writing(call);
     if (call.signal) signals.push(call.signal);
-    return new Promise<Answer>(() => {});
+    return new Promise<CallResult>(() => {});
   };
   const state = lab.begin();
   const abort = new AbortController();
