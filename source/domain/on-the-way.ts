@@ -6,7 +6,7 @@ import type { NodeRecord, Service } from './node.ts';
 /** In these stages a machine is changing its state, regardless of who started the change. */
 const stages = ['upgrading', 'rebooting', 'installing', 'booting', 'shutting down', 'resetting'];
 
-export function isOnTheWay(stage: string): boolean {
+export function isTransitionalStage(stage: string): boolean {
   return stages.includes(stage);
 }
 

@@ -99,7 +99,7 @@ const isBusy = 'another program is already opening';
 
 /** Opens lines in the user's pager or editor through a temporary file. Only one program runs at a time. */
 export function createOpener({ places, temporaryFolder, handOver, start }: OpenerOptions): Opener {
-  let underWay = false;
+  let isOpening = false;
   let isClosed = false;
   let folder: string | null = null;
   let running: ForegroundProgram | null = null;
@@ -169,13 +169,13 @@ export function createOpener({ places, temporaryFolder, handOver, start }: Opene
   const alone = async (program: ProgramKind, openIt: (wanted: Wanted) => Promise<string | null>) => {
     const wanted = wantedOf(choices[program], places.environment);
     if (typeof wanted === 'string') return wanted;
-    if (underWay) return isBusy;
-    underWay = true;
+    if (isOpening) return isBusy;
+    isOpening = true;
     try {
       return await openIt(wanted);
     } finally {
       await removeFolder();
-      underWay = false;
+      isOpening = false;
     }
   };
 

@@ -18,18 +18,18 @@ export interface OpenClient {
  * @param note - logs a command that may change something; if it throws, the command does not run
  */
 export function openClient(
-  way: Transport,
+  transport: Transport,
   talosctlPath: string,
   notAfter: () => number | null,
   note: (call: AuditedCall) => void,
 ): OpenClient {
-  const runner = auditedRunner(certificateRunner(way.open(talosctlPath), notAfter), note);
+  const runner = auditedRunner(certificateRunner(transport.open(talosctlPath), notAfter), note);
   const others = new Set<Runner>();
   let version: string | undefined;
   return {
     client: createClient(runner, () => version),
     async readProgramVersion(path, signal) {
-      const its = way.open(path);
+      const its = transport.open(path);
       others.add(its);
       try {
         const result = await readProgramVersion(its, signal);

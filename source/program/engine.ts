@@ -156,15 +156,15 @@ const reader = () => import('../kubernetes/read-kubernetes.ts');
 const storageMs = 10_000;
 
 /** Storage is read with the kubeconfig of a request that Kubernetes has just responded to. */
-function openStorage(store: ClusterStore, { way, settings, showsHealth, readsStorage }: EngineOptions) {
+function openStorage(store: ClusterStore, { transport, settings, showsHealth, readsStorage }: EngineOptions) {
   const storage = watchStorage(store, async (kubeconfig, limits) =>
-    (await reader()).readStorage(kubeconfig, dialled(way, limits)),
+    (await reader()).readStorage(kubeconfig, dialled(transport, limits)),
   );
   const readStorage = (kubeconfig: string): void => {
     if (showsHealth || readsStorage) void storage.read(kubeconfig, storageMs);
   };
   const requestReadyz: ReturnType<typeof readyzThrough> = async (kubeconfig, ...rest) => {
-    const response = await readyzThrough(way)(kubeconfig, ...rest);
+    const response = await readyzThrough(transport)(kubeconfig, ...rest);
     // If the user has named the nodes, the Node objects are never listed.
     if (settings.nodesFrom === 'configuration' && response.kind === 'serving') readStorage(kubeconfig);
     return response;
@@ -187,7 +187,7 @@ const readyzMs = { usual: 8000, snapshot: 3000 };
 
 interface EngineOptions {
   readonly settings: Settings;
-  readonly way: Transport;
+  readonly transport: Transport;
   /** Journals, locks and the audit log are saved in this private folder. */
   readonly stateFolder: string;
   /** Resolves the settings again, for the same talosconfig and context. */
@@ -206,14 +206,14 @@ interface EngineOptions {
 
 /** Assembles the engine and starts reading at once. Throws an Error if there is no talosconfig. */
 export function startEngine(options: EngineOptions): Engine {
-  const { settings, way, stateFolder, settleAgain, keepUp } = options;
+  const { settings, transport, stateFolder, settleAgain, keepUp } = options;
   const { talosconfig, endpoints, context } = settings;
   if (!talosconfig) throw new Error('no talosconfig');
   const audit = withIds(openAudit(stateFolder), talosconfig.clusterKey, () => store.getState());
   const note = (call: AuditedCall) => audit.note({ cluster: context ?? '', ...call });
   const store = createClusterStore(beginCluster(settings, options.remembered));
   const notAfter = () => store.getState().certificateNotAfter;
-  const opened = openClient(way, settings.talosctlPath, notAfter, note);
+  const opened = openClient(transport, settings.talosctlPath, notAfter, note);
   const { client, stop } = opened;
   const feed = createFeed({
     client,
@@ -235,7 +235,7 @@ export function startEngine(options: EngineOptions): Engine {
     feed,
     readKubeconfig,
     async listMachines(kubeconfig, limits) {
-      const machines = await (await reader()).listMachines(kubeconfig, dialled(way, limits));
+      const machines = await (await reader()).listMachines(kubeconfig, dialled(transport, limits));
       readStorage(kubeconfig);
       return machines;
     },
@@ -258,7 +258,7 @@ export function startEngine(options: EngineOptions): Engine {
   });
   if (keepUp) apiServers.keepUp(options.showsHealth ?? false);
   const first: (() => Promise<void>)[] = [];
-  const unwatch = way.link === null ? () => {} : showJump(store, way.link);
+  const unwatch = transport.link === null ? () => {} : showJump(store, transport.link);
   const watch = onReplaced(talosconfig.path, () => void reload(store, feed, settleAgain));
   return {
     store,

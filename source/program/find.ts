@@ -22,7 +22,7 @@ import type { Addressed } from './machine-names.ts';
 import type { Demo, ProgramOptions } from './program-options.ts';
 import { readRemembered } from './remembered-file.ts';
 import { nameInCommands } from './shown-command.ts';
-import { type Transport, throughOmni, wayHere } from './way.ts';
+import { createLocalTransport, type Transport, throughOmni } from './way.ts';
 
 function isExecutable(file: string): boolean {
   try {
@@ -46,7 +46,7 @@ export function getSearchedPathsIfMissing(file: string, searchPath: string | und
 /** Gives access to the other clusters in the same talosconfig. */
 export interface OtherContexts {
   /** Works out how to reach this cluster, without connecting. Throws an AppError if it cannot be opened. */
-  look(context: string): Promise<{ readonly settings: Settings; readonly way: Transport }>;
+  look(context: string): Promise<{ readonly settings: Settings; readonly transport: Transport }>;
   /** Opens the cluster in the same way as at startup. Throws an AppError on failure. */
   open(context: string): Promise<ClusterSetup>;
 }
@@ -57,7 +57,7 @@ export interface ClusterSetup {
   readonly settings: Settings;
   /** Maps each address to the name that the user gave for it. It is empty if the user gave only addresses. */
   readonly typedNames: ReadonlyMap<string, string>;
-  readonly way: Transport;
+  readonly transport: Transport;
   /** This is the local talosctl. */
   readonly program: Program;
   /** Connects to the jump host, even before a cluster exists, or throws an AppError. It is null without a jump host. */
@@ -113,11 +113,11 @@ export async function find(wanted: ProgramOptions, demo: Demo | null, handOver: 
 }
 
 /** The name resolver is only loaded if a node is given by name. */
-async function addressed(settings: Settings, way: Transport, places: Places): Promise<Addressed> {
+async function addressed(settings: Settings, transport: Transport, places: Places): Promise<Addressed> {
   if (settings.nodes.every((node) => isAddress(hostOf(node)))) return { settings, typedNames: new Map() };
   const { withAddresses } = await import('./machine-names.ts');
   const remembered = readRemembered(stateFolder(places), settings).nodes;
-  return withAddresses({ settings, way, remembered });
+  return withAddresses({ settings, transport, remembered });
 }
 
 /** @param origin - the program's startup options, if another context is being opened now */
@@ -132,34 +132,34 @@ async function findReal(
   const isInstalled = (file: string): boolean => getSearchedPathsIfMissing(file, process.env.PATH) === null;
   const {
     settings: typed,
-    way: byJump,
+    transport: byJump,
     settle,
     openLink,
   } = await findByJump({ ...places, flags, newTalosconfig }, handOver, isInstalled);
   // In remote mode, `talosctlPath` may be a path on the jump host.
   const own = typed.jumpHost?.mode === 'remote' ? 'talosctl' : typed.talosctlPath;
   const program = { file: own, leadingArguments: [], environment: {} };
-  const way = throughOmni(typed, byJump ?? wayHere(typed, program));
+  const transport = throughOmni(typed, byJump ?? createLocalTransport(typed, program));
   nameInCommands({
     settings: typed,
     // This is a getter because only a talosconfig has an identity, and the first deployment starts without one.
     get identity() {
-      return way.identity;
+      return transport.identity;
     },
     flags,
     places,
   });
   const first = origin ?? { flags, context: typed.context };
-  const closeLink = (): void | Promise<void> => way.link?.close();
-  const { settings, typedNames } = await addressed(typed, way, places);
+  const closeLink = (): void | Promise<void> => transport.link?.close();
+  const { settings, typedNames } = await addressed(typed, transport, places);
   return {
     settings,
     typedNames,
-    way,
+    transport,
     program,
     openLink,
     ownTalosconfig: settings.talosconfig?.path ?? newTalosconfig ?? ownTalosconfig(places),
-    settleAgain: async () => (await addressed(await settle(pinned(flags, settings)), way, places)).settings,
+    settleAgain: async () => (await addressed(await settle(pinned(flags, settings)), transport, places)).settings,
     beforeKubernetes: async () => {},
     faults: null,
     stateFolder: stateFolder(places),
@@ -169,7 +169,7 @@ async function findReal(
     others: {
       async look(context) {
         const its = await resolveSettings({ ...places, flags: flagsFor(first, settings, context) });
-        return { settings: its, way: throughOmni(its, wayHere(its, program)) };
+        return { settings: its, transport: throughOmni(its, createLocalTransport(its, program)) };
       },
       open: (context) => findReal({ ...wanted, flags: flagsFor(first, settings, context) }, places, handOver, first),
     },
@@ -179,13 +179,13 @@ async function findReal(
 }
 
 /** Returns null if there is both a talosconfig and a talosctl that can be started. */
-export function whatIsMissing({ settings, way }: ClusterSetup): Missing | null {
+export function whatIsMissing({ settings, transport }: ClusterSetup): Missing | null {
   if (!settings.talosconfig) {
     const message = 'No talosconfig was found.';
     const hint = 'Lost it? `talos-tui talosconfig` creates a new one from your cluster’s secrets.';
     return { kind: 'configuration', message, hint, searched: settings.searched };
   }
-  return missingProgram(way.file);
+  return missingProgram(transport.file);
 }
 
 /** Returns null if talosctl can be started, or else a failure that says where it was searched for. */

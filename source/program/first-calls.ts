@@ -63,25 +63,25 @@ export function startCalls(runner: Runner, calls: readonly [Call, ...Call[]]): S
 
 /** Holds the transport for one engine, and the pending machine status response. */
 export interface StartupPrefetch {
-  readonly way: Transport;
+  readonly transport: Transport;
   readonly machineStatus: Promise<CallResult>;
 }
 
 /** Starts the first talosctl calls while the rest of the program loads, which takes longer. */
-export async function prefetchStartupCalls(way: Transport, settings: Settings): Promise<StartupPrefetch> {
+export async function prefetchStartupCalls(transport: Transport, settings: Settings): Promise<StartupPrefetch> {
   const calls = firstCalls(settings);
-  const { runner, firstAnswer } = startCalls(way.open(settings.talosctlPath), calls);
+  const { runner, firstAnswer } = startCalls(transport.open(settings.talosctlPath), calls);
   let first: Runner | null = runner;
   // Each call starts in its own turn of the event loop.
   for (const _ of calls) await setImmediate();
   const once: Transport = {
-    ...way,
+    ...transport,
     open(path) {
-      if (first === null || path !== settings.talosctlPath) return way.open(path);
+      if (first === null || path !== settings.talosctlPath) return transport.open(path);
       const taken = first;
       first = null;
       return taken;
     },
   };
-  return { way: once, machineStatus: firstAnswer };
+  return { transport: once, machineStatus: firstAnswer };
 }

@@ -22,7 +22,7 @@ const maxNodesToQuery = 3;
 
 export interface NameSources {
   readonly settings: Settings;
-  readonly way: Transport;
+  readonly transport: Transport;
   /** These are the machines' names from the last start. */
   readonly remembered: RememberedNodes;
 }
@@ -60,13 +60,13 @@ async function readFromAnyNode<T>(
 }
 
 async function readKubernetes(client: Client, sources: NameSources): Promise<readonly KubernetesMachine[] | null> {
-  const { settings, way } = sources;
+  const { settings, transport } = sources;
   if (settings.roles?.includes('os:admin') === false) return null;
   const kubeconfig = await readFromAnyNode(sources, (node, via) => client.readKubeconfig(node, 'file', via));
   if (kubeconfig === null) return null;
   const { listMachines } = await import('../kubernetes/read-kubernetes.ts');
   const limits = { signal: AbortSignal.timeout(requestTimeoutMs), timeoutMs: requestTimeoutMs };
-  return listMachines(kubeconfig, dialled(way, limits)).catch(() => null);
+  return listMachines(kubeconfig, dialled(transport, limits)).catch(() => null);
 }
 
 /** A machine's name in this computer's DNS may differ from its own host name. */
@@ -108,7 +108,7 @@ export interface FoundMachines {
  * @throws AppError `configuration` if several machines share a name
  */
 export async function findMachines(names: readonly string[], sources: NameSources): Promise<FoundMachines> {
-  const { settings, way, remembered } = sources;
+  const { settings, transport, remembered } = sources;
   const addresses = new Map(names.filter((name) => isAddress(hostOf(name))).map((name) => [name, name]));
   const missing = (): readonly string[] => names.filter((name) => !addresses.has(name));
   if (missing().length === 0 || !settings.talosconfig) return { addresses, machines: [] };
@@ -127,13 +127,13 @@ export async function findMachines(names: readonly string[], sources: NameSource
     return onlyNode(name, called)?.address ?? null;
   };
 
-  const runner = way.open(settings.talosctlPath);
+  const runner = transport.open(settings.talosctlPath);
   const client = createClient(runner);
   try {
     const members = await readFromAnyNode(sources, client.readMembers);
     machines = members === null ? [] : machinesOf({ members, etcdMembers: null }, settings);
     await note(listed);
-    if (way.link === null && !way.isPractice) await note(resolveByDns);
+    if (transport.link === null && !transport.isPractice) await note(resolveByDns);
     if (missing().length > 0 && members !== null) {
       const [etcdMembers, kubernetes] = await Promise.all([
         readFromAnyNode(sources, client.readEtcdMembers),

@@ -16,9 +16,9 @@ export interface NotedStart {
 }
 
 /** The entry lets the next start work before it reads its configuration. It is null with a jump host or Omni. */
-export function describeStart(at: Places, flags: Flags, settings: Settings, way: Transport): NotedStart | null {
+export function describeStart(at: Places, flags: Flags, settings: Settings, transport: Transport): NotedStart | null {
   const { context, talosconfig, configFile } = settings;
-  if (!talosconfig || context === null || way.link !== null || talosconfig.isOmni) return null;
+  if (!talosconfig || context === null || transport.link !== null || talosconfig.isOmni) return null;
   const [call] = firstCalls(settings);
   const files = [
     talosconfig.path,
@@ -34,8 +34,8 @@ export function describeStart(at: Places, flags: Flags, settings: Settings, way:
     sources: [...new Set(files)].flatMap((file) => (file === null ? [] : ([[file, startStampOf(file)]] as const))),
     context,
     nodes: startNodes(settings).nodes,
-    file: way.file,
-    args: buildArguments(call.command, call, way.identity),
+    file: transport.file,
+    args: buildArguments(call.command, call, transport.identity),
   } as const;
   return { file: fileOf(at, key), kept };
 }

@@ -3,6 +3,6 @@ import { dialled, type Transport } from './way.ts';
 
 /** Checks whether one API server is ready, through the jump host if any. TLS and HTTP load on first use. */
 export const readyzThrough =
-  (way: Transport): ServerAskerOptions['requestReadyz'] =>
+  (transport: Transport): ServerAskerOptions['requestReadyz'] =>
   async (kubeconfig, server, limits) =>
-    (await import('../kubernetes/readyz.ts')).checkReadyz(kubeconfig, server, dialled(way, limits));
+    (await import('../kubernetes/readyz.ts')).checkReadyz(kubeconfig, server, dialled(transport, limits));

@@ -39,15 +39,15 @@ export const environmentOf = ({ talosconfig }: Settings): Program['environment']
   talosconfig?.isOmni ? withoutBrowser : {};
 
 /** With an Omni context, all calls wait for a single sign-in. */
-export const throughOmni = ({ talosconfig }: Settings, way: Transport): Transport =>
-  talosconfig?.isOmni ? { ...way, open: (path) => omniRunner(way.open(path)) } : way;
+export const throughOmni = ({ talosconfig }: Settings, transport: Transport): Transport =>
+  talosconfig?.isOmni ? { ...transport, open: (path) => omniRunner(transport.open(path)) } : transport;
 
 /** Sets `hasInput` if the step reads an unnamed file. */
 export const stepInputOf = (command: readonly string[]): Pick<StepCommand, 'hasInput'> =>
   command.includes(fileArgument) ? { hasInput: true } : {};
 
 /** @param program - is started for the configured talosctl; for a practice cluster it is the simulator */
-export function wayHere(settings: Settings, program: Program): Transport {
+export function createLocalTransport(settings: Settings, program: Program): Transport {
   const programAt = (path: string): Program => {
     const own = path === settings.talosctlPath ? program : { file: path, leadingArguments: [], environment: {} };
     return { ...own, environment: { ...environmentOf(settings), ...own.environment } };

@@ -38,7 +38,7 @@ export function reachedBefore({ world }: Call, target: string): NodeState {
   return state;
 }
 
-interface WayDown {
+interface ShutdownSequence {
   /** This is when the request was sent, in ms since the epoch. */
   readonly at: number;
   /** This is how long the machine takes to go down, in ms. */
@@ -51,25 +51,25 @@ interface WayDown {
 }
 
 /** Follows a shutdown or reset as talosctl does. Returns false on failure, timeout or a signal. */
-export async function awaitDown(call: Call, target: string, way: WayDown): Promise<boolean> {
-  const track = tracker(call, target, way.at);
+export async function awaitDown(call: Call, target: string, sequence: ShutdownSequence): Promise<boolean> {
+  const track = tracker(call, target, sequence.at);
   const { say: print, over, ended } = track;
-  const step = Math.ceil(way.takes / (way.lines.length + 1));
-  const reached = way.ending === 'hangs' ? way.lines.slice(0, -1) : way.lines;
+  const step = Math.ceil(sequence.takes / (sequence.lines.length + 1));
+  const reached = sequence.ending === 'hangs' ? sequence.lines.slice(0, -1) : sequence.lines;
   for (const lines of reached) {
     print(lines);
     if (!(await call.pause(step))) return ended() !== 'ended';
   }
-  if (typeof way.ending !== 'string') {
-    print(way.ending);
+  if (typeof sequence.ending !== 'string') {
+    print(sequence.ending);
     return false;
   }
-  while (way.ending === 'hangs') {
+  while (sequence.ending === 'hangs') {
     if (over()) return false;
     if (!(await passTime(call, 1000))) return ended() !== 'ended';
   }
   print([lastPhase, 'events check condition met']);
-  return way.backEvery === null || isBack(call, target, way.backEvery, track);
+  return sequence.backEvery === null || isBack(call, target, sequence.backEvery, track);
 }
 
 /** talosctl first probes for maintenance mode without a certificate, and otherwise checks for a new boot. */

@@ -115,7 +115,7 @@ function bootedOnce(world: World, state: NodeState, boot: number): readonly Happ
   ];
 }
 
-interface WayDown {
+interface ShutdownInfo {
   readonly at: number;
   readonly sequence: string;
   readonly stage: string;
@@ -128,9 +128,9 @@ const waysDown = [
 ] as const;
 
 /** A shutdown comes from one of the `shutdownKinds` faults. A boot without one implies a reboot just before it. */
-function shutdowns({ history }: World, address: string): readonly WayDown[] {
-  const requested = waysDown.flatMap(({ fault, ...way }) =>
-    stretches(history, fault, address).map((stretch) => ({ ...way, ...stretch })),
+function shutdowns({ history }: World, address: string): readonly ShutdownInfo[] {
+  const requested = waysDown.flatMap(({ fault, ...shutdownInfo }) =>
+    stretches(history, fault, address).map((stretch) => ({ ...shutdownInfo, ...stretch })),
   );
   const sudden = stretches(history, 'booting', address).filter(
     ({ from }) => !requested.some((stretch) => stretch.from < from && from < stretch.to),
@@ -141,12 +141,12 @@ function shutdowns({ history }: World, address: string): readonly WayDown[] {
   ];
 }
 
-function shutdown({ node }: NodeState, { at, ...way }: WayDown): readonly Happening[] {
+function shutdown({ node }: NodeState, { at, ...shutdownInfo }: ShutdownInfo): readonly Happening[] {
   const stopping = ['kubelet', ...(node.role === 'controlplane' ? ['etcd'] : [])].flatMap((id) => [
     ofService(id, { state: 'Stopping', message: `Sending SIGTERM to task ${id}`, at }),
     ofService(id, { state: 'Finished', message: 'Service finished successfully', at }),
   ]);
-  return [sequence(way.sequence, 'START', at), machineStatus(way.stage, [], at), ...stopping];
+  return [sequence(shutdownInfo.sequence, 'START', at), machineStatus(shutdownInfo.stage, [], at), ...stopping];
 }
 
 /** If the kubelet fails after the command, the fault supplies the final events. */
@@ -192,6 +192,6 @@ function happened(world: World, state: NodeState): readonly Happening[] {
     ofService('etcd', event),
     machineStatus('RUNNING', event.message === healthyMessage ? [] : ['services', 'staticPods'], event.at),
   ]);
-  const stopped = shutdowns(world, address).flatMap((way) => shutdown(state, way));
+  const stopped = shutdowns(world, address).flatMap((shutdownInfo) => shutdown(state, shutdownInfo));
   return [...failures, ...completed, ...commanded, ...ofQuorum, ...stopped];
 }

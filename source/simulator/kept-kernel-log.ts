@@ -7,13 +7,13 @@ import type { SimulatedNode } from './scenario.ts';
 import { day } from './units.ts';
 import type { NodeState, World } from './world-state.ts';
 
-type Way = 'reboot' | 'shutdown' | 'reset' | 'crash';
+type ShutdownCause = 'reboot' | 'shutdown' | 'reset' | 'crash';
 
 interface Boot {
   readonly at: number;
   readonly version: string;
   /** Says how and when the previous boot ended. It is null for the first boot. */
-  readonly after: { readonly way: Way; readonly at: number } | null;
+  readonly after: { readonly way: ShutdownCause; readonly at: number } | null;
 }
 
 /** The earlier boots are the installation, an upgrade from the previous patch, and possibly a crash. */
@@ -29,7 +29,7 @@ function declaredBoots({ bootedAt, talosVersion: version, crash }: SimulatedNode
 }
 
 /** The first of these faults that was active before a boot determines how the machine went down. */
-const ways: readonly (readonly [FaultName, Way])[] = [
+const ways: readonly (readonly [FaultName, ShutdownCause])[] = [
   ['rebooting', 'reboot'],
   ['shutting-down', 'shutdown'],
   ['resetting', 'reset'],
@@ -39,22 +39,22 @@ const ways: readonly (readonly [FaultName, Way])[] = [
 function practisedBoots({ history, actions }: World, node: SimulatedNode): readonly Boot[] {
   return stretches(history, 'booting', node.address).map(({ from: at }, index, all) => {
     const before = all[index - 1]?.from ?? node.bootedAt;
-    const [after = { way: 'reboot' as Way, at: at - 20_000 }] = ways.flatMap(([fault, way]) =>
+    const [after = { way: 'reboot' as ShutdownCause, at: at - 20_000 }] = ways.flatMap(([fault, cause]) =>
       stretches(history, fault, node.address)
         .filter(({ from }) => from > before && from <= at)
-        .map(({ from }) => ({ way, at: from })),
+        .map(({ from }) => ({ way: cause, at: from })),
     );
     const past = history.filter((period) => period.at <= at);
     return { at, version: releasesOf(node, actions, past, at).running.talosVersion, after };
   });
 }
 
-function lastLines({ way, at }: NonNullable<Boot['after']>): readonly LogLine[] {
-  if (way === 'crash') return [dmesgLine(at, 'kern: info', 'cni0: port 3(veth1a2b) entered forwarding state')];
-  const request = way === 'reset' ? 'reset request received. actorID' : `${way} via API received. actor id`;
+function lastLines({ way: cause, at }: NonNullable<Boot['after']>): readonly LogLine[] {
+  if (cause === 'crash') return [dmesgLine(at, 'kern: info', 'cni0: port 3(veth1a2b) entered forwarding state')];
+  const request = cause === 'reset' ? 'reset request received. actorID' : `${cause} via API received. actor id`;
   return [
     `${request}: 6f1d2c9e-8a47-4358-a40c-7a1e5f2936b0`,
-    `${way} sequence: 10 phase(s)`,
+    `${cause} sequence: 10 phase(s)`,
     'phase cleanup (1/10): 1 tasks(s)',
     'task stopAllPods (1/1): starting',
   ].map((message) => dmesgLine(at, 'talos', message));

@@ -138,7 +138,7 @@ function addressStatus(state: NodeState, world: World, [address, linkName, scope
 const gatewayOf = ({ node: { address } }: NodeState): string =>
   address.replace(/\d+$/, address.startsWith('10.64.') ? '254' : '1');
 
-interface Way {
+interface SimulatedRoute {
   readonly dst: string;
   readonly gateway: string;
   readonly link: string;
@@ -146,10 +146,10 @@ interface Way {
   readonly table: 'main' | 'local';
 }
 
-function routesOf(state: NodeState, world: World): readonly Way[] {
+function routesOf(state: NodeState, world: World): readonly SimulatedRoute[] {
   const uplink = uplinkOf(state);
   const network = state.node.address.replace(/\d+$/, '');
-  const way = (dst: string, link: string, table: Way['table'] = 'main'): Way => ({
+  const makeRoute = (dst: string, link: string, table: SimulatedRoute['table'] = 'main'): SimulatedRoute => ({
     dst,
     gateway: '',
     link,
@@ -159,16 +159,16 @@ function routesOf(state: NodeState, world: World): readonly Way[] {
   const hasPods = state.reachability !== 'maintenance';
   const others = state.life
     ? [
-        way(`${network}0/24`, uplink),
-        ...(hasPods ? [way(`${podNetwork(state, world)}.0/24`, 'cni0')] : []),
-        way('127.0.0.0/8', 'lo', 'local'),
-        way(`${state.node.address}/32`, uplink, 'local'),
+        makeRoute(`${network}0/24`, uplink),
+        ...(hasPods ? [makeRoute(`${podNetwork(state, world)}.0/24`, 'cni0')] : []),
+        makeRoute('127.0.0.0/8', 'lo', 'local'),
+        makeRoute(`${state.node.address}/32`, uplink, 'local'),
       ]
     : [];
-  return [{ ...way('', uplink), gateway: gatewayOf(state), metric: 1024 }, ...others];
+  return [{ ...makeRoute('', uplink), gateway: gatewayOf(state), metric: 1024 }, ...others];
 }
 
-function routeStatus(state: NodeState, { dst, gateway, link, metric, table }: Way): Resource {
+function routeStatus(state: NodeState, { dst, gateway, link, metric, table }: SimulatedRoute): Resource {
   const isDefault = gateway !== '';
   const spec = {
     dst,

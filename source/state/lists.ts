@@ -83,18 +83,18 @@ export function createListReader({ store, channel, client, fixedNodes }: ListRea
   }
 
   /** These hold each list's current read, and the follow-up read for callers that arrive during it. */
-  const underWay = new Map<ListName, Promise<boolean>>();
+  const inFlight = new Map<ListName, Promise<boolean>>();
   const next = new Map<ListName, Promise<boolean>>();
 
   function begin(name: ListName): Promise<boolean> {
-    const reading = readAlone(name).finally(() => underWay.delete(name));
-    underWay.set(name, reading);
+    const reading = readAlone(name).finally(() => inFlight.delete(name));
+    inFlight.set(name, reading);
     return reading;
   }
 
   return {
     read(name) {
-      const current = underWay.get(name);
+      const current = inFlight.get(name);
       if (!current) return begin(name);
       const waiting =
         next.get(name) ??

@@ -7,7 +7,7 @@ const firstMs = 2500;
 /** The interval then grows up to this limit, because a node may stay in transition for hours. */
 const maxIntervalMs = 60_000;
 
-function isOnItsWay(node: NodeRecord | undefined): boolean {
+function isInTransition(node: NodeRecord | undefined): boolean {
   if (node?.contact.state !== 'answering') return false;
   const status = lastValue(node.facts.machineStatus);
   return status !== null && status.stage !== 'running';
@@ -26,7 +26,7 @@ export function createTransitions(store: ClusterStore, readNode: (address: strin
       address,
       setTimeout(async () => {
         await readNode(address);
-        if (!stopped && isOnItsWay(store.getState().nodes.byId[address])) {
+        if (!stopped && isInTransition(store.getState().nodes.byId[address])) {
           watch(address, Math.min(maxIntervalMs, ms * 1.5));
         } else watched.delete(address);
       }, ms),
@@ -37,7 +37,7 @@ export function createTransitions(store: ClusterStore, readNode: (address: strin
   const unsubscribe = store.subscribe(({ nodes }) => {
     if (nodes === lastNodes) return;
     lastNodes = nodes;
-    for (const id of nodes.ids) if (!watched.has(id) && isOnItsWay(nodes.byId[id])) watch(id, firstMs);
+    for (const id of nodes.ids) if (!watched.has(id) && isInTransition(nodes.byId[id])) watch(id, firstMs);
   });
 
   return {

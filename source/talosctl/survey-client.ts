@@ -97,10 +97,10 @@ const clusterIdReader = resource('info', readClusterId);
  * Before 1.13, talosctl treats `-` as a file name in the working directory rather than as stdout, so it is given an
  * unlinked file instead.
  */
-export type KubeconfigWay = 'standard output' | 'file';
+export type KubeconfigOutput = 'standard output' | 'file';
 
 /** `--force` overwrites nothing here. Without it, a file named `-` left by an older talosctl blocks the call. */
-const kubeconfigCommands: Readonly<Record<KubeconfigWay, Pick<Call, 'command' | 'file'>>> = {
+const kubeconfigCommands: Readonly<Record<KubeconfigOutput, Pick<Call, 'command' | 'file'>>> = {
   'standard output': { command: ['kubeconfig', '--merge=false', '--force', '-'] },
   file: { command: ['kubeconfig', '--merge=false', '--force', fileArgument], file: true },
 };
@@ -118,7 +118,7 @@ export interface SurveyClient {
   readSurvey<K extends SurveyFact>(fact: K, nodes: readonly string[], via: Via): Promise<Reading<SurveyValues[K]>>;
   readClusterId(node: string, via: Via): Promise<Reading<string>>;
   /** Reads the admin kubeconfig. It contains secrets, so never show, log or save it. */
-  readKubeconfig(node: string, way: KubeconfigWay, via: Via): Promise<Reading<string>>;
+  readKubeconfig(node: string, output: KubeconfigOutput, via: Via): Promise<Reading<string>>;
   /**
    * Pulls an image on one node. This is the only method here that changes a node.
    * @param namespace - `system` for the images of Talos and the kubelet, `cri` for those of pods
@@ -174,9 +174,9 @@ export function createSurveyClient({ runner, read, eachAlone, refusal }: SurveyC
     return { ...merge(booted, defaults), values: new Map(values), errors: new Map(errors) };
   }
 
-  async function readKubeconfig(node: string, way: KubeconfigWay, via: Via): Promise<Reading<string>> {
-    const response = await runner.run({ ...kubeconfigCommands[way], nodes: [node], ...via }).catch(refusal);
-    const text = way === 'file' ? (response.file ?? '') : response.stdout;
+  async function readKubeconfig(node: string, output: KubeconfigOutput, via: Via): Promise<Reading<string>> {
+    const response = await runner.run({ ...kubeconfigCommands[output], nodes: [node], ...via }).catch(refusal);
+    const text = output === 'file' ? (response.file ?? '') : response.stdout;
     const reader = { fan: 'proxied', parse: parseKubeconfig } as const;
     return attribute({ ...response, stdout: text }, [node], via.endpoint, reader, Date.now()).reading;
   }

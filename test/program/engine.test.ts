@@ -49,7 +49,7 @@ async function readOnce(scenario: Scenario, showsHealth = false) {
   } as unknown as Settings;
   const engine = startEngine({
     settings,
-    way: { open: () => runner, dial: null, link: null } as unknown as Transport,
+    transport: { open: () => runner, dial: null, link: null } as unknown as Transport,
     stateFolder: mkdtempSync(path.join(tmpdir(), 'talos-tui-test-')),
     settleAgain: async () => settings,
     beforeKubernetes: async () => {},

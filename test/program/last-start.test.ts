@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { resolveSettings } from '../../source/config/resolve.ts';
 import { readLastStart } from '../../source/program/last-start.ts';
 import { describeStart, noteStart } from '../../source/program/note-start.ts';
-import { wayHere } from '../../source/program/way.ts';
+import { createLocalTransport } from '../../source/program/way.ts';
 
 let folder = '';
 const at = () => ({ environment: {}, workingDirectory: folder, homeDirectory: folder });
@@ -25,7 +25,7 @@ afterEach(() => rmSync(folder, { recursive: true, force: true }));
 async function start(flags = {}): Promise<void> {
   const settings = await resolveSettings({ ...at(), flags });
   const program = { file: settings.talosctlPath, leadingArguments: [], environment: {} };
-  const noted = describeStart(at(), flags, settings, wayHere(settings, program));
+  const noted = describeStart(at(), flags, settings, createLocalTransport(settings, program));
   if (!noted) throw new Error('nothing to note');
   await noteStart(noted, {
     at: 1,

@@ -69,8 +69,8 @@ function cluster(
     talosconfig: {},
     roles: ['os:reader'],
   } as unknown as Settings;
-  const way = { open: () => runner, link: null, dial: null, ...changes.way } as unknown as Transport;
-  return { calls, addressed: () => withAddresses({ settings, remembered: {}, ...changes, way }) };
+  const transport = { open: () => runner, link: null, dial: null, ...changes.transport } as unknown as Transport;
+  return { calls, addressed: () => withAddresses({ settings, remembered: {}, ...changes, transport }) };
 }
 
 const listing = ({ command }: Call): string => (command.includes('members') ? members : '');
@@ -97,7 +97,7 @@ it('asks the next endpoint where one fails, and DNS for names that are no host n
 });
 
 it('does not ask DNS about the names of a practice cluster', async () => {
-  const { addressed } = cluster(['door.example'], listing, { way: { isPractice: true } as Transport });
+  const { addressed } = cluster(['door.example'], listing, { transport: { isPractice: true } as Transport });
   expect((await addressed()).settings.nodes).toEqual(['door.example']);
 });
 

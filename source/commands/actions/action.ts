@@ -110,7 +110,7 @@ async function whenConfirmed(
     const isRefused = phaseOf(actionState) === 'failed' && step.blocked.length === 0;
     const preview = isRefused
       ? blockedPreview(actionState.progress[0]?.words ?? 'it cannot be done')
-      : previewOfStep(step, (command) => shownCommand(command, found.way.identity), warnings);
+      : previewOfStep(step, (command) => shownCommand(command, found.transport.identity), warnings);
     const exitCode = await agree(preview);
     // If the check has expired in the meantime, it is repeated.
     if (exitCode !== null || actions.confirm(actionState.ticket, step.word)) return exitCode;

@@ -94,10 +94,12 @@ function checkLines({ title, status, findings, summary }: PowerCheck): readonly 
 }
 
 /** Lists the commands that remain to reach the requested Kubernetes version. */
-function wayLines({ task }: PowerRequest): readonly string[] {
-  const way = task.kind === 'apply' ? task.upgrade?.way : undefined;
-  return way
-    ? [`This is one step on the path to Kubernetes ${way.to}. After it, run: ${way.next.join(', then ')}`]
+function upgradePathLines({ task }: PowerRequest): readonly string[] {
+  const upgradePath = task.kind === 'apply' ? task.upgrade?.way : undefined;
+  return upgradePath
+    ? [
+        `This is one step on the path to Kubernetes ${upgradePath.to}. After it, run: ${upgradePath.next.join(', then ')}`,
+      ]
     : [];
 }
 
@@ -137,6 +139,6 @@ export function planLines(plan: PowerPlan, shown: (command: PlannedCommand) => s
       ? [...afterwards.map(({ words }) => `Afterwards: ${words}`), `${counted(nodes.length, 'node')} to change`]
       : []),
     ...withoutBlocked(plan),
-    ...wayLines(plan.request),
+    ...upgradePathLines(plan.request),
   ];
 }

@@ -46,8 +46,8 @@ function refuse(): never {
 }
 
 /** `named` lists the nodes that were given on the command line. */
-export function openCluster(settings: Settings, way: Transport, named: readonly string[]): LoggedCluster {
-  const { client, stop } = openClient(way, settings.talosctlPath, () => settings.certificateNotAfter, refuse);
+export function openCluster(settings: Settings, transport: Transport, named: readonly string[]): LoggedCluster {
+  const { client, stop } = openClient(transport, settings.talosctlPath, () => settings.certificateNotAfter, refuse);
   // No listener is needed, because each reading reports its errors to the caller.
   const unheard = { onAnswer: () => {}, onTrouble: () => {} };
   const isNamed = named.length > 0 || settings.nodesFrom !== 'none';

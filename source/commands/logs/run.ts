@@ -116,7 +116,7 @@ async function run(
   const ending = new AbortController();
   shutdown.onCleanUp('screen', () => ending.abort());
   const output = openStandardOutput(shutdown, ending.signal);
-  const cluster = openCluster(found.settings, found.way, wanted.nodes);
+  const cluster = openCluster(found.settings, found.transport, wanted.nodes);
   shutdown.onCleanUp('processes', cluster.stop);
   const { nodes, sources, isOne, nodeNames } = await prepare(program, wanted, found, cluster);
   const isTerminal = process.stdout.isTTY === true;

@@ -42,7 +42,7 @@ async function checked(actions: ActionsSource, request: Removal): Promise<Action
 async function previewOf(engine: Engine, found: ClusterSetup, node: NodeRecord): Promise<ReplacementPreview> {
   const actions = openActions(engine, found, () => null);
   const shown = (step: ActionStep): Preview =>
-    previewOfStep(step, (command) => shownCommand(command, found.way.identity), []);
+    previewOfStep(step, (command) => shownCommand(command, found.transport.identity), []);
   await engine.kubernetesNodes.read();
   const remains = remainsIn(engine.store.getState(), node, actions.plan);
   const next = nextReplacement(remains, nothingReplaced, Date.now());

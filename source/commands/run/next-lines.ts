@@ -2,7 +2,7 @@ import { durationText } from '../../domain/duration.ts';
 import { taskTitle, unitOf } from '../../domain/run/kinds.ts';
 import { leftRunningOf } from '../../domain/run/left-running.ts';
 import { nodeSteps, type StepRow } from '../../domain/run/node-steps.ts';
-import { nextOf, wayBackOf } from '../../domain/run/report.ts';
+import { describeDowngradeOption, nextOf } from '../../domain/run/report.ts';
 import { awaitedNow, remediesOf } from '../../domain/run/storage-wait.ts';
 import { isComplete, isInFinalCheck, turnOf } from '../../domain/run/turn.ts';
 import type { NodeState, RunNode, RunState, StepEnd } from '../../domain/run/types.ts';
@@ -184,7 +184,7 @@ const reportOf = (journal: string): string => journal.replace(/\.jsonl$/, '.md')
 /** Describes how to go back and, if this run is complete, the next step of the upgrade path. */
 function nextStep(state: RunState): readonly string[] {
   const next = isComplete(state) ? nextOf(state) : null;
-  return [...wayBackOf(state), ...(next === null ? [] : [next])];
+  return [...describeDowngradeOption(state), ...(next === null ? [] : [next])];
 }
 
 /** These lines are printed once the report has been written. */

@@ -45,7 +45,7 @@ export async function findPlainly(
 ): Promise<{ readonly found: ClusterSetup; readonly missing: Missing | null }> {
   const found = await find(program, program.demo, (work) => work());
   shutdown.onCleanUp('files', found.remove);
-  const jump = found.way.link?.getState();
+  const jump = found.transport.link?.getState();
   if (jump?.kind === 'lost') throw new AppError('jump-host', jump.failure.message, jump.failure.hint);
   const missing = whatIsMissing(found);
   if (missing?.kind === 'configuration') {

@@ -69,12 +69,12 @@ interface ReadNodes {
 
 /** Returns null if a node may not belong to this cluster, or if the user has configured a fixed node list. */
 async function addressesOf(
-  { settings, way, stateFolder }: ClusterSetup,
+  { settings, transport, stateFolder }: ClusterSetup,
   names: readonly string[],
 ): Promise<readonly string[] | null> {
   if (names.length === 0 || settings.nodesFrom === 'configuration') return null;
   const remembered = readRemembered(stateFolder, settings).nodes;
-  const { addresses, machines } = await findMachines(names, { settings, way, remembered });
+  const { addresses, machines } = await findMachines(names, { settings, transport, remembered });
   const listed = machines.map(({ address }) => address);
   const known = [...listed, ...settings.nodes, ...settings.endpoints, ...Object.keys(remembered)].map(hostOf);
   const found = names.map((name) => addresses.get(name) ?? '');

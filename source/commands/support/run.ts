@@ -99,7 +99,7 @@ async function nodesOf(
   wanted: SupportFlags,
   found: ClusterSetup,
 ): Promise<readonly NamedNode[]> {
-  const cluster = openCluster(found.settings, found.way, wanted.nodes);
+  const cluster = openCluster(found.settings, found.transport, wanted.nodes);
   try {
     const typedNames = program.flags.nodes === undefined ? null : found.typedNames;
     return await resolveNodes(wanted.nodes, typedNames, found.settings, cluster, warn);

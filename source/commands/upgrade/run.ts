@@ -116,10 +116,10 @@ async function readPlan(context: Job, engine: Engine): Promise<PlanOutcome & Par
   return { ...adjusted, plan: makePlan(input), isAnswered: isAnswered(state) };
 }
 
-function headingOf({ way, faults }: ClusterSetup, state: ClusterState): Heading {
+function headingOf({ transport, faults }: ClusterSetup, state: ClusterState): Heading {
   return {
     clusterName: lastValue(state.clusterName) ?? state.context,
-    identity: way.identity,
+    identity: transport.identity,
     isPractice: faults !== null,
   };
 }

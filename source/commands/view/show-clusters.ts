@@ -81,8 +81,8 @@ async function showMeanwhile({ settings }: ClusterSetup, meanwhile: Meanwhile): 
 }
 
 /** Starts the first talosctl calls while the program loads. Returns null for a jump host, which sets its own rate. */
-export const sendInitialRequests = async ({ way, settings }: ClusterSetup): Promise<StartupPrefetch | null> =>
-  way.link === null ? prefetchStartupCalls(way, settings) : null;
+export const sendInitialRequests = async ({ transport, settings }: ClusterSetup): Promise<StartupPrefetch | null> =>
+  transport.link === null ? prefetchStartupCalls(transport, settings) : null;
 
 interface Surface {
   readonly program: ProgramOptions;
@@ -129,10 +129,10 @@ async function begin(
 ): Promise<Engine> {
   const { startEngine } = await import('../../program/engine.ts');
   const { describeStart, noteStart } = await import('../../program/note-start.ts');
-  const way = initialRequests?.way ?? found.way;
-  const engine = startEngine({ ...found, way, remembered, keepUp: true, showsHealth: true });
+  const transport = initialRequests?.transport ?? found.transport;
+  const engine = startEngine({ ...found, transport, remembered, keepUp: true, showsHealth: true });
   const isNoted = found.faults === null && !isSwitched;
-  const start = isNoted ? describeStart(userPlaces(), program.flags, found.settings, found.way) : null;
+  const start = isNoted ? describeStart(userPlaces(), program.flags, found.settings, found.transport) : null;
   engine.beforeStop(async () => {
     if (start) await noteStart(start, toKeep(engine.store.getState(), Date.now()));
   });
@@ -194,7 +194,7 @@ async function showCluster(showing: Showing, surface: Surface, onContext: (conte
     remembered: viewAtStart(remembered, surface.program, showing),
     mouse: found.settings.mouse,
     onRefresh() {
-      found.way.link?.retry();
+      found.transport.link?.retry();
       engine.feed.refresh();
     },
     onQuit() {

@@ -17,7 +17,7 @@ const stay = (state: ActionState): ActionAdvance => ({ state, effects: [] });
 const ownOf = ({ progress, at }: ActionState): ActionProgress => progress[at] ?? untouched;
 
 /** True while a command may be running or its result is being checked. This phase cannot be cancelled. */
-export function isUnderWay(state: ActionState): boolean {
+export function isActionInProgress(state: ActionState): boolean {
   const { state: own } = ownOf(state);
   return own === 'working' || own === 'watching';
 }
@@ -51,7 +51,7 @@ const phases: Readonly<Record<ActionEvent['type'], readonly Phase[] | null>> = {
 /** A cancelled request does not resume. */
 function isExpected(state: ActionState, event: ActionEvent): boolean {
   if ('ticket' in event && event.ticket !== state.ticket) return false;
-  if (state.isOver && !isUnderWay(state)) return false;
+  if (state.isOver && !isActionInProgress(state)) return false;
   return phases[event.type]?.includes(ownOf(state).state) ?? true;
 }
 
@@ -156,12 +156,12 @@ function skipped(state: ActionState, now: number): ActionAdvance {
 /** Steps that have not started are dropped. A running step finishes, then the request ends. */
 function closed(state: ActionState, now: number): ActionAdvance {
   if (state.isOver) return stay(state);
-  const from = isUnderWay(state) ? state.at + 1 : state.at;
+  const from = isActionInProgress(state) ? state.at + 1 : state.at;
   const progress = state.progress.map((one, index): ActionProgress => {
     const isLeft = index >= from && (one.state !== 'failed' || one.startedAt === null);
     return isLeft ? { ...one, state: 'skipped', words: null, endedAt: now } : one;
   });
   // A new ticket discards pending responses. A running command keeps its ticket.
-  const ticket = isUnderWay(state) ? state.ticket : state.ticket + 1;
+  const ticket = isActionInProgress(state) ? state.ticket : state.ticket + 1;
   return stay({ ...state, progress, ticket, isOver: true });
 }

@@ -25,11 +25,11 @@ import { kernelChecks } from './kernel.ts';
 import {
   diagnosticsCheck,
   examineKubernetes,
+  type KubernetesRollback,
   nodeObjectsCheck,
   type PodWarning,
   podsCheck,
-  type WayBack,
-  withWayBack,
+  withRollbackRemedy,
 } from './kubernetes.ts';
 import { linksCheck } from './links.ts';
 import { logStorms } from './log-storm.ts';
@@ -74,7 +74,7 @@ export interface ExaminedCluster extends Access {
   /** The changes are oldest first, and matched to current addresses by `placeChanges`. */
   readonly changes: readonly PastChange[];
   /** This is null if there is no Kubernetes upgrade that can be undone. */
-  readonly wayBack: WayBack | null;
+  readonly wayBack: KubernetesRollback | null;
   /** This maps each address to the boots that followed an unexpected stop. */
   readonly stops?: ReadonlyMap<string, readonly KnownBoot[]>;
 }
@@ -160,7 +160,7 @@ export function checksOfCluster(cluster: ExaminedCluster): readonly DoctorCheck[
               contactCheck(patient, { ...shutDown(patient, changes), evidence: getIndirectEvidence(patient) }),
           ]
         : checksOfPatient(patient, nodes, changesOf.get(patient.node.address) ?? []).map((check) =>
-            withWayBack(withComplaints(check, patient), patient.node, wayBack),
+            withRollbackRemedy(withComplaints(check, patient), patient.node, wayBack),
           ),
     ),
     bootstrapCheck(patients),

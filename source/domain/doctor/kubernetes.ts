@@ -96,7 +96,7 @@ export const examineKubernetes = (patient: KubernetesCheckInput): DoctorCheck =>
   });
 
 /** A Kubernetes upgrade made with talos-tui that can be undone by returning to the older patch release. */
-export interface WayBack {
+export interface KubernetesRollback {
   readonly from: string;
   readonly to: string;
 }
@@ -106,7 +106,11 @@ export const isOfKubernetes = ({ key }: Pick<DoctorFinding, 'key'>): boolean =>
   key === 'service:kubelet' || key.startsWith('static-pod:');
 
 /** Adds the advice to roll back to findings that a new Kubernetes patch release may have caused. */
-export function withWayBack(check: DoctorCheck, node: NodeRecord, wayBack: WayBack | null): DoctorCheck {
+export function withRollbackRemedy(
+  check: DoctorCheck,
+  node: NodeRecord,
+  wayBack: KubernetesRollback | null,
+): DoctorCheck {
   if (!wayBack || !check.findings.some(isOfKubernetes)) return check;
   const { from, to } = wayBack;
   const version = kubernetesVersionOf(node);

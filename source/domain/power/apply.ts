@@ -82,8 +82,8 @@ export function applyDoes(input: PlanInput, task: ApplyTask, address: string): r
   const { length } = removalsIn(standing.change);
   const removals = length === 0 ? '' : ` (${counted(length, 'removal')})`;
   const trial = trialOn(input, task, address);
-  const way = `${ways[method]({ ...task, trial })}${trial > task.trial ? ' (a static pod needs this long)' : ''}`;
-  return [`${counted(lines.length, 'change')}${removals}, ${way}`, ...lines];
+  const methodText = `${ways[method]({ ...task, trial })}${trial > task.trial ? ' (a static pod needs this long)' : ''}`;
+  return [`${counted(lines.length, 'change')}${removals}, ${methodText}`, ...lines];
 }
 
 /** Which follow-up is safe after a Kubernetes upgrade depends on what is staged or on trial. */

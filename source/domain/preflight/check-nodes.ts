@@ -5,7 +5,7 @@ import { errorOf, lastValue } from '../loaded.ts';
 import { isVersion } from '../minors.ts';
 import { isSilent, type NodeRecord, nodeName, roleOfNode } from '../node.ts';
 import { talosVersionOf } from '../node-facts.ts';
-import { isOnTheWay, notByWaiting, stuckOf } from '../on-the-way.ts';
+import { isTransitionalStage, notByWaiting, stuckOf } from '../on-the-way.ts';
 import { forAll, type NodeLabel } from './answers.ts';
 import { virtualHosts } from './endpoint.ts';
 import { finding } from './finding.ts';
@@ -145,8 +145,8 @@ export function checkStage(record: NodeRecord, now: number, policy: DownPolicy):
   if (stage === 'running' || isSilent(record)) return [];
   const stuck = stuckOf(record, now);
   if (stuck !== null) return [finding('warning', `${name} is stuck: ${stuck}`, notByWaiting, { address })];
-  if (!isOnTheWay(stage) && !policy.needsWorkingNode) return [];
-  const reason = `${name} is ${isOnTheWay(stage) ? stage : `in stage ${stage}`}`;
+  if (!isTransitionalStage(stage) && !policy.needsWorkingNode) return [];
+  const reason = `${name} is ${isTransitionalStage(stage) ? stage : `in stage ${stage}`}`;
   const about = { address, key: policy.needsWorkingNode ? undefined : `stage/${stage}` };
   return [finding('blocked', reason, 'wait until it is running, or find out who is working on it', about)];
 }

@@ -1,6 +1,6 @@
 import { type EtcdSummary, type MemberCondition, tooFewRead } from '../etcd.ts';
 import { bootMarkerOf, type NodeRecord, nodeName, triesUntilUnhealthy } from '../node.ts';
-import { isOnTheWay } from '../on-the-way.ts';
+import { isTransitionalStage } from '../on-the-way.ts';
 import { quorumOf } from '../quorum.ts';
 
 /** A field is null if the node did not report it. */
@@ -109,8 +109,8 @@ function lostMembers(
 /** Reports only the most severe change, since one reboot causes a cordon, a new stage and a new boot marker. */
 function disturbanceOf(before: NodeObservation, { name, ...now }: NodeObservation): string | null {
   if (now.isSilent) return before.isSilent ? null : `${name} stopped responding`;
-  const wasOnTheWay = before.stage !== null && isOnTheWay(before.stage);
-  if (now.stage !== null && isOnTheWay(now.stage) && !wasOnTheWay) {
+  const wasOnTheWay = before.stage !== null && isTransitionalStage(before.stage);
+  if (now.stage !== null && isTransitionalStage(now.stage) && !wasOnTheWay) {
     return `${name} is ${now.stage}: somebody else may be upgrading`;
   }
   const isOtherBoot = before.bootMarker !== null && now.bootMarker !== before.bootMarker;

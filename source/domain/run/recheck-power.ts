@@ -248,7 +248,7 @@ function foundFor(restarted: Restarted, action: Restart, ofEtcd: readonly string
         .map(({ reason }) => reason),
       ...pendingOrUnknown(input.survey, node).map(({ reason }) => reason),
       ...ofEtcd,
-      ...wayBackWarnings(restarted, action),
+      ...listVersionWarnings(restarted, action),
       'the node is not drained; its remaining pods stop with it, and disruption budgets are ignored',
     ],
   };
@@ -263,7 +263,7 @@ function commandFor({ input, record }: Restarted, action: Restart): readonly str
 }
 
 /** The reboot that finishes an upgrade also starts the new etcd, and a rollback may change the Kubernetes version. */
-function wayBackWarnings(restarted: Restarted, action: Restart): readonly string[] {
+function listVersionWarnings(restarted: Restarted, action: Restart): readonly string[] {
   if (action === 'rollback') return kubernetesAfterRollback(restarted).map(({ message }) => message);
   const check = restarted.plan.checks.find(({ id }) => id === 'etcd-version');
   return check?.findings.map(({ reason }) => reason) ?? [];

@@ -209,11 +209,11 @@ function findPlanMismatches({ node, own }: RecheckQuestion, planned: NodePlan): 
   if (isNewer) return [`${name} runs ${from}, newer than ${toVersion}`];
   if (part !== 'upgrade') return [`unknown what ${name} runs`];
   const isChanged = own.starts === 0 && from !== fromVersion;
-  const isOtherWay = to !== null && to !== toVersion;
-  const isOtherImage = !isOtherWay && image?.image && image.image !== node.image;
+  const isOtherPath = to !== null && to !== toVersion;
+  const isOtherImage = !isOtherPath && image?.image && image.image !== node.image;
   return [
     ...(isChanged ? [`${name} runs ${from}, not ${fromVersion} as at the start of the run; ${planAnew}`] : []),
-    ...(isOtherWay ? [`the path to ${toVersion} now goes through ${to}; ${planAnew}`] : []),
+    ...(isOtherPath ? [`the path to ${toVersion} now goes through ${to}; ${planAnew}`] : []),
     ...(isOtherImage ? [`${name} would now get a different image, ${image.image}; ${planAnew}`] : []),
   ];
 }

@@ -253,11 +253,11 @@ function reportNode(
 /** Says what to run next if this run was only one step of a longer upgrade path. */
 export function nextOf(state: RunState): string | null {
   const { plan } = state;
-  const way = upgradeIn(plan.task)?.way;
-  if (way) {
+  const path = upgradeIn(plan.task)?.way;
+  if (path) {
     // A Talos upgrade may come next, but not before all nodes have this Kubernetes version.
-    const next = isComplete(state) ? way.next : commandsFor([{ kind: 'kubernetes', to: way.to }], way.to);
-    return `This was one step on the path to Kubernetes ${way.to}. For the next one, run: ${next.join(', then ')}`;
+    const next = isComplete(state) ? path.next : commandsFor([{ kind: 'kubernetes', to: path.to }], path.to);
+    return `This was one step on the path to Kubernetes ${path.to}. For the next one, run: ${next.join(', then ')}`;
   }
   const { version } = plan.choices.target;
   return version === null || plan.step === null || version === plan.step.to
@@ -266,7 +266,7 @@ export function nextOf(state: RunState): string | null {
 }
 
 /** Says how to undo a Kubernetes patch that turns out bad after its trial, if there is an older one to return to. */
-export function wayBackOf({ plan, nodes }: Pick<RunState, 'plan' | 'nodes'>): readonly string[] {
+export function describeDowngradeOption({ plan, nodes }: Pick<RunState, 'plan' | 'nodes'>): readonly string[] {
   const { from, to } = upgradeIn(plan.task) ?? {};
   const isUsed = nodes.some(({ state }) => state === 'done');
   return from && isUsed
@@ -316,7 +316,7 @@ export function reportOf(input: ReportInput): RunReport {
     }),
     overrides: [...plan.overridden, ...overrides],
     incidents: incidents.map(({ at, words }) => ({ at: iso(at), words })),
-    left: [...leftRunningOf(state), ...alsoLeft, ...afterwardsOf(state), ...wayBackOf(state)],
+    left: [...leftRunningOf(state), ...alsoLeft, ...afterwardsOf(state), ...describeDowngradeOption(state)],
     installImages: staleImages(state, installImages),
     next: nextOf(state),
   };

@@ -109,9 +109,9 @@ export interface ServedPort {
 
 /** The listening ports are needed because random client ports overlap with those of Talos (50000 and up). */
 export function servedPort({ protocol, local, remote }: Connection, listened: ReadonlySet<string>): ServedPort {
-  const way = listened.has(portKey(protocol, local.port)) || remote.port === null ? 'in' : 'out';
-  const { port } = way === 'in' ? local : remote;
-  return { way, protocol: protocol.replace(/6$/, ''), port, purpose: portPurpose(protocol, port) };
+  const direction = listened.has(portKey(protocol, local.port)) || remote.port === null ? 'in' : 'out';
+  const { port } = direction === 'in' ? local : remote;
+  return { way: direction, protocol: protocol.replace(/6$/, ''), port, purpose: portPurpose(protocol, port) };
 }
 
 export interface ConnectionGroup {
@@ -141,7 +141,7 @@ function groupOf(key: string, all: readonly Connection[]): ConnectionGroup {
   };
 }
 
-const keyOf = ({ way, protocol, port }: ServedPort): string => `${way} ${protocol} ${port ?? '*'}`;
+const keyOf = ({ way: direction, protocol, port }: ServedPort): string => `${direction} ${protocol} ${port ?? '*'}`;
 
 /** Ports that the machine listens on come before those it connects to, each in ascending order. */
 export function groupByPort(connections: readonly Connection[]): readonly PortGroup[] {

@@ -77,7 +77,7 @@ export function mountOf(path: string, mounts: readonly Mount[]): Mount | null {
 }
 
 /** Returns "." for the folder itself, and null for a path outside it. */
-function wayTo(folder: string, path: string): string | null {
+function getRelativePath(folder: string, path: string): string | null {
   if (path === folder) return '.';
   const before = folder === '/' ? '/' : `${folder}/`;
   return path.startsWith(before) ? path.slice(before.length) : null;
@@ -85,8 +85,8 @@ function wayTo(folder: string, path: string): string | null {
 
 /** Checks whether the usage read for `folder` also covers the directories in `path`. */
 export function isMeasured(folder: string, path: string): boolean {
-  const way = wayTo(folder, path);
-  return way !== null && (way === '.' || way.split('/').length < usageLevels);
+  const relative = getRelativePath(folder, path);
+  return relative !== null && (relative === '.' || relative.split('/').length < usageLevels);
 }
 
 /** Holds the total size of a directory and of each of its subdirectories, in bytes. */
@@ -98,14 +98,14 @@ export interface FolderUsage {
 
 /** @param usageRoot - the directory whose usage was read */
 export function usageOf(usage: Usage, measured: string, path: string): FolderUsage {
-  const way = wayTo(measured, path);
-  const before = way === '.' ? '' : `${way}/`;
+  const relative = getRelativePath(measured, path);
+  const before = relative === '.' ? '' : `${relative}/`;
   const inside = usage.folders.flatMap(({ name, bytes }) => {
     const own = name.startsWith(before) ? name.slice(before.length) : '';
     return own === '' || own === '.' || own.includes('/') ? [] : [[own, bytes] as const];
   });
   return {
-    totalBytes: usage.folders.find(({ name }) => name === way)?.bytes ?? null,
+    totalBytes: usage.folders.find(({ name }) => name === relative)?.bytes ?? null,
     folders: new Map(inside),
   };
 }

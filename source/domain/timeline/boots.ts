@@ -57,7 +57,7 @@ function failureIn(own: readonly KeptLine[], nextStart: number | null): Reason |
 }
 
 /** Returns null if the log does not show how the boot ended. */
-function wayDownOf({ lines }: BootLog, nextStart: number | null): Reason | null {
+function findShutdownReason({ lines }: BootLog, nextStart: number | null): Reason | null {
   const own = lines.filter(({ writer }) => writer === 'talos');
   const failed = failureIn(own, nextStart);
   if (failed) return failed;
@@ -97,7 +97,7 @@ function crashOf({ lines }: BootLog): string | null {
 
 function reasonOf(before: BootLog | undefined, boot: BootLog): Reason {
   if (!before) return { cause: 'unknown', detail: 'the kernel log has no earlier boot' };
-  const reason = wayDownOf(before, boot.startedAt);
+  const reason = findShutdownReason(before, boot.startedAt);
   if (reason === null) return { cause: 'unexpected', detail: crashOf(before) };
   const [from, to] = [versionOf(before), versionOf(boot)];
   // Talos 1.14 writes nothing about an upgrade to this log, so only the version reveals it.

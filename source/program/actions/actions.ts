@@ -15,7 +15,7 @@ import { dialled } from '../way.ts';
  */
 export function openActions(
   engine: Engine,
-  { settings, way }: Pick<ClusterSetup, 'settings' | 'way'>,
+  { settings, transport }: Pick<ClusterSetup, 'settings' | 'transport'>,
   getBusyReason: (address: string) => string | null,
   forLog?: ActionOptions['forLog'],
 ): ActionsSource {
@@ -36,15 +36,25 @@ export function openActions(
       ),
     // These modules are imported lazily, because TLS and HTTP are not needed until now.
     listNodes: async (kubeconfig, limits) =>
-      (await import('../../kubernetes/change-nodes.ts')).listNodes(kubeconfig, dialled(way, limits)),
+      (await import('../../kubernetes/change-nodes.ts')).listNodes(kubeconfig, dialled(transport, limits)),
     deleteNode: async (kubeconfig, name, limits) =>
-      (await import('../../kubernetes/change-nodes.ts')).deleteNode(kubeconfig, name, dialled(way, limits)),
+      (await import('../../kubernetes/change-nodes.ts')).deleteNode(kubeconfig, name, dialled(transport, limits)),
     setCordon: async (kubeconfig, name, isCordoned, limits) =>
-      (await import('../../kubernetes/change-nodes.ts')).cordonNode(kubeconfig, name, isCordoned, dialled(way, limits)),
+      (await import('../../kubernetes/change-nodes.ts')).cordonNode(
+        kubeconfig,
+        name,
+        isCordoned,
+        dialled(transport, limits),
+      ),
     readKubernetes: async (kubeconfig, limits) =>
-      (await import('../../kubernetes/read-kubernetes.ts')).readKubernetes(kubeconfig, dialled(way, limits)),
+      (await import('../../kubernetes/read-kubernetes.ts')).readKubernetes(kubeconfig, dialled(transport, limits)),
     evictPods: async (kubeconfig, name, limits, before) =>
-      (await import('../../kubernetes/change-nodes.ts')).evictPods(kubeconfig, name, dialled(way, limits), before),
+      (await import('../../kubernetes/change-nodes.ts')).evictPods(
+        kubeconfig,
+        name,
+        dialled(transport, limits),
+        before,
+      ),
     note: (entry) => audit.note({ cluster: settings.context ?? '', ...entry }),
     getBusyReason,
     forLog,

@@ -23,9 +23,9 @@ function findCheckBlocker({ settings }: ContextAccess): string | null {
 }
 
 async function probeContext(access: ContextAccess, signal: AbortSignal): Promise<ContextCheck> {
-  const { way } = access;
+  const { transport } = access;
   const { settings } = await withAddresses({ ...access, remembered: {} });
-  const runner = way.open(settings.talosctlPath);
+  const runner = transport.open(settings.talosctlPath);
   try {
     const nodes = startNodes(settings).nodes.map(hostOf);
     return await checkContext(createClient(runner), { endpoints: settings.endpoints, nodes }, signal);

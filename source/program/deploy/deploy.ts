@@ -44,7 +44,7 @@ interface Reach {
 }
 
 /** @throws AppError if the jump host refuses the connection */
-async function reachMachines({ program, practiceFingerprint, openLink, way }: ClusterSetup): Promise<Reach> {
+async function reachMachines({ program, practiceFingerprint, openLink, transport }: ClusterSetup): Promise<Reach> {
   if (practiceFingerprint) {
     return { program, fingerprint: async (address) => practiceFingerprint(address), close() {} };
   }
@@ -58,7 +58,7 @@ async function reachMachines({ program, practiceFingerprint, openLink, way }: Cl
     close() {
       proxy.close();
       // If a cluster is already running, the link belongs to it and is closed with it.
-      if (way.link === null) void close();
+      if (transport.link === null) void close();
     },
   };
 }

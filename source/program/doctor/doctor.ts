@@ -1,7 +1,7 @@
-import type { PodWarning, WayBack } from '../../domain/doctor/kubernetes.ts';
+import type { KubernetesRollback, PodWarning } from '../../domain/doctor/kubernetes.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import type { WithoutCredentials } from '../../domain/machine.ts';
-import { wayBackOf } from '../../domain/run/report.ts';
+import { describeDowngradeOption } from '../../domain/run/report.ts';
 import { upgradeIn } from '../../domain/run/turn.ts';
 import { createDoctor, type Doctor } from '../../state/doctor/doctor.ts';
 import { selectControlPlanesToTry } from '../../state/preflight/cluster-sources.ts';
@@ -27,7 +27,7 @@ const directMs = 5000;
 
 /** Sets up the doctor's reads that go beyond the live view. The doctor stops with the engine at the latest. */
 export function openDoctor(engine: Engine, found: ClusterSetup, timeline = openTimeline(engine, found)): Doctor {
-  const { program, way, settings, stateFolder } = found;
+  const { program, transport, settings, stateFolder } = found;
   const { store: cluster, client, feed, surveyStore, storage, beforeStop } = engine;
   const maintenance = createMaintenanceClient(program, runProgram);
 
@@ -43,17 +43,17 @@ export function openDoctor(engine: Engine, found: ClusterSetup, timeline = openT
     }
     const systems = storage.read(kubeconfig.value, kubernetesMs);
     const { listWarnings } = await import('../../kubernetes/list-warnings.ts');
-    return listWarnings(kubeconfig.value, dialled(way, { signal, timeoutMs: kubernetesMs }), isSmall).finally(
+    return listWarnings(kubeconfig.value, dialled(transport, { signal, timeoutMs: kubernetesMs }), isSmall).finally(
       () => systems,
     );
   }
 
-  async function readWayBack(): Promise<WayBack | null> {
+  async function readRollback(): Promise<KubernetesRollback | null> {
     const known = () => lastValue(surveyStore.getState().cluster.clusterId);
     if (known() === null) await loadClusterIdIntoSurvey(engine);
     const last = endedRuns(stateFolder, known() ?? '').find(({ state }) => upgradeIn(state.plan.task) !== null);
     const { from, to } = (last && upgradeIn(last.state.plan.task)) ?? {};
-    return last && from && to && wayBackOf(last.state).length > 0 ? { from, to } : null;
+    return last && from && to && describeDowngradeOption(last.state).length > 0 ? { from, to } : null;
   }
 
   /** Behind a jump host, this computer cannot reach the nodes itself, but a node can be used as its own endpoint. */
@@ -71,10 +71,10 @@ export function openDoctor(engine: Engine, found: ClusterSetup, timeline = openT
     cluster,
     client,
     readFromNodes: feed.readFromNodes,
-    look: way.link === null ? maintenance.look : probeDirectly,
+    look: transport.link === null ? maintenance.look : probeDirectly,
     readWarnings,
     readChanges: () => readHistory(found, cluster.getState()),
-    readWayBack,
+    readWayBack: readRollback,
     readStops: timeline.readStops,
     checkApiServers: engine.apiServers.read,
     toFailure(error) {

@@ -49,7 +49,7 @@ async function checkRemoteTalosctl(link: SshLink, program: string): Promise<'fou
 export interface FoundByJump {
   readonly settings: Settings;
   /** This is null if there is no jump host. */
-  readonly way: Transport | null;
+  readonly transport: Transport | null;
   readonly settle: (flags: Flags) => Promise<Settings>;
   /** Connects to the jump host, even before a cluster exists. This is null without one. @throws AppError */
   readonly openLink: (() => Promise<SshLink>) | null;
@@ -73,9 +73,9 @@ export async function findByJump(
   const configured = await settle(input.flags);
   const { jumpHost: wanted, talosconfig } = configured;
   const asWanted = withTalosctl(configured, input.flags);
-  if (!wanted) return { settings: asWanted, way: null, settle, openLink: null };
+  if (!wanted) return { settings: asWanted, transport: null, settle, openLink: null };
   if (!talosconfig) {
-    return { settings: asWanted, way: null, settle, openLink: async () => link ?? connect(wanted, handOver) };
+    return { settings: asWanted, transport: null, settle, openLink: async () => link ?? connect(wanted, handOver) };
   }
   const open = link ?? (await connect(wanted, handOver));
   const there = wanted.mode === 'remote' ? await checkRemoteTalosctl(open, asWanted.talosctlPath) : null;
@@ -88,7 +88,7 @@ export async function findByJump(
   const settings = fallsBack ? await inMode(input.flags) : asWanted;
   const jumpHost = settings.jumpHost ?? wanted;
   const { talosconfigText } = await import('../../jump/session.ts');
-  const { jumpWay } = await import('./jump-way.ts');
+  const { createJumpTransport } = await import('./jump-way.ts');
   const { firstUseNotes } = await import('./first-use.ts');
   const { missingThere } = await import('../../jump/through-the-link.ts');
   const isSent = jumpHost.mode === 'remote' && jumpHost.talosconfig === null;
@@ -101,7 +101,7 @@ export async function findByJump(
   return {
     settings: { ...settings, warnings: [...missing, ...notes, ...settings.warnings] },
     openLink: async () => open,
-    way: await jumpWay(settings, jumpHost, open),
+    transport: await createJumpTransport(settings, jumpHost, open),
     async settle(flags) {
       const renewed = await inMode(flags);
       if (isSent && renewed.talosconfig) send(renewed.talosconfig.path);

@@ -73,7 +73,7 @@ const carriedBy = (carried: Carried) => ({
 const nameOfStep = (): string => randomBytes(8).toString('hex');
 
 /** Runs talosctl on the jump host. Unless `isConfigRemote`, the talosconfig is copied there until we exit. */
-function wayThere(settings: Settings, link: SshLink, liesThere: boolean): Transport {
+function createRemoteTransport(settings: Settings, link: SshLink, liesThere: boolean): Transport {
   const { wire } = link;
   const jump = { mode: 'remote', ssh: buildSshArguments(wire) } as const;
   const own = { ...talosIdentityOf(settings), jump };
@@ -126,7 +126,7 @@ const buildSshArguments = ({ host: { destination, port } }: SshTarget): readonly
 ];
 
 /** Runs talosctl on this machine and tunnels its connections through the jump host. */
-async function wayThrough(settings: Settings, link: SshLink): Promise<Transport> {
+async function createForwardTransport(settings: Settings, link: SshLink): Promise<Transport> {
   const { wire } = link;
   const identity = { ...talosIdentityOf(settings), jump: { mode: 'forward', ssh: buildSshArguments(wire) } } as const;
   const proxy = await openConnectProxy((to) => dialThrough(wire, to));
@@ -161,10 +161,12 @@ async function wayThrough(settings: Settings, link: SshLink): Promise<Transport>
 }
 
 /** The link may still be connecting. @throws the Node.js error if the proxy cannot listen on 127.0.0.1 */
-export async function jumpWay(
+export async function createJumpTransport(
   settings: Settings,
   { mode, talosconfig }: JumpSettings,
   link: SshLink,
 ): Promise<Transport> {
-  return mode === 'remote' ? wayThere(settings, link, talosconfig !== null) : wayThrough(settings, link);
+  return mode === 'remote'
+    ? createRemoteTransport(settings, link, talosconfig !== null)
+    : createForwardTransport(settings, link);
 }

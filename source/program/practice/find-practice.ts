@@ -10,7 +10,7 @@ import { timelineFolder } from '../../state/timeline/note-files.ts';
 import { AppError } from '../../text/errors.ts';
 import type { ClusterSetup } from '../find.ts';
 import type { Demo, ProgramOptions } from '../program-options.ts';
-import { wayHere } from '../way.ts';
+import { createLocalTransport } from '../way.ts';
 import { faultsOf, openWorld, type PracticeWorld } from './practice.ts';
 import { recordPracticeNight } from './practice-night.ts';
 
@@ -50,8 +50,8 @@ async function settle(
   };
 }
 
-const practiceWay: typeof wayHere = (settings, program) =>
-  Object.assign(wayHere(settings, program), { isPractice: true as const });
+const createPracticeTransport: typeof createLocalTransport = (settings, program) =>
+  Object.assign(createLocalTransport(settings, program), { isPractice: true as const });
 
 /** Creates a practice cluster, which exists until `remove` is called. @throws AppError for invalid options */
 export async function findPractice(wanted: ProgramOptions, demo: Demo, places: Places): Promise<ClusterSetup> {
@@ -70,7 +70,7 @@ export async function findPractice(wanted: ProgramOptions, demo: Demo, places: P
     return {
       settings,
       typedNames: new Map(),
-      way: practiceWay(settings, program),
+      transport: createPracticeTransport(settings, program),
       program,
       openLink: null,
       ownTalosconfig: practice.talosconfigPath,
@@ -86,7 +86,7 @@ export async function findPractice(wanted: ProgramOptions, demo: Demo, places: P
       others: {
         async look(other) {
           const its = await settle(wanted, places, world, other);
-          return { settings: its, way: practiceWay(its, world.of(other).program) };
+          return { settings: its, transport: createPracticeTransport(its, world.of(other).program) };
         },
         open,
       },

@@ -18,7 +18,7 @@ function programsOf({ talosctlPath, talosctlPerMinor }: Settings): Parameters<ty
 export interface OpenSurveyOptions {
   readonly settings: Settings;
   readonly stateFolder: string;
-  readonly way: Transport;
+  readonly transport: Transport;
   readonly opened: OpenClient;
   readonly beforeKubernetes: () => Promise<void>;
   readonly cluster: ClusterStore;
@@ -30,12 +30,12 @@ export function openSurvey(options: OpenSurveyOptions): {
   readonly survey: SurveyReader;
   readonly surveyStore: SurveyStore;
 } {
-  const { settings, way, opened, beforeKubernetes, cluster, channel } = options;
+  const { settings, transport, opened, beforeKubernetes, cluster, channel } = options;
   const { client, readProgramVersion } = opened;
   const surveyStore = createSurveyStore(programsOf(settings));
-  const readKubeconfig: typeof client.readKubeconfig = async (node, way, via) => {
+  const readKubeconfig: typeof client.readKubeconfig = async (node, transport, via) => {
     await beforeKubernetes();
-    return client.readKubeconfig(node, way, via);
+    return client.readKubeconfig(node, transport, via);
   };
   const survey: SurveyReader = createSurvey({
     survey: surveyStore,
@@ -48,11 +48,11 @@ export function openSurvey(options: OpenSurveyOptions): {
     },
     // This is imported lazily, because TLS and HTTP are needed only for a plan.
     readKubernetes: async (kubeconfig, limits) =>
-      (await import('../../kubernetes/read-kubernetes.ts')).readKubernetes(kubeconfig, dialled(way, limits)),
+      (await import('../../kubernetes/read-kubernetes.ts')).readKubernetes(kubeconfig, dialled(transport, limits)),
     readPast: createPastReader(options.stateFolder, cluster, () => readHistory(options, cluster.getState())),
     readApiServers: (signal) => planes.readServers(signal),
   });
-  const requestReadyz = readyzThrough(way);
+  const requestReadyz = readyzThrough(transport);
   const planes = createControlPlanes({ cluster, client, feed: channel, survey, requestReadyz, now: Date.now });
   return { survey, surveyStore };
 }

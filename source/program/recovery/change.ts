@@ -32,7 +32,7 @@ async function agree({ found, guide, warnings }: RecoveryWork, pending: ActionSt
     title: pending.plan.title,
     word: step.word,
     does: step.does,
-    command: step.command ? shownCommand(step.command, found.way.identity) : step.instead,
+    command: step.command ? shownCommand(step.command, found.transport.identity) : step.instead,
     warnings: [...step.warnings, ...warnings],
   });
   return true;

@@ -100,10 +100,10 @@ const databaseBytes = ({ nodes }: ClusterState, address: string): number | null 
 /** A snapshot that is unfinished when the program exits is cancelled and leaves no file behind. */
 export function openSnapshots({ store, feed, client, beforeStop }: Engine, { stateFolder }: ClusterSetup): Snapshots {
   const ending = new AbortController();
-  const underWay = new Set<Promise<unknown>>();
+  const runningJobs = new Set<Promise<unknown>>();
   beforeStop(async () => {
     ending.abort();
-    await Promise.allSettled(underWay);
+    await Promise.allSettled(runningJobs);
   });
 
   const folder = path.join(stateFolder, 'snapshots');
@@ -153,8 +153,8 @@ export function openSnapshots({ store, feed, client, beforeStop }: Engine, { sta
             },
           ),
       });
-      underWay.add(job);
-      const taken = await job.finally(() => underWay.delete(job));
+      runningJobs.add(job);
+      const taken = await job.finally(() => runningJobs.delete(job));
       if ('snapshot' in taken) note(taken);
       return taken;
     },

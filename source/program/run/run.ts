@@ -25,7 +25,7 @@ import { openOnce, unfinishedRunOf } from './unfinished-run.ts';
 export interface OpenRunOptions {
   readonly engine: Engine;
   readonly settings: Settings;
-  readonly way: Transport;
+  readonly transport: Transport;
   readonly releases: ReleaseTable;
   /** This folder is private to the program. A practice cluster has its own. */
   readonly stateFolder: string;
@@ -40,7 +40,7 @@ export interface OpenRun {
   readonly run: RunSource;
   readonly power: PowerSource;
   /** Returns true while our own run is waiting or working. The survey keeps being refreshed meanwhile. */
-  readonly isUnderWay: () => boolean;
+  readonly isInProgress: () => boolean;
 }
 
 /** Makes the runner check its current node at once when the live view sees that node change. */
@@ -58,9 +58,9 @@ function nudgeOnNews({ store }: Engine, runner: RunDriver): () => void {
 }
 
 const storageThrough =
-  (way: Transport): HandsOptions['readStorage'] =>
+  (transport: Transport): HandsOptions['readStorage'] =>
   async (kubeconfig, limits) =>
-    (await import('../../kubernetes/read-kubernetes.ts')).readStorage(kubeconfig, dialled(way, limits));
+    (await import('../../kubernetes/read-kubernetes.ts')).readStorage(kubeconfig, dialled(transport, limits));
 
 /** Exposes the run to screens and commands. @param begin - starts an upgrade */
 function sourceOf(engine: Engine, runner: RunDriver, begin: RunSource['begin']): RunSource {
@@ -82,23 +82,23 @@ function sourceOf(engine: Engine, runner: RunDriver, begin: RunSource['begin']):
 }
 
 const detachingThrough =
-  (way: Transport): HandsOptions['listDetaching'] =>
+  (transport: Transport): HandsOptions['listDetaching'] =>
   async (kubeconfig, name, limits) =>
-    (await import('../../kubernetes/attached-volumes.ts')).listDetaching(kubeconfig, name, dialled(way, limits));
+    (await import('../../kubernetes/attached-volumes.ts')).listDetaching(kubeconfig, name, dialled(transport, limits));
 
 const workloadsThrough =
-  (way: Transport): HandsOptions['listWorkloads'] =>
+  (transport: Transport): HandsOptions['listWorkloads'] =>
   async (kubeconfig, name, expected, limits) =>
     (await import('../../kubernetes/node-workloads.ts')).listWorkloads(
       kubeconfig,
       name,
       expected,
-      dialled(way, limits),
+      dialled(transport, limits),
     );
 
 /** Assembles the journal, the lock and the effect handlers of a run. */
 export function openRun(options: OpenRunOptions): OpenRun {
-  const { engine, settings, way, releases, stateFolder } = options;
+  const { engine, settings, transport, releases, stateFolder } = options;
   const { store, surveyStore, survey, feed, client, audit } = engine;
   const { talosconfig, upgrade, readOnly } = settings;
   if (!talosconfig) throw new Error('no talosconfig');
@@ -119,21 +119,32 @@ export function openRun(options: OpenRunOptions): OpenRun {
     talosconfig: talosconfig.path,
     // This is imported lazily, because TLS and HTTP are not needed before the first cordon.
     setCordon: async (kubeconfig, name, isCordoned, limits) =>
-      (await import('../../kubernetes/change-nodes.ts')).cordonNode(kubeconfig, name, isCordoned, dialled(way, limits)),
+      (await import('../../kubernetes/change-nodes.ts')).cordonNode(
+        kubeconfig,
+        name,
+        isCordoned,
+        dialled(transport, limits),
+      ),
     evictPods: async (kubeconfig, name, limits, ...rest) =>
-      (await import('../../kubernetes/change-nodes.ts')).evictPods(kubeconfig, name, dialled(way, limits), ...rest),
-    listDetaching: detachingThrough(way),
-    readStorage: storageThrough(way),
-    listWorkloads: workloadsThrough(way),
+      (await import('../../kubernetes/change-nodes.ts')).evictPods(
+        kubeconfig,
+        name,
+        dialled(transport, limits),
+        ...rest,
+      ),
+    listDetaching: detachingThrough(transport),
+    readStorage: storageThrough(transport),
+    listWorkloads: workloadsThrough(transport),
     steadyMs: upgrade.steadyTime * 1000,
-    requestReadyz: readyzThrough(way),
+    requestReadyz: readyzThrough(transport),
     note: (entry) => audit.note({ cluster: settings.context ?? '', ...entry }),
     now: Date.now,
   });
   const runner = createRunner({
     stateFolder,
     hands,
-    stepCommandOf: ({ program, command, endpoint, node }) => way.step(program, command, { endpoint, nodes: [node] }),
+    stepCommandOf: ({ program, command, endpoint, node }) =>
+      transport.step(program, command, { endpoint, nodes: [node] }),
     audit,
     isReadOnly: readOnly,
     now: Date.now,
@@ -169,7 +180,7 @@ export function openRun(options: OpenRunOptions): OpenRun {
       prepare: configurations.prepare,
       begin: beginPower,
     },
-    isUnderWay: () => {
+    isInProgress: () => {
       const view = runner.getState();
       return view.kind === 'ours' && view.run.state.phase !== 'ended';
     },

@@ -15,7 +15,7 @@ const everyMs = 20_000;
 /** Reads pod data from Kubernetes into the store's `podReports`. */
 export function openPodReports(
   { store, survey }: Pick<Engine, 'store' | 'survey'>,
-  { way }: Pick<ClusterSetup, 'way'>,
+  { transport }: Pick<ClusterSetup, 'transport'>,
 ) {
   let watched: { readonly address: string; readonly ending: AbortController } | null = null;
 
@@ -34,7 +34,7 @@ export function openPodReports(
       const kubeconfig = known ?? (await getKubeconfig(signal));
       const { listNodePods } = await import('../../kubernetes/node-pods.ts');
       const name = node ? kubernetesNameOf(node) : null;
-      const pods = await listNodePods(kubeconfig, name, dialled(way, { signal, timeoutMs }));
+      const pods = await listNodePods(kubeconfig, name, dialled(transport, { signal, timeoutMs }));
       const podReports = withValue(loading, pods, Date.now(), () => false);
       if (!signal.aborted) update(store, (state) => ({ ...state, podReports }));
       return kubeconfig;

@@ -27,7 +27,7 @@ const kubernetesMs = 30_000;
 
 async function inCluster(
   { survey, store }: Engine,
-  { way }: ClusterSetup,
+  { transport }: ClusterSetup,
   minors: Minors,
   signal: AbortSignal,
 ): Promise<readonly Finding[]> {
@@ -35,7 +35,7 @@ async function inCluster(
     const kubeconfig = await kubeconfigNow(survey, store, signal);
     if ('problem' in kubeconfig) throw new AppError(kubeconfig.problem.kind, kubeconfig.problem.message);
     const { readApisInUse } = await import('../../kubernetes/removed-apis.ts');
-    const limits = dialled(way, { signal, timeoutMs: kubernetesMs });
+    const limits = dialled(transport, { signal, timeoutMs: kubernetesMs });
     const { requested, lost } = await readApisInUse(kubeconfig.value, minors, lostResources(...minors), limits);
     const reason = `Kubernetes ${minors[1]} removes APIs that clients still use: ${listed(requested)}`;
     return [
@@ -89,11 +89,11 @@ function removedIn(folder: Extract<FolderReading, { readonly kind: 'read' }>, mi
 /** Checks that every API server is healthy, because only one may restart at a time. */
 async function ofControlPlanes(
   { store: cluster, feed, client, survey }: Engine,
-  { way }: ClusterSetup,
+  { transport }: ClusterSetup,
   to: string,
   signal: AbortSignal,
 ): Promise<UpgradeSurvey> {
-  const options = { cluster, feed, client, survey, requestReadyz: readyzThrough(way), now: Date.now };
+  const options = { cluster, feed, client, survey, requestReadyz: readyzThrough(transport), now: Date.now };
   const all = await createControlPlanes(options).readAll(signal);
   const remedy = `wait, or look for the cause: ${talosTuiLine('doctor')}`;
   const unasked = all.flatMap(({ name, server }) => (server.kind === 'unasked' ? [{ name, ...server }] : []));

@@ -42,15 +42,15 @@ export function openUpgrade(
   folder: FolderOpener = folderOpener(found, false),
 ): OpenUpgrade {
   const { store, survey, surveyStore } = engine;
-  const { settings, way, stateFolder, program } = found;
+  const { settings, transport, stateFolder, program } = found;
   const { upgrade: configured } = settings;
   const { table: releases, list: releaseList } = openReleases(found);
   const { target, note } = readTarget(typed ?? notTyped, configured, releases);
   const everyNode = { ...(typed ?? notTyped), nodes: [], leaveOut: [], canary: null };
-  const { run, power, isUnderWay } = openRun({
+  const { run, power, isInProgress } = openRun({
     engine,
     settings,
-    way,
+    transport,
     releases,
     stateFolder,
     program,
@@ -68,12 +68,12 @@ export function openUpgrade(
     start: survey.start,
     stop() {
       // The checks of an active run still need the survey.
-      if (!isUnderWay()) survey.stop();
+      if (!isInProgress()) survey.stop();
     },
     refresh: survey.refresh,
     pull: survey.pull,
     plan: (choices) => makePlan(planInput(store.getState(), surveyStore.getState(), choices, releases, Date.now())),
-    shown: (command) => shownCommand(command, way.identity),
+    shown: (command) => shownCommand(command, transport.identity),
   };
   return { upgrade, power, folder, warnings: note === null ? [] : [note] };
 }

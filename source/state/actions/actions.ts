@@ -1,4 +1,4 @@
-import { advanceAction, isUnderWay, startAction } from '../../domain/actions/machine.ts';
+import { advanceAction, isActionInProgress, startAction } from '../../domain/actions/machine.ts';
 import { planAction } from '../../domain/actions/plan-action.ts';
 import type {
   ActionAdvance,
@@ -124,7 +124,8 @@ export function createActions(options: ActionOptions): Actions {
 
   function findStartBlocker(request: ActionRequest, planned: ActionPlan): string | null {
     if (ended.signal.aborted) return 'talos-tui is quitting';
-    if (state !== null && (!state.isOver || isUnderWay(state))) return `${state.plan.title} is still in progress`;
+    if (state !== null && (!state.isOver || isActionInProgress(state)))
+      return `${state.plan.title} is still in progress`;
     const { readOnly, roles } = cluster.getState();
     const forbidden = findPermissionBlocker({ readOnly, roles }, guarded[request.kind]);
     if (forbidden !== null) return forbidden;
@@ -162,7 +163,7 @@ export function createActions(options: ActionOptions): Actions {
     skip: () => dispatch({ type: 'skipped' }),
     close() {
       dispatch({ type: 'closed' });
-      if (state !== null && !isUnderWay(state)) set(null);
+      if (state !== null && !isActionInProgress(state)) set(null);
     },
     stop: () => ended.abort(),
   };

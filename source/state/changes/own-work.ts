@@ -1,4 +1,4 @@
-import { isUnderWay } from '../../domain/actions/machine.ts';
+import { isActionInProgress } from '../../domain/actions/machine.ts';
 import type { ActionState } from '../../domain/actions/types.ts';
 import { staysAway } from '../../domain/run/kinds.ts';
 import { turnOf } from '../../domain/run/turn.ts';
@@ -38,7 +38,7 @@ function ofRun(view: RunView | undefined): readonly Work[] {
 
 function ofActions(state: ActionState | null): readonly Work[] {
   const step = state?.plan.steps[state.at];
-  if (!state || !step || !isUnderWay(state)) return [];
+  if (!state || !step || !isActionInProgress(state)) return [];
   return [step.address, step.about].flatMap((address) => (address === null ? [] : [[address, false]]));
 }
 

@@ -1,7 +1,7 @@
 import pLimit from 'p-limit';
 import { createStore } from 'zustand/vanilla';
 import { findingsOf } from '../../domain/doctor/finding.ts';
-import { isOfKubernetes, type PodWarning, type WayBack } from '../../domain/doctor/kubernetes.ts';
+import { isOfKubernetes, type KubernetesRollback, type PodWarning } from '../../domain/doctor/kubernetes.ts';
 import { stopsCountMs } from '../../domain/doctor/stops.ts';
 import type { Failure } from '../../domain/failure.ts';
 import type { PastChange } from '../../domain/history.ts';
@@ -43,7 +43,7 @@ export interface DoctorOptions {
   /** Reads the changes from this program's audit log. */
   readonly readChanges: () => readonly PastChange[];
   /** Reads this program's journals to find out how to revert an upgrade. */
-  readonly readWayBack: (signal: AbortSignal) => Promise<WayBack | null>;
+  readonly readWayBack: (signal: AbortSignal) => Promise<KubernetesRollback | null>;
   /** Reads the unexpected stops from the timeline. */
   readonly readStops?: (since: number, signal: AbortSignal) => Promise<DoctorState['stops']>;
   /** Updates the API servers' status from the first pass. Only `read` needs this, as a live view refreshes it itself. */

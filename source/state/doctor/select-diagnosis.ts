@@ -1,7 +1,7 @@
 import type { StoreApi } from 'zustand/vanilla';
 import { type Diagnosis, diagnose } from '../../domain/doctor/diagnose.ts';
 import { findingsOf } from '../../domain/doctor/finding.ts';
-import type { PodWarning, WayBack } from '../../domain/doctor/kubernetes.ts';
+import type { KubernetesRollback, PodWarning } from '../../domain/doctor/kubernetes.ts';
 import { logsOfRunning } from '../../domain/doctor/log-storm.ts';
 import type { Patient } from '../../domain/doctor/patient.ts';
 import { type LogToRead, logsToRead } from '../../domain/doctor/witness.ts';
@@ -30,7 +30,7 @@ export interface DoctorState {
   /** The changes that were made with this program, oldest first. */
   readonly changes: readonly PastChange[];
   /** This is only read if there is a problem that a Kubernetes upgrade could have caused. */
-  readonly wayBack: WayBack | null;
+  readonly wayBack: KubernetesRollback | null;
   /** This maps each address to the boots that followed an unexpected stop. */
   readonly stops: ReadonlyMap<string, readonly KnownBoot[]>;
   /** The findings that the user has accepted. See `isMuted`. */

@@ -61,7 +61,7 @@ export function createDriftReader(options: DriftReaderOptions): DriftReader {
   const endings: (() => void)[] = [];
   let timer: NodeJS.Timeout | undefined;
   let watched: { readonly path: string; readonly end: () => void } | null = null;
-  let underWay: Promise<void> | null = null;
+  let currentRead: Promise<void> | null = null;
   let isWanted = false;
 
   function watch(path: string): void {
@@ -84,17 +84,17 @@ export function createDriftReader(options: DriftReaderOptions): DriftReader {
   }
 
   function read(): Promise<void> {
-    underWay ??= readOnce().finally(() => {
-      underWay = null;
+    currentRead ??= readOnce().finally(() => {
+      currentRead = null;
     });
-    return underWay;
+    return currentRead;
   }
 
   function later(ms: number): void {
     clearTimeout(timer);
     if (signal.aborted) return;
     // A read in progress may have missed the change, so a new one follows it.
-    timer = setTimeout(() => void (underWay ?? Promise.resolve()).then(read).then(() => later(intervalMs)), ms);
+    timer = setTimeout(() => void (currentRead ?? Promise.resolve()).then(read).then(() => later(intervalMs)), ms);
   }
 
   return {

@@ -99,7 +99,7 @@ export function watchApiServers({
   let timer: NodeJS.Timeout | undefined;
   let dueAt = Number.POSITIVE_INFINITY;
   let unsubscribe = (): void => {};
-  let underWay = Promise.resolve();
+  let currentRead = Promise.resolve();
 
   /** The Node list usually shows that Kubernetes is serving, so each API server is only probed without it. */
   async function responsesOf(nodes: readonly NodeRecord[], isShown: boolean): Promise<readonly Readyz[]> {
@@ -140,7 +140,7 @@ export function watchApiServers({
     clearTimeout(timer);
     timer = setTimeout(() => {
       dueAt = Number.POSITIVE_INFINITY;
-      underWay = underWay.then(async () => {
+      currentRead = currentRead.then(async () => {
         await read(isShown);
         update(cluster, (now) => (now.isCheckingApi ? { ...now, isCheckingApi: false } : now));
         const isTroubled = controlPlanes(cluster.getState()).some(({ apiServer }) => apiServer);

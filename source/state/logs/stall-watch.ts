@@ -31,7 +31,7 @@ const again = [
 ] as const;
 const probeMs = 4000;
 /** The follower may be about to receive the same lines, so it gets this much time. */
-const onItsWayMs = 1000;
+const inFlightGraceMs = 1000;
 
 export interface StallWatchOptions {
   /** The logs of one process. */
@@ -74,8 +74,8 @@ async function checkSilence(options: StallWatchOptions): Promise<Finding | null>
   const requestedAt = performance.now();
   const finding = await probeLogTail(options);
   // A follower that has just started may need as long as the probe took.
-  const onItsWay = Math.max(onItsWayMs, performance.now() - requestedAt);
-  if (finding === 'behind' && !isBroken()) await pause(onItsWay, signal);
+  const inFlightMs = Math.max(inFlightGraceMs, performance.now() - requestedAt);
+  if (finding === 'behind' && !isBroken()) await pause(inFlightMs, signal);
   return isBroken() ? null : finding;
 }
 

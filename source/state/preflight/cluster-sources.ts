@@ -7,7 +7,7 @@ import type { KubernetesReport } from '../../domain/preflight/survey.ts';
 import { joinFirst } from '../../domain/words.ts';
 import type { Client } from '../../talosctl/client.ts';
 import type { Reading, Via } from '../../talosctl/reading.ts';
-import type { KubeconfigWay } from '../../talosctl/survey-client.ts';
+import type { KubeconfigOutput } from '../../talosctl/survey-client.ts';
 import { AppError } from '../../text/errors.ts';
 import type { Channel } from '../channel.ts';
 import type { ClusterState } from '../cluster.ts';
@@ -126,7 +126,7 @@ export function createClusterSources(options: ClusterSourcesOptions): ClusterSou
   }
 
   /** Returns null if talosctl's version is unknown, because it might then write the kubeconfig to a file. */
-  function kubeconfigWay(): KubeconfigWay | null {
+  function getKubeconfigOutput(): KubeconfigOutput | null {
     const [program] = survey.getState().cluster.programs;
     const minor = minorOf((program && lastValue(program.version)) ?? '');
     if (minor === null) return null;
@@ -134,11 +134,11 @@ export function createClusterSources(options: ClusterSourcesOptions): ClusterSou
   }
 
   async function readKubeconfig(controlPlanes: readonly string[]): Promise<Result<string>> {
-    const way = kubeconfigWay();
-    if (way === null) {
+    const output = getKubeconfigOutput();
+    if (output === null) {
       return { problem: { kind: 'other', message: 'talosctl version unknown', hint: null } };
     }
-    return readFromFirst(controlPlanes, (node, via) => client.readKubeconfig(node, way, via));
+    return readFromFirst(controlPlanes, (node, via) => client.readKubeconfig(node, output, via));
   }
 
   async function kubernetes(controlPlanes: readonly string[]): Promise<Result<KubernetesReport>> {

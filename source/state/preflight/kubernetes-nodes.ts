@@ -63,7 +63,7 @@ export function createKubernetesNodes(options: KubernetesNodesOptions): Kubernet
   const stopped = new AbortController();
   let timer: NodeJS.Timeout | undefined;
   let unsubscribe = (): void => {};
-  let underWay: Promise<void> | null = null;
+  let currentRead: Promise<void> | null = null;
   let isLost = false;
 
   async function machines(signal: AbortSignal, limitMs: number): Promise<readonly KubernetesMachine[]> {
@@ -95,10 +95,10 @@ export function createKubernetesNodes(options: KubernetesNodesOptions): Kubernet
 
   async function read(isPatient = false): Promise<void> {
     if (fixedNodes || stopped.signal.aborted) return;
-    underWay ??= readOnce(isSnapshot && !isPatient ? limits.snapshot : limits.usual).finally(() => {
-      underWay = null;
+    currentRead ??= readOnce(isSnapshot && !isPatient ? limits.snapshot : limits.usual).finally(() => {
+      currentRead = null;
     });
-    await underWay;
+    await currentRead;
   }
 
   async function again(): Promise<void> {
@@ -126,7 +126,7 @@ export function createKubernetesNodes(options: KubernetesNodesOptions): Kubernet
         unsubscribe = cluster.subscribe((now, before) => {
           const isOther = now.members !== before.members && now.members.status === 'ok';
           if (isOther || now.refreshed !== before.refreshed) void again();
-          else if (now.nodes !== before.nodes && !isLost && underWay === null && hasLost(now)) plan();
+          else if (now.nodes !== before.nodes && !isLost && currentRead === null && hasLost(now)) plan();
         });
       });
     },

@@ -111,7 +111,7 @@ export function createNodeReader(options: NodeReaderOptions): NodeReader {
   const begun = new Map<string, string>();
   const lost = new Set<string>();
   let timer: NodeJS.Timeout | null = null;
-  let underWay = 0;
+  let activeReads = 0;
   let isWanted = false;
   signal.addEventListener('abort', () => clearTimeout(timer ?? undefined));
 
@@ -159,7 +159,7 @@ export function createNodeReader(options: NodeReaderOptions): NodeReader {
   }
 
   async function read(nodes: readonly NodeRecord[], isAgain: boolean): Promise<void> {
-    underWay++;
+    activeReads++;
     const past = options.readPast?.();
     if (past) updateSurvey(survey, (state) => ({ ...state, past }));
     const wanted = isAgain && nodes.length > maxNodesToReread ? cheapFacts : facts;
@@ -167,8 +167,8 @@ export function createNodeReader(options: NodeReaderOptions): NodeReader {
       wanted.flatMap((fact) => inGroups(group, nodesPerCall[fact]).map((batch) => ({ fact, batch }))),
     );
     await Promise.all(batches.map(({ fact, batch }) => readBatch(fact, batch)));
-    underWay--;
-    if (underWay > 0 || signal.aborted) return;
+    activeReads--;
+    if (activeReads > 0 || signal.aborted) return;
     if (isWanted) again();
     else onIdle();
   }
@@ -191,7 +191,7 @@ export function createNodeReader(options: NodeReaderOptions): NodeReader {
   }
 
   function again(): void {
-    isWanted = underWay > 0;
+    isWanted = activeReads > 0;
     if (isWanted) return;
     const isAgain = begun.size > 0;
     begun.clear();
@@ -202,7 +202,7 @@ export function createNodeReader(options: NodeReaderOptions): NodeReader {
     scan: () => scan(),
     again,
     isComplete: () =>
-      underWay === 0 &&
+      activeReads === 0 &&
       selectNodes(cluster.getState().nodes).every(
         ({ contact, address }) => contact.state !== 'answering' || begun.has(address),
       ),

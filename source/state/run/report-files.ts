@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { type CordonedNode, cordonsLeft, isInOwnDrain, otherCordons } from '../../domain/run/left-running.ts';
-import { nextOf, type RunReport, reportOf, upgradedNodes, wayBackOf } from '../../domain/run/report.ts';
+import { describeDowngradeOption, nextOf, type RunReport, reportOf, upgradedNodes } from '../../domain/run/report.ts';
 import { reportMarkdown } from '../../domain/run/report-text.ts';
 import { isComplete } from '../../domain/run/turn.ts';
 import { writeText } from '../../run-step/durable.ts';
@@ -67,7 +67,7 @@ export async function reportRun(live: Live, hands: Hands, signal: AbortSignal): 
     alsoLeft: live.alsoLeft,
   });
   live.ended = report;
-  live.report = reportMarkdown(report, wayBackOf(track.state));
+  live.report = reportMarkdown(report, describeDowngradeOption(track.state));
   try {
     writeReport(journal, report, live.report);
   } catch (error) {

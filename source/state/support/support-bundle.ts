@@ -232,7 +232,7 @@ const initial: SupportState = { version: null, parts: [], isRunning: false };
 export function createSupportFiles(options: SupportOptions): SupportFiles {
   const store = createStore<SupportState>()(() => initial);
   let ending = new AbortController();
-  let underWay: Promise<unknown> = Promise.resolve();
+  let inProgress: Promise<unknown> = Promise.resolve();
 
   const change = (own: AbortController, at: number, part: Partial<SupportPart>): void => {
     if (own !== ending) return;
@@ -249,7 +249,7 @@ export function createSupportFiles(options: SupportOptions): SupportFiles {
     const { address, file } = part;
     const report = (progress: string): void => change(own, at, { progress });
     const work = collectBundle(options, { address, file, isPlain, signal, notify: report });
-    underWay = work;
+    inProgress = work;
     const collected = await work;
     change(own, at, { state: 'bundle' in collected ? 'done' : 'failed', collected, progress: null });
   }
@@ -279,7 +279,7 @@ export function createSupportFiles(options: SupportOptions): SupportFiles {
       ending.abort();
       ending = new AbortController();
       store.setState(initial, true);
-      await underWay;
+      await inProgress;
     },
   };
 }

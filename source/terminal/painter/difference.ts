@@ -26,7 +26,7 @@ class Pen {
   }
 
   moveTo(row: number, column: number): void {
-    this.#bytes += this.#wayTo(row, column);
+    this.#bytes += this.#buildMove(row, column);
     this.#row = row;
     this.#column = column;
   }
@@ -78,7 +78,7 @@ class Pen {
     return style === this.#style || (glyph === ' ' && style === styleOfBlank(this.#style));
   }
 
-  #wayTo(row: number, column: number): string {
+  #buildMove(row: number, column: number): string {
     const absolute = `\x1b[${row === 0 ? '' : row + 1}${column === 0 ? '' : `;${column + 1}`}H`;
     if (this.#column < 0 || this.#row < 0) return absolute;
     if (row === this.#row + 1) return shorter(`\x1bE${right(column)}`, absolute);

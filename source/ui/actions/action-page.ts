@@ -1,4 +1,4 @@
-import { isUnderWay } from '../../domain/actions/machine.ts';
+import { isActionInProgress } from '../../domain/actions/machine.ts';
 import { stepPurpose } from '../../domain/actions/purpose.ts';
 import type { ActionState, ActionStep } from '../../domain/actions/types.ts';
 import { durationText } from '../../domain/duration.ts';
@@ -125,7 +125,7 @@ const maxNameWidth = 40;
 
 function isTicking(screen: Screen): boolean {
   const state = openRequest(screen);
-  return state !== null && (isUnderWay(state) || stepAtTurn(state)?.progress.state === 'checking');
+  return state !== null && (isActionInProgress(state) || stepAtTurn(state)?.progress.state === 'checking');
 }
 
 const nowOf = (screen: Screen): number => (isTicking(screen) ? screen.now() : screen.cluster().clock);
@@ -173,7 +173,9 @@ function nextLine(screen: Screen, state: ActionState, columns: number): readonly
     return hanging(' ', `${turn.step.name}: ${ways}`, columns, 'bold');
   }
   if (standing !== 'confirming') {
-    const escapeHint = isUnderWay(state) ? 'goes back; the action continues' : 'cancels; nothing has started yet';
+    const escapeHint = isActionInProgress(state)
+      ? 'goes back; the action continues'
+      : 'cancels; nothing has started yet';
     return [lineOf(` Esc ${escapeHint}.`, 'dim')];
   }
   const { question, isHeld } = screen.view.getState().action;

@@ -1,4 +1,4 @@
-import { isUnderWay } from '../../domain/actions/machine.ts';
+import { isActionInProgress } from '../../domain/actions/machine.ts';
 import type { ActionProgress, ActionState, ActionStep } from '../../domain/actions/types.ts';
 import type { ActionsSource } from '../core/data-sources.ts';
 import { initialPageView, type PageView } from '../core/page-states.ts';
@@ -23,7 +23,7 @@ export function stepsOf({ plan, progress }: ActionState): readonly StepAt[] {
 
 /** Returns undefined once all steps are done or cancelled. */
 export function stepAtTurn(state: ActionState): StepAt | undefined {
-  return state.isOver && !isUnderWay(state) ? undefined : stepsOf(state)[state.at];
+  return state.isOver && !isActionInProgress(state) ? undefined : stepsOf(state)[state.at];
 }
 
 export function openRequest(screen: Screen): ActionState | null {

@@ -1,4 +1,4 @@
-import { isUnderWay } from '../../domain/actions/machine.ts';
+import { isActionInProgress } from '../../domain/actions/machine.ts';
 import type { ActionRequest, ActionState, ServiceTarget } from '../../domain/actions/types.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import { serviceLog } from '../../domain/logs/source.ts';
@@ -91,7 +91,7 @@ export const retryStep = toTurn('retry', (screen, state) =>
 );
 
 export const skipStep = toTurn('skip', (_screen, state) => {
-  if (isUnderWay(state)) return 'in progress, so it cannot be skipped';
+  if (isActionInProgress(state)) return 'in progress, so it cannot be skipped';
   return state.plan.steps.length === 1 ? 'this is the only step; Esc goes back' : null;
 });
 
@@ -118,7 +118,7 @@ export function leaveAction(screen: Screen): void {
   const state = actions.getState();
   if (!state) return;
   const turn = stepAtTurn(state);
-  if (turn && isUnderWay(state)) {
+  if (turn && isActionInProgress(state)) {
     screen.showNote(`${state.plan.title} continues; press ${userKey('actions', 'a')} to see it`);
     return;
   }

@@ -2,9 +2,9 @@ import type { ContextEntry } from '../../domain/contexts/types.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { Binding, Screen } from '../core/screen.ts';
 import { closeAllPages } from '../pages/commands.ts';
-import { isRunUnderWay } from '../pages/run-view.ts';
+import { isOwnRunInProgress } from '../pages/run-view.ts';
 import { viewRowAtCursor } from '../pages/view-table.ts';
-import { actionUnderWay, whatStays } from '../run/quit.ts';
+import { getRunningOperationName, whatStays } from '../run/quit.ts';
 import { hanging, type Line } from '../text/lines.ts';
 import { openView } from '../views/commands.ts';
 import { viewPage } from '../views/view-page.ts';
@@ -17,7 +17,7 @@ function findSwitchBlocker(screen: Screen): string | null {
   if (!entry) return 'no context selected';
   if (entry.isCurrent) return null;
   if (entry.problem !== null) return sanitizeLine(entry.problem);
-  const action = actionUnderWay(screen);
+  const action = getRunningOperationName(screen);
   return action === null ? null : `"${action}" is in progress; wait until it is finished`;
 }
 
@@ -31,7 +31,7 @@ function switchContext(screen: Screen): void {
 
 /** Explains what switching does to a run in progress, so that the user need not worry about it. */
 function runLines(screen: Screen, columns: number): readonly Line[] {
-  if (!isRunUnderWay(screen.upgrade.run.getState())) return [];
+  if (!isOwnRunInProgress(screen.upgrade.run.getState())) return [];
   const text = `A run is in progress here. If you switch: ${whatStays(screen).join('; ')}. Come back to confirm its next step.`;
   return hanging(' ▲ ', text, columns, 'warning');
 }

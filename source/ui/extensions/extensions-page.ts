@@ -15,7 +15,7 @@ import { type Binding, planned, type Screen } from '../core/screen.ts';
 import { changePage, closePageField, fieldByKind, keepField, openPageField, pageView } from '../pages/commands.ts';
 import { confirmField } from '../pages/confirm-field.ts';
 import type { FieldDefinition } from '../pages/page.ts';
-import { isRunUnderWay } from '../pages/run-view.ts';
+import { isOwnRunInProgress } from '../pages/run-view.ts';
 import { changeUpgrade, readOnly } from '../pages/upgrade-view.ts';
 import { tableOf, viewInputOf, viewRowAtCursor } from '../pages/view-table.ts';
 import { openAnew } from '../upgrade/commands.ts';
@@ -135,7 +135,7 @@ const findMarkBlocker = (screen: Screen): string | null =>
   readOnly(screen) ?? (draftOf(screen).isAsking ? 'waiting for the Image Factory' : null);
 
 function findReviewBlocker(screen: Screen): string | null {
-  if (isRunUnderWay(screen.upgrade.run.getState())) return 'a run is in progress';
+  if (isOwnRunInProgress(screen.upgrade.run.getState())) return 'a run is in progress';
   return findMarkBlocker(screen) ?? (draftOf(screen).edits.length > 0 ? null : 'first mark what to add or remove');
 }
 

@@ -36,21 +36,21 @@ export function findLineActionBlocker(screen: Screen): string | null {
 export function goToHit(screen: Screen, direction: 1 | -1): void {
   const log = logOf(screen);
   // While following, the search goes up, because there is nothing below the newest line.
-  const way = log.pause ? direction : -1;
-  const hit = screen.reader.nextHit(log, screen.reader.cursor(log), way);
+  const searchDirection = log.pause ? direction : -1;
+  const hit = screen.reader.nextHit(log, screen.reader.cursor(log), searchDirection);
   if (hit) {
     goTo(screen, hit);
     return;
   }
-  screen.showNote(explainNoMatch(screen, way));
+  screen.showNote(explainNoMatch(screen, searchDirection));
 }
 
-export function explainNoMatch(screen: Screen, way: 1 | -1): string {
+export function explainNoMatch(screen: Screen, searchDirection: 1 | -1): string {
   const log = logOf(screen);
   const { count, progress } = screen.reader.hits(log) ?? { count: 0, progress: 1 };
   if (progress < 1) return 'still searching; press the key again';
   if (count > 0)
-    return `no more matches ${way === 1 ? `below; ${userKey('previous-match', 'N')} searches up` : `above; ${userKey('next-match', 'n')} searches down`}`;
+    return `no more matches ${searchDirection === 1 ? `below; ${userKey('previous-match', 'N')} searches up` : `above; ${userKey('next-match', 'n')} searches down`}`;
   const where = screen.reader.passed(log) ? 'no filtered line' : 'no line';
   return `${where} matches ${log.search}`;
 }

@@ -68,10 +68,10 @@ export function nodeAtTurn(view: RunView): RunNode | undefined {
 
 export const pageOfRun = (view: RunView): 'run' | 'report' => (runOf(view)?.state.phase === 'ended' ? 'report' : 'run');
 
-export function isRunUnderWay(view: RunView): boolean {
+export function isOwnRunInProgress(view: RunView): boolean {
   return view.kind === 'ours' && view.run.state.phase !== 'ended';
 }
 
 /** A manifest update blocks runs: talosctl sends each control plane its configuration, which ends a trial. */
-export const manifestsUnderWay = ({ everyday }: Screen): string | null =>
+export const findManifestsRunBlocker = ({ everyday }: Screen): string | null =>
   everyday.manifests.getState().work === null ? null : 'the update of the manifests is in progress';

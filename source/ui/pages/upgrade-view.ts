@@ -8,7 +8,7 @@ import type { Screen, UpgradeSource } from '../core/screen.ts';
 import type { ClusterSource } from '../core/stores.tsx';
 import type { ViewState } from '../core/view-state.ts';
 import { findVerdictBlocker } from './plan-lines.ts';
-import { isRunThere, isRunUnderWay, manifestsUnderWay, pageOfRun } from './run-view.ts';
+import { findManifestsRunBlocker, isOwnRunInProgress, isRunThere, pageOfRun } from './run-view.ts';
 
 export const isWizardOpen = ({ pages }: Pick<ViewState, 'pages'>): boolean => pages.some(isWizardPage);
 
@@ -75,13 +75,13 @@ export function createPlanReader(
 }
 
 export function findRunStartBlocker(screen: Screen): string | null {
-  const reason = readOnly(screen) ?? manifestsUnderWay(screen);
+  const reason = readOnly(screen) ?? findManifestsRunBlocker(screen);
   if (reason !== null) return reason;
   const view = screen.upgrade.run.getState();
   if (view.kind === 'looking') return 'still looking for an unfinished run of this cluster';
   if (view.kind === 'theirs' || view.kind === 'broken') return view.words;
   if (view.kind === 'ours') {
-    return isRunUnderWay(view)
+    return isOwnRunInProgress(view)
       ? 'a run is already in progress; press 5 to see it'
       : `a run has ended; press 5, then ${userKey('new-plan', 'n')} to close it`;
   }

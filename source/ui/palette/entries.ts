@@ -172,16 +172,16 @@ function nearEntries(screen: Screen, below: Focus, actions: readonly Binding[]):
 /** The entry opens the binding's page, or the view in which the user chooses that page's subject. */
 function farEntry(screen: Screen, below: Focus, binding: Binding): PaletteEntry | null {
   const place = binding.focus.find((one) => ways[one] !== null);
-  const way = place && ways[place];
-  const opener = way && screen.bindingOf(way.key, 'table');
-  if (!place || !way || !opener) return null;
+  const route = place && ways[place];
+  const opener = route && screen.bindingOf(route.key, 'table');
+  if (!place || !route || !opener) return null;
   const isSameNode = [place, below].every((one) => tabPages.some((page) => page === one));
   const tab = isSameNode ? tabOfPage(place as PageName) : null;
-  const keys = [...opener.keys.slice(0, 1).map(keyLabel), way.label].filter(Boolean).join(' then ');
+  const keys = [...opener.keys.slice(0, 1).map(keyLabel), route.label].filter(Boolean).join(' then ');
   return {
     binding,
     id: `${place} ${binding.keys[0] ?? binding.name}`,
-    keys: isSameNode ? (way.label ?? '⇥') : keys,
+    keys: isSameNode ? (route.label ?? '⇥') : keys,
     description: binding.description,
     ...(binding.isPage ? {} : { there: thereOf(binding, place) }),
     names: namesOfBinding(binding),
@@ -193,7 +193,7 @@ function farEntry(screen: Screen, below: Focus, binding: Binding): PaletteEntry 
       if (tab === null) {
         goTo(screen, 'table');
         opener.run(screen);
-        way.goOn?.(screen);
+        route.goOn?.(screen);
       } else {
         closePage(screen);
         showTab(screen, tab);

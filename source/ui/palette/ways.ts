@@ -9,7 +9,7 @@ import { showTab } from '../tabs/commands.ts';
 import { keyOfTab } from '../tabs/tab-bar.ts';
 
 /** Describes how to reach a pane or page from the node table. */
-interface Way {
+interface NavigationRoute {
   /** This default key opens the target, or the view in which the user chooses the target's subject. */
   readonly key: Key;
   /** This labels the second key to press, if the page has several parts. */
@@ -20,22 +20,22 @@ interface Way {
   readonly first?: string;
 }
 
-const inWizard = (page: WizardPage): Way => ({
+const inWizard = (page: WizardPage): NavigationRoute => ({
   key: 'u',
   label: String(wizardPages.indexOf(page) + 1),
   goOn: (screen) => goToPage(screen, page),
 });
 
-function inNode(page: TabPage): Way {
+function inNode(page: TabPage): NavigationRoute {
   const tab = tabOfPage(page) ?? 'overview';
   return { key: 'enter', label: keyOfTab(tab) ?? '⇥', goOn: (screen) => showTab(screen, tab) };
 }
 
-const record = <Place extends Focus>(places: readonly Place[], wayOf: (place: Place) => Way | null) =>
-  Object.fromEntries(places.map((place) => [place, wayOf(place)])) as Record<Place, Way | null>;
+const record = <Place extends Focus>(places: readonly Place[], getRoute: (place: Place) => NavigationRoute | null) =>
+  Object.fromEntries(places.map((place) => [place, getRoute(place)])) as Record<Place, NavigationRoute | null>;
 
 /** The route is null for the node table itself, for prompts and for the deployment pages. */
-export const ways: Readonly<Record<Focus, Way | null>> = {
+export const ways: Readonly<Record<Focus, NavigationRoute | null>> = {
   table: null,
   services: null,
   palette: null,

@@ -8,7 +8,7 @@ import type { Screen } from '../core/screen.ts';
 import { changeChoice, findChoiceBlocker, submitChoice } from '../pages/choice-rows.ts';
 import { changePage, openPage, pageView } from '../pages/commands.ts';
 import { findVerdictBlocker } from '../pages/plan-lines.ts';
-import { isRunUnderWay, manifestsUnderWay, runOf } from '../pages/run-view.ts';
+import { findManifestsRunBlocker, isOwnRunInProgress, runOf } from '../pages/run-view.ts';
 import { goToPage, isWizardOpen, openWizard } from '../pages/upgrade-view.ts';
 import { listUnfolded } from '../text/check-lines.ts';
 import { optionsOf, type PowerOption } from './options.ts';
@@ -20,7 +20,7 @@ function otherRun(screen: Screen): string | null {
   const view = screen.upgrade.run.getState();
   if (view.kind === 'broken') return view.words;
   if (view.kind === 'theirs' && runOf(view)?.state.phase !== 'ended') return view.words;
-  return isRunUnderWay(view) ? `a run is in progress; press ${userKey('upgrade', 'u')} to see it` : null;
+  return isOwnRunInProgress(view) ? `a run is in progress; press ${userKey('upgrade', 'u')} to see it` : null;
 }
 
 export function findPowerPageBlocker(screen: Screen, kind: PowerKind): string | null {
@@ -47,7 +47,7 @@ export function openPowerFor(screen: Screen, task: PowerTask, addresses: readonl
 
 /** Stops reading the plan's data, unless the wizard is open or a run still needs it. */
 export function closePower(screen: Screen): void {
-  const isNeeded = isWizardOpen(screen.view.getState()) || isRunUnderWay(screen.upgrade.run.getState());
+  const isNeeded = isWizardOpen(screen.view.getState()) || isOwnRunInProgress(screen.upgrade.run.getState());
   if (!isNeeded) screen.upgrade.stop();
 }
 
@@ -107,7 +107,9 @@ export function findPowerStartBlocker(screen: Screen): string | null {
   const now = powerNow(screen);
   if (!now) return 'nothing to start';
   const reason =
-    findPermissionBlocker(screen.cluster(), now.request.task.kind) ?? otherRun(screen) ?? manifestsUnderWay(screen);
+    findPermissionBlocker(screen.cluster(), now.request.task.kind) ??
+    otherRun(screen) ??
+    findManifestsRunBlocker(screen);
   if (reason !== null) return reason;
   if (screen.upgrade.run.getState().kind === 'looking') {
     return 'still looking for an unfinished run of this cluster';
@@ -128,7 +130,7 @@ export function beginPower(screen: Screen): void {
 }
 
 export function findOpenRunBlocker(screen: Screen): string | null {
-  return isRunUnderWay(screen.upgrade.run.getState()) ? null : 'no run in progress';
+  return isOwnRunInProgress(screen.upgrade.run.getState()) ? null : 'no run in progress';
 }
 
 export function showRun(screen: Screen): void {

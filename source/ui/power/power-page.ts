@@ -153,9 +153,9 @@ function nextText(screen: Screen, { plan, request }: PowerNow): string | null {
   // The blocking check is named because its row may be off screen.
   const blocker = plan.checks.find(({ status }) => status === 'blocked');
   if (!blocker) return startBlocker;
-  const way =
+  const overrideSuffix =
     listPowerOverrideWords(screen, blocker).length > 0 ? `, then ${userKey('override', 'o')} overrides it` : '';
-  return `blocked by the check "${blocker.title}"; ${userKey('next-finding', 'n')} shows why${way}`;
+  return `blocked by the check "${blocker.title}"; ${userKey('next-finding', 'n')} shows why${overrideSuffix}`;
 }
 
 /** Explains why no node gets a new configuration. */

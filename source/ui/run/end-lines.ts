@@ -1,6 +1,6 @@
 import { durationText } from '../../domain/duration.ts';
 import { keyLabel, userKey } from '../../domain/own-keys.ts';
-import { nextOf, type RunReport, wayBackOf } from '../../domain/run/report.ts';
+import { describeDowngradeOption, nextOf, type RunReport } from '../../domain/run/report.ts';
 import { hasSucceeded, isComplete, upgradeIn } from '../../domain/run/turn.ts';
 import { describeRunPhase } from '../../domain/run/words.ts';
 import { counted, someOf } from '../../domain/words.ts';
@@ -119,7 +119,7 @@ export function endedRunLines({ screen, run, columns }: EndInput): readonly Line
   const { state, report, ended, alsoLeft, journal } = run;
   if (report !== null && pageView(screen, 'report').isWhole) return reportLines(report, columns);
   // The report lists the undo hints with the remaining work, but they need no attention.
-  const waysBack = wayBackOf(state);
+  const waysBack = describeDowngradeOption(state);
   // The follow-ups for the manifests and the config folder have their own keys on this page.
   const onKeys = upgradeIn(state.plan.task) ? state.plan.afterwards.map(({ words }) => words) : [];
   const unlisted = [...waysBack, ...onKeys];

@@ -1,4 +1,4 @@
-import { isUnderWay as isActionUnderWay } from '../../domain/actions/machine.ts';
+import { isActionInProgress } from '../../domain/actions/machine.ts';
 import { talosTuiLine } from '../../domain/command-line.ts';
 import { userKey } from '../../domain/own-keys.ts';
 import { recoveryNouns, unfinishedSentences } from '../../domain/recovery/session.ts';
@@ -8,25 +8,25 @@ import { wrapWords } from '../../text/width.ts';
 import { isWizardPage } from '../core/page-names.ts';
 import type { RunSource, Screen } from '../core/screen.ts';
 import { closePageField } from '../pages/commands.ts';
-import { isRunUnderWay } from '../pages/run-view.ts';
+import { isOwnRunInProgress } from '../pages/run-view.ts';
 import { openSession } from '../recovery/commands.ts';
 import { formatRunExitSummary } from './notices.ts';
 
 function shortAction({ everyday }: Screen): string | null {
   if (everyday.manifests.getState().work !== null) return 'Update the manifests';
   const state = everyday.actions.getState();
-  return state !== null && isActionUnderWay(state) ? state.plan.title : null;
+  return state !== null && isActionInProgress(state) ? state.plan.title : null;
 }
 
 /** Names the action, backup, restore or replacement in progress, or returns null. Quitting stops its talosctl. */
-export function actionUnderWay(screen: Screen): string | null {
+export function getRunningOperationName(screen: Screen): string | null {
   const session = openSession(screen);
   return shortAction(screen) ?? (session && recoveryNouns[session.request.task]);
 }
 
 /** Quits. If a run or an action is in progress, explains the consequences first. */
 export function requestQuit(screen: Screen): void {
-  if (!isRunUnderWay(screen.upgrade.run.getState()) && actionUnderWay(screen) === null) {
+  if (!isOwnRunInProgress(screen.upgrade.run.getState()) && getRunningOperationName(screen) === null) {
     screen.quit();
     return;
   }
@@ -51,7 +51,7 @@ export function whatStays({ upgrade }: Screen): readonly string[] {
 }
 
 function ofRun(screen: Screen): readonly string[] {
-  if (!isRunUnderWay(screen.upgrade.run.getState())) return [];
+  if (!isOwnRunInProgress(screen.upgrade.run.getState())) return [];
   return [
     'A run is in progress. If you quit now:',
     ...(screen.faults === null ? [...whatStays(screen).map((text) => `· ${text}`), takenUp()] : [practiceEnds]),

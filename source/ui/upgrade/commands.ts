@@ -5,7 +5,7 @@ import { wizardPages } from '../core/page-names.ts';
 import type { Screen } from '../core/screen.ts';
 import { fileName } from '../format/file-name.ts';
 import { changePage, closePage, openPageField } from '../pages/commands.ts';
-import { isRunUnderWay } from '../pages/run-view.ts';
+import { isOwnRunInProgress } from '../pages/run-view.ts';
 import {
   changeChoices,
   changeUpgrade,
@@ -70,7 +70,7 @@ export function leaveWizard(screen: Screen): void {
   const isPulling = Object.values(pulls).some(({ pull }) => pull.state === 'pulling');
   screen.upgrade.stop();
   const view = screen.upgrade.run.getState();
-  if (isRunUnderWay(view)) screen.showNote(`the run continues; press ${userKey('upgrade', 'u')} to return to it`);
+  if (isOwnRunInProgress(view)) screen.showNote(`the run continues; press ${userKey('upgrade', 'u')} to return to it`);
   else if (isPulling) screen.showNote('stopped pulling the images');
 }
 

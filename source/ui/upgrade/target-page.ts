@@ -116,7 +116,7 @@ function pathTo(screen: Screen, target: UpgradeTarget): UpgradePath {
   return upgradePath(nodes, nodes, target.version, screen.upgrade.releases);
 }
 
-function wayText({ steps, problems }: UpgradePath, { schematics }: UpgradeTarget): string {
+function pathSummaryText({ steps, problems }: UpgradePath, { schematics }: UpgradeTarget): string {
   if (steps.some((step) => step.kind === 'talos' && isDowngrade(step))) return 'downgrade';
   if (steps.length > 0) return counted(steps.length, 'step');
   if (problems.some(({ status }) => status === 'blocked')) return 'no path';
@@ -138,7 +138,7 @@ function rowTexts({ target, suggestion, kubernetes }: TargetRow, screen: Screen)
   const range = release?.kubernetesRange;
   return [
     target.image ?? `Talos ${target.version}`,
-    wayText(pathTo(screen, target), target),
+    pathSummaryText(pathTo(screen, target), target),
     suggestion ? suggestionNote(suggestion, screen) : 'given',
     release?.etcd ? `etcd ${release.etcd}` : '',
     range ? `for Kubernetes ${range.oldest} to ${range.newest}` : '',

@@ -178,7 +178,7 @@ const destinationText = ({ destination, family }: Route): string =>
 function routeRow(route: Route): SheetRow {
   const { id, gateway, link, metric, table, source, protocol, scope, type } = route;
   const destination = destinationText(route);
-  const way = [gateway === null ? '' : `through ${gateway}`, link === null ? 'no link' : `over ${link}`];
+  const hops = [gateway === null ? '' : `through ${gateway}`, link === null ? 'no link' : `over ${link}`];
   return {
     key: `route:${id}`,
     cells: [
@@ -191,7 +191,7 @@ function routeRow(route: Route): SheetRow {
       protocol,
     ],
     details: () => [
-      { label: destination, text: way.filter(Boolean).join(' ') },
+      { label: destination, text: hops.filter(Boolean).join(' ') },
       { label: 'kind', text: [type, `scope ${scope}`, `table ${table}`, `set by ${protocol}`].join(', ') },
       ...(source === null ? [] : [{ label: 'from', text: source }]),
     ],

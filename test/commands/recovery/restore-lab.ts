@@ -82,7 +82,7 @@ export async function openRestoreLab(
   const found = {
     stateFolder: folder,
     settings: { context: 'homelab', talosctlPath: 'talosctl', upgrade: { drainTimeout: 60 } },
-    way: { identity: {} },
+    transport: { identity: {} },
   } as unknown as ClusterSetup;
 
   async function pass(isOver: () => boolean, what: string): Promise<void> {

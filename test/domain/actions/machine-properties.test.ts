@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { advanceAction, isUnderWay, startAction } from '../../../source/domain/actions/machine.ts';
+import { advanceAction, isActionInProgress, startAction } from '../../../source/domain/actions/machine.ts';
 import { planAction } from '../../../source/domain/actions/plan-action.ts';
 import type { ActionAdvance, ActionEvent, ActionState, CommandEnd } from '../../../source/domain/actions/types.ts';
 import { inputOf, intel, m1mac, ryzen, serviceRequest } from './lab.ts';
@@ -106,7 +106,7 @@ function noteStarts(before: ActionState, effects: ActionAdvance['effects'], seen
     if (effect.type !== 'start') continue;
     add(seen.started, effect.step.key);
     hold(effect.step.blocked.length === 0, 'what is blocked is never started');
-    hold(!isUnderWay(before), 'one step at a time');
+    hold(!isActionInProgress(before), 'one step at a time');
   }
   for (const [key, count] of seen.started) {
     hold(count <= (seen.confirmed.get(key) ?? 0), `${key} was started without a confirmation`);
@@ -123,8 +123,8 @@ function claims(before: ActionState, event: ActionEvent, { state, effects }: Act
   noteStarts(before, effects, seen);
   const atWork = state.progress.filter(({ state: how }) => how === 'working' || how === 'watching');
   hold(atWork.length <= 1, 'at most one step under way');
-  if (isUnderWay(before) && event.type !== 'ended' && event.type !== 'watched') {
-    hold(isUnderWay(state) && state.at === before.at, 'what is under way is never dropped');
+  if (isActionInProgress(before) && event.type !== 'ended' && event.type !== 'watched') {
+    hold(isActionInProgress(state) && state.at === before.at, 'what is under way is never dropped');
   }
   hold(state.ticket >= before.ticket, 'tickets only grow');
   hold(!before.isOver || state.isOver, 'what is over stays over');
@@ -151,15 +151,15 @@ it('whatever comes, in whatever order', () => {
       reached.over += Number(state.isOver);
       reached.done += Number(state.progress.every(({ state: how }) => how === 'done'));
       // From wherever it stands, answers and skips bring it to its end.
-      for (let left = 0; left < 20 && (!state.isOver || isUnderWay(state)); left += 1) {
+      for (let left = 0; left < 20 && (!state.isOver || isActionInProgress(state)); left += 1) {
         const { ticket } = state;
         const end: ActionEvent =
           state.progress[state.at]?.state === 'working'
             ? { type: 'ended', ticket, end: { kind: 'refused', words: 'no' } }
             : { type: 'watched', ticket, isSo: false, words: 'no' };
-        state = advanceAction(state, isUnderWay(state) ? end : { type: 'skipped' }, 0).state;
+        state = advanceAction(state, isActionInProgress(state) ? end : { type: 'skipped' }, 0).state;
       }
-      hold(state.isOver && !isUnderWay(state), 'it ends');
+      hold(state.isOver && !isActionInProgress(state), 'it ends');
     }),
     { numRuns: 3000, seed: 8 },
   );

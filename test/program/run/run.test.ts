@@ -39,7 +39,7 @@ it('an unfinished run is looked for although the first control plane refuses to 
   const options = {
     engine,
     settings,
-    way: {},
+    transport: {},
     releases: [],
     stateFolder,
     folder: () => expect.unreachable(),

@@ -30,7 +30,11 @@ function stayingBehind(after: string, { releases }: PlanInput, { nodes }: Draft)
   });
 }
 
-function noWayBack({ from, to }: NonNullable<TalosStep['etcd']>, input: PlanInput, draft: Draft): readonly Finding[] {
+function warnEtcdRollbackLimit(
+  { from, to }: NonNullable<TalosStep['etcd']>,
+  input: PlanInput,
+  draft: Draft,
+): readonly Finding[] {
   const last = targetsOf(draft).findLast(hasEtcd);
   if (!last) return [];
   const change = `etcd goes from ${from} to ${to}`;
@@ -48,7 +52,7 @@ function versionFindings(input: PlanInput, draft: Draft): readonly Finding[] {
   const { step } = draft;
   const { releases } = input;
   if (!step || !targetsOf(draft).some(hasEtcd)) return [];
-  if (step.etcd) return noWayBack(step.etcd, input, draft);
+  if (step.etcd) return warnEtcdRollbackLimit(step.etcd, input, draft);
   if (etcdOf(releases, step.from) && etcdOf(releases, step.to)) return [];
   const reason = `could not check: unknown which etcd comes with ${step.from} and ${step.to}`;
   return [finding('warning', reason, 'check the release notes')];

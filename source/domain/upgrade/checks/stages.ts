@@ -3,7 +3,7 @@ import { installerOf, parseImage } from '../../image-reference.ts';
 import { lastValue } from '../../loaded.ts';
 import { isVersion } from '../../minors.ts';
 import type { NodeRecord } from '../../node.ts';
-import { bootedAt, freshBoot, isOnTheWay, stuckOf } from '../../on-the-way.ts';
+import { bootedAt, freshBoot, isTransitionalStage, stuckOf } from '../../on-the-way.ts';
 import { answersOf, factsAt, notSilent, readingText, unreadFindings } from '../../preflight/answers.ts';
 import { checkStage } from '../../preflight/check-nodes.ts';
 import { finding } from '../../preflight/finding.ts';
@@ -47,7 +47,7 @@ export const stagesCheck: CheckRule = (input, draft) => {
 const clockError = 60_000;
 
 function stageFinding({ name, address }: NodePlan, stage: string | undefined): readonly Finding[] {
-  if (stage === undefined || !isOnTheWay(stage)) return [];
+  if (stage === undefined || !isTransitionalStage(stage)) return [];
   const reason = `${name} is ${stage}: somebody else may be upgrading`;
   return [finding('blocked', reason, 'wait until it is done, or find out who is working on it', { address })];
 }

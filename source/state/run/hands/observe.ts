@@ -47,7 +47,7 @@ async function readStatusViaAnyEndpoint(
   return unsure;
 }
 
-const wayTo = ({ address }: RunNode, { endpoint }: Via): Pick<Observation, 'through'> =>
+const getProxyEndpoint = ({ address }: RunNode, { endpoint }: Via): Pick<Observation, 'through'> =>
   hostOf(endpoint) === hostOf(address) ? {} : { through: endpoint };
 
 /** The digests are read only if the step applies a configuration. */
@@ -99,7 +99,7 @@ export async function observe(
     // For a wiped machine, the other control planes report whether its etcd member has left.
     const isAwayForGood = staysAway(taskAt(plan, at));
     if (!isAwayForGood) feed.seek(address);
-    if (!isMember || !isAwayForGood) return { ...silent, ...wayTo(node, via) };
+    if (!isMember || !isAwayForGood) return { ...silent, ...getProxyEndpoint(node, via) };
     return observationOf({ member: await checkMemberRemoved(options, node, before, via) });
   }
   const note = <K extends FactName>(fact: K, { values }: Reading<FactValues[K]>): FactValues[K] | undefined => {
