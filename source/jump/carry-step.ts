@@ -30,18 +30,18 @@ type RemoteStep = Extract<Carried, { mode: 'remote' }>;
  * Uses the connection of a running talos-tui, or else a separate login. A refused login means that a password is
  * needed, and more attempts could lock the account, so it then waits for a talos-tui connection.
  */
-function createAccess(wire: SshTarget) {
+function createAccess(sshTarget: SshTarget) {
   let isRefused = false;
   return {
     /** Returns null if there is no usable connection. */
-    wire(): SshTarget | null {
-      const standing = standingControlPath(wire.controlPath);
+    sshTarget(): SshTarget | null {
+      const standing = standingControlPath(sshTarget.controlPath);
       if (standing === null && isRefused) return null;
-      return { ...wire, controlPath: standing ?? wire.controlPath, isOnlyShared: isRefused };
+      return { ...sshTarget, controlPath: standing ?? sshTarget.controlPath, isOnlyShared: isRefused };
     },
     /** Records that ssh itself failed with this output. */
     failed(sshOutput: string): void {
-      isRefused ||= !sshFailure(wire.host.destination, sshOutput).isWorthAnotherTry;
+      isRefused ||= !sshFailure(sshTarget.host.destination, sshOutput).isWorthAnotherTry;
     },
   };
 }
@@ -58,9 +58,9 @@ async function begin(
     fileLines(hasInput ? readFileSync(inputDescriptor, 'utf8') : ''),
   ].join('');
   for (;;) {
-    const wire = access.wire();
-    if (wire) {
-      const { exitCode, stderr } = await runThere(wire, beginLine(step, program, args), { input });
+    const sshTarget = access.sshTarget();
+    if (sshTarget) {
+      const { exitCode, stderr } = await runThere(sshTarget, beginLine(step, program, args), { input });
       if (exitCode === 0) return true;
       if (exitCode !== 255) {
         printError(`the jump host cannot start it: ${stderr.trim()}`);
@@ -74,10 +74,10 @@ async function begin(
 
 /** Streams the step's output from the last position until the step ends or the connection is lost. */
 function follow(access: Access, step: string, known: { out: number; err: number }): Promise<number | null> {
-  const wire = access.wire();
-  if (!wire) return Promise.resolve(null);
+  const sshTarget = access.sshTarget();
+  if (!sshTarget) return Promise.resolve(null);
   return new Promise((resolve) => {
-    const ssh = spawn('ssh', [...sessionArguments(wire), followLine(step, known)], {
+    const ssh = spawn('ssh', [...sessionArguments(sshTarget), followLine(step, known)], {
       stdio: ['ignore', 'pipe', 'pipe'],
     });
     let code: number | null = null;
@@ -106,11 +106,11 @@ function follow(access: Access, step: string, known: { out: number; err: number 
 
 async function carryThere(carried: RemoteStep): Promise<number> {
   const { step } = carried;
-  const access = createAccess(carried.wire);
+  const access = createAccess(carried.sshTarget);
   /** Returns true if the command reached the jump host. */
   const run = async (line: string): Promise<boolean> => {
-    const wire = access.wire();
-    return wire !== null && (await runThere(wire, line)).exitCode !== 255;
+    const sshTarget = access.sshTarget();
+    return sshTarget !== null && (await runThere(sshTarget, line)).exitCode !== 255;
   };
   // When the user stops the step, the signal is passed on to talosctl, and this program waits until it exits.
   process.on('SIGTERM', () => void run(endLine(step)));
@@ -127,8 +127,8 @@ async function carryThere(carried: RemoteStep): Promise<number> {
   }
 }
 
-async function carryThrough({ wire, program, arguments: args, hasInput }: Extract<Carried, { mode: 'forward' }>) {
-  const proxy = await openConnectProxy((to) => dialThrough(wire, to));
+async function carryThrough({ sshTarget, program, arguments: args, hasInput }: Extract<Carried, { mode: 'forward' }>) {
+  const proxy = await openConnectProxy((to) => dialThrough(sshTarget, to));
   return new Promise<number>((resolve) => {
     const talosctl = spawn(program, args, {
       stdio: ['ignore', 'inherit', 'inherit', ...(hasInput ? [inputDescriptor] : [])],

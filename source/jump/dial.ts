@@ -11,8 +11,8 @@ const kept = 1024;
  * Returns a connection from the jump host to this address at once. If connecting fails, the stream emits an error.
  * @param to - "host:port", with an IPv6 address in brackets
  */
-export function dialThrough(wire: SshTarget, to: string): Duplex {
-  const ssh = spawn('ssh', throughArguments(wire, to), { detached: true, stdio: ['pipe', 'pipe', 'pipe'] });
+export function dialThrough(sshTarget: SshTarget, to: string): Duplex {
+  const ssh = spawn('ssh', throughArguments(sshTarget, to), { detached: true, stdio: ['pipe', 'pipe', 'pipe'] });
   let stderrTail = '';
   // `Duplex.from` is not used, because it drops received data when the other side closes first, as servers do.
   const stream = new Duplex({

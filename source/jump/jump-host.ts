@@ -170,7 +170,7 @@ export type Carried =
   /** talosctl runs on the jump host, and continues if the connection is lost. */
   | {
       readonly mode: 'remote';
-      readonly wire: SshTarget;
+      readonly sshTarget: SshTarget;
       /** The step's name consists of letters and digits. */
       readonly step: string;
       readonly program: string;
@@ -183,7 +183,7 @@ export type Carried =
   /** talosctl runs locally, and its connections go through the jump host. */
   | {
       readonly mode: 'forward';
-      readonly wire: SshTarget;
+      readonly sshTarget: SshTarget;
       readonly program: string;
       readonly arguments: readonly string[];
       /** If true, talosctl reads the file that is open as descriptor 3. */

@@ -11,7 +11,7 @@ export type LinkState = Jump['state'];
 
 /** This is the shared connection to the jump host. It reconnects automatically until it is closed. */
 export interface SshLink extends Pick<StoreApi<LinkState>, 'getState' | 'subscribe'> {
-  readonly wire: SshTarget;
+  readonly sshTarget: SshTarget;
   /** This private folder exists on the jump host while the connection is up. Its path never changes. */
   readonly folder: string;
   /**
@@ -52,7 +52,7 @@ async function nextState(store: StoreApi<LinkState>, signal: AbortSignal): Promi
 }
 
 /** @param needsCommands - commands must run on the jump host; if false, forwarding suffices until a talosconfig is sent */
-export function createLink(wire: SshTarget, runsThere: boolean): SshLink {
+export function createLink(sshTarget: SshTarget, runsThere: boolean): SshLink {
   const store = createStore<LinkState>()(() => ({ kind: 'connecting' }));
   const { getState, subscribe } = store;
   const set = (state: LinkState): void => store.setState(state, true);
@@ -77,7 +77,7 @@ export function createLink(wire: SshTarget, runsThere: boolean): SshLink {
     clearTimeout(timer);
     master = null;
     if (closing.signal.aborted) return;
-    const { isWorthAnotherTry, ...failure } = sshFailure(wire.host.destination, output, wasUp, cause);
+    const { isWorthAnotherTry, ...failure } = sshFailure(sshTarget.host.destination, output, wasUp, cause);
     const pause = pauses[Math.min(tries++, pauses.length - 1)] ?? 1;
     if (isWorthAnotherTry) countDown(failure, pause);
     else set({ kind: 'lost', failure, retryInSeconds: null });
@@ -116,7 +116,9 @@ export function createLink(wire: SshTarget, runsThere: boolean): SshLink {
         connect(isAsking);
       },
     };
-    const started = isBare ? startBareMaster(wire, isAsking, events) : startMaster(wire, folder, isAsking, events);
+    const started = isBare
+      ? startBareMaster(sshTarget, isAsking, events)
+      : startMaster(sshTarget, folder, isAsking, events);
     master = started;
     if (talosconfig !== null) started.sendTalosconfig(talosconfig);
     if (!isBare) started.ask();
@@ -125,7 +127,7 @@ export function createLink(wire: SshTarget, runsThere: boolean): SshLink {
   return {
     getState,
     subscribe,
-    wire,
+    sshTarget,
     folder,
     async open(isAsking) {
       connect(isAsking);

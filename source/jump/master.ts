@@ -32,12 +32,12 @@ const kept = 8192;
  * @param isInteractive - ssh may use the terminal for prompts and messages; nothing else uses it until then
  */
 export function startMaster(
-  wire: SshTarget,
+  sshTarget: SshTarget,
   folder: string,
   isAsking: boolean,
   { onAnswer, onEnd }: MasterEvents,
 ): Master {
-  const ssh = spawn('ssh', [...masterArguments(wire, isAsking), keeperLine(folder)], {
+  const ssh = spawn('ssh', [...masterArguments(sshTarget, isAsking), keeperLine(folder)], {
     stdio: ['pipe', 'pipe', 'pipe'],
     // In its own session, ssh cannot prompt and does not receive Ctrl+C.
     detached: !isAsking,
@@ -103,8 +103,8 @@ export const isBareOnly = (sshOutput: string, cause: SshCause | null): boolean =
  * Starts a connection that only forwards other connections and runs no commands. ssh goes into the background after the
  * login, and exits a minute after its last use, even if talos-tui is gone.
  */
-export function startBareMaster(wire: SshTarget, isAsking: boolean, events: MasterEvents): Master {
-  const ssh = spawn('ssh', bareArguments(wire, isAsking), {
+export function startBareMaster(sshTarget: SshTarget, isAsking: boolean, events: MasterEvents): Master {
+  const ssh = spawn('ssh', bareArguments(sshTarget, isAsking), {
     stdio: ['ignore', 'ignore', 'pipe'],
     detached: !isAsking,
   });
@@ -122,12 +122,12 @@ export function startBareMaster(wire: SshTarget, isAsking: boolean, events: Mast
   };
   /** Once ssh is in the background, only the removal of its socket shows that it has exited. */
   const checkSocket = (): void => {
-    if (!existsSync(wire.controlPath)) end('');
+    if (!existsSync(sshTarget.controlPath)) end('');
   };
   const control = (order: 'stop' | 'exit'): Promise<void> =>
     new Promise((resolve) => {
       const done = (): void => resolve();
-      spawn('ssh', controlArguments(wire, order), { stdio: 'ignore' }).on('error', done).on('exit', done);
+      spawn('ssh', controlArguments(sshTarget, order), { stdio: 'ignore' }).on('error', done).on('exit', done);
     });
   ssh.stderr.setEncoding('utf8').on('data', (piece: string) => {
     sshOutput = (sshOutput + piece).slice(-kept);
@@ -137,7 +137,7 @@ export function startBareMaster(wire: SshTarget, isAsking: boolean, events: Mast
   ssh.on('close', (code) => {
     if (isOver) return;
     if (code !== 0) return end(sshOutput);
-    watcher = watch(path.dirname(wire.controlPath), checkSocket);
+    watcher = watch(path.dirname(sshTarget.controlPath), checkSocket);
     events.onAnswer();
     checkSocket();
   });
@@ -145,7 +145,7 @@ export function startBareMaster(wire: SshTarget, isAsking: boolean, events: Mast
     isTimed: false,
     async ask() {
       // Even a refusal of the command is a response from the jump host.
-      await runThere({ ...wire, isOnlyShared: true }, 'true');
+      await runThere({ ...sshTarget, isOnlyShared: true }, 'true');
       if (!isOver) events.onAnswer();
     },
     sendTalosconfig() {},

@@ -32,13 +32,17 @@ function write(output: Readable, into: Writable): Promise<string | null> {
 }
 
 /** Starts a command line (scripts.ts) on the jump host. ssh is detached so that Ctrl+C does not reach it. */
-export const startThere = (wire: SshTarget, line: string): ChildProcessWithoutNullStreams =>
-  spawn('ssh', [...sessionArguments(wire), line], { detached: true });
+export const startThere = (sshTarget: SshTarget, line: string): ChildProcessWithoutNullStreams =>
+  spawn('ssh', [...sessionArguments(sshTarget), line], { detached: true });
 
 /** Runs a short command on the jump host. The promise never rejects. */
-export function runThere(wire: SshTarget, line: string, { into, input }: SessionOptions = {}): Promise<SessionEnd> {
+export function runThere(
+  sshTarget: SshTarget,
+  line: string,
+  { into, input }: SessionOptions = {},
+): Promise<SessionEnd> {
   return new Promise((resolve) => {
-    const ssh = startThere(wire, line);
+    const ssh = startThere(sshTarget, line);
     const captured = { stdout: '', stderr: '' };
     const written = into ? write(ssh.stdout, into) : null;
     if (!into) {

@@ -49,9 +49,9 @@ const notFetched = (stderr: string): Failure => {
 };
 
 /** Copies a file from the jump host to a local file that only its owner can read. */
-async function fetchFile({ wire }: SshLink, from: string, to: string): Promise<Failure | null> {
+async function fetchFile({ sshTarget }: SshLink, from: string, to: string): Promise<Failure | null> {
   const into = createWriteStream(to, { mode: 0o600 });
-  const { exitCode, stderr } = await runThere(wire, fetchLine(from), { into });
+  const { exitCode, stderr } = await runThere(sshTarget, fetchLine(from), { into });
   return exitCode === 0 ? null : notFetched(stderr);
 }
 
@@ -96,7 +96,7 @@ function createStreams(inner: Runner, apart: Runner, destination: string): Runne
  */
 export function heldByLink(inner: Runner, link: SshLink, apart: Runner | null): Runner {
   const limit = pLimit(callsAtOnce);
-  const follow = apart ? createStreams(inner, apart, link.wire.host.destination) : inner.follow;
+  const follow = apart ? createStreams(inner, apart, link.sshTarget.host.destination) : inner.follow;
 
   async function request(call: Call, tries = 1): Promise<CallResult> {
     const signal = call.signal ?? new AbortController().signal;
@@ -143,7 +143,7 @@ export function bringingFiles(held: Runner, link: SshLink): Runner {
     const there = nameThere();
     const response = await held.run(writingTo(call, fileArgument, there));
     if (response.exitCode !== 0) return response;
-    const { exitCode, stdout, stderr } = await runThere(link.wire, fetchLine(there));
+    const { exitCode, stdout, stderr } = await runThere(link.sshTarget, fetchLine(there));
     return exitCode === 0
       ? { ...response, file: stdout }
       : { ...response, exitCode: null, failure: notFetched(stderr) };
@@ -152,7 +152,7 @@ export function bringingFiles(held: Runner, link: SshLink): Runner {
   /** The command's input is briefly kept in the private remote folder. */
   async function runWithInput({ input = '', ...call }: Call): Promise<CallResult> {
     const there = nameThere();
-    const { exitCode, stderr } = await runThere(link.wire, storeLine(there), { input: fileLines(input) });
+    const { exitCode, stderr } = await runThere(link.sshTarget, storeLine(there), { input: fileLines(input) });
     if (exitCode !== 0) {
       const message = `the configuration could not be sent to the jump host: ${sanitizeMessage(stderr.trim())}`;
       return { ...neverRun, stdout: '', failure: { ...lost, message } };
@@ -160,7 +160,7 @@ export function bringingFiles(held: Runner, link: SshLink): Runner {
     try {
       return await held.run(writingTo(call, fileArgument, there));
     } finally {
-      await runThere(link.wire, removeLine(there));
+      await runThere(link.sshTarget, removeLine(there));
     }
   }
 

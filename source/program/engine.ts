@@ -138,8 +138,8 @@ function isSteady(before: LinkState | undefined, now: LinkState): boolean {
 }
 
 /** Mirrors the state of the connection to the jump host into the cluster store. */
-function showJump(store: ClusterStore, { getState, subscribe, wire }: SshLink): () => void {
-  const destination = sanitizeLine(wire.host.destination);
+function showJump(store: ClusterStore, { getState, subscribe, sshTarget }: SshLink): () => void {
+  const destination = sanitizeLine(sshTarget.host.destination);
   const show = (): void =>
     update(store, (cluster) => {
       const state = getState();

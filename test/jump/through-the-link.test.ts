@@ -4,7 +4,7 @@ import { heldByLink } from '../../source/jump/through-the-link.ts';
 import type { Runner, StreamEnd } from '../../source/talosctl/runner.ts';
 
 const link = {
-  wire: { host: { destination: 'kim@bastion', port: null }, controlPath: '/s' },
+  sshTarget: { host: { destination: 'kim@bastion', port: null }, controlPath: '/s' },
   getState: () => ({ kind: 'up', roundTripMs: 1 }),
   whenUp: async () => 'up',
 } as unknown as SshLink;

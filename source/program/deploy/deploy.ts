@@ -49,12 +49,12 @@ async function reachMachines({ program, practiceFingerprint, openLink, transport
     return { program, fingerprint: async (address) => practiceFingerprint(address), close() {} };
   }
   if (openLink === null) return { program, fingerprint: readFingerprintHere, close() {} };
-  const { wire, close } = await openLink();
-  const proxy = await openConnectProxy((to) => dialThrough(wire, to));
+  const { sshTarget, close } = await openLink();
+  const proxy = await openConnectProxy((to) => dialThrough(sshTarget, to));
   return {
     program: { ...program, environment: { ...program.environment, ...proxy.environment } },
     fingerprint: (address, signal) =>
-      readFingerprint(address, signal, async () => dialThrough(wire, withApiPort(address))),
+      readFingerprint(address, signal, async () => dialThrough(sshTarget, withApiPort(address))),
     close() {
       proxy.close();
       // If a cluster is already running, the link belongs to it and is closed with it.

@@ -22,10 +22,10 @@ async function connect(jumpHost: JumpSettings, handOver: HandOver): Promise<SshL
 }
 
 /** @throws AppError if the file on the jump host is unreadable or empty */
-async function readTalosconfigThere({ wire }: SshLink, file: string) {
+async function readTalosconfigThere({ sshTarget }: SshLink, file: string) {
   const { readFileLine } = await import('../../jump/scripts.ts');
   const { runThere } = await import('../../jump/session.ts');
-  const { exitCode, stdout, stderr } = await runThere(wire, readFileLine(file));
+  const { exitCode, stdout, stderr } = await runThere(sshTarget, readFileLine(file));
   const end = stdout.indexOf('\n');
   if (exitCode === 0 && end > 0) return { path: stdout.slice(0, end), text: stdout.slice(end + 1) };
   throw new AppError(
@@ -41,7 +41,7 @@ async function checkRemoteTalosctl(link: SshLink, program: string): Promise<'fou
   const { findProgramLine } = await import('../../jump/scripts.ts');
   const { runThere } = await import('../../jump/session.ts');
   // If the server refuses the session, a second login would not help.
-  const { stdout } = await runThere({ ...link.wire, isOnlyShared: true }, findProgramLine(program));
+  const { stdout } = await runThere({ ...link.sshTarget, isOnlyShared: true }, findProgramLine(program));
   const response = stdout.trim();
   return response === 'found' || response === 'missing' ? response : 'no shell';
 }

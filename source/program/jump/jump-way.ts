@@ -40,8 +40,8 @@ export function prepareLink({ destination, port, mode, mayForward }: JumpSetting
   const host = { destination, port };
   const folder = makeControlFolder(socketsFolder(), host);
   guardFolder(folder);
-  const wire = { host, controlPath: controlPathIn(folder), overrides: findOverrides(host) };
-  const link = createLink(wire, mode === 'remote' && !mayForward);
+  const sshTarget = { host, controlPath: controlPathIn(folder), overrides: findOverrides(host) };
+  const link = createLink(sshTarget, mode === 'remote' && !mayForward);
   const remove = (): void => rmSync(folder, { recursive: true, force: true });
   // Ctrl+C at the password prompt ends the program before there is anything to close.
   process.on('exit', remove);
@@ -74,13 +74,13 @@ const nameOfStep = (): string => randomBytes(8).toString('hex');
 
 /** Runs talosctl on the jump host. Unless `isConfigRemote`, the talosconfig is copied there until we exit. */
 function createRemoteTransport(settings: Settings, link: SshLink, liesThere: boolean): Transport {
-  const { wire } = link;
-  const jump = { mode: 'remote', ssh: buildSshArguments(wire) } as const;
+  const { sshTarget } = link;
+  const jump = { mode: 'remote', ssh: buildSshArguments(sshTarget) } as const;
   const own = { ...talosIdentityOf(settings), jump };
   const sent = { talosconfig: `${link.folder}/talosconfig`, jump: { ...jump, sentFrom: own.talosconfig } };
   const identity = liesThere ? own : { ...own, ...sent };
-  const shared = createWorkers(() => startThere(wire, workerLine), sessionsKept);
-  const apart = createWorkers(() => startThere({ ...wire, controlPath: 'none' }, workerLine), 0);
+  const shared = createWorkers(() => startThere(sshTarget, workerLine), sessionsKept);
+  const apart = createWorkers(() => startThere({ ...sshTarget, controlPath: 'none' }, workerLine), 0);
   return {
     file: 'ssh',
     identity,
@@ -99,7 +99,7 @@ function createRemoteTransport(settings: Settings, link: SshLink, liesThere: boo
       const words = command.map((word) => (word === fileArgument ? inputFileOf(step) : word));
       return carriedBy({
         mode: 'remote',
-        wire,
+        sshTarget,
         step,
         program,
         arguments: buildArguments(words, target, known),
@@ -107,7 +107,7 @@ function createRemoteTransport(settings: Settings, link: SshLink, liesThere: boo
         hasInput,
       });
     },
-    dial: (to) => dialThrough(wire, to),
+    dial: (to) => dialThrough(sshTarget, to),
     link: {
       ...link,
       close() {
@@ -127,9 +127,12 @@ const buildSshArguments = ({ host: { destination, port } }: SshTarget): readonly
 
 /** Runs talosctl on this machine and tunnels its connections through the jump host. */
 async function createForwardTransport(settings: Settings, link: SshLink): Promise<Transport> {
-  const { wire } = link;
-  const identity = { ...talosIdentityOf(settings), jump: { mode: 'forward', ssh: buildSshArguments(wire) } } as const;
-  const proxy = await openConnectProxy((to) => dialThrough(wire, to));
+  const { sshTarget } = link;
+  const identity = {
+    ...talosIdentityOf(settings),
+    jump: { mode: 'forward', ssh: buildSshArguments(sshTarget) },
+  } as const;
+  const proxy = await openConnectProxy((to) => dialThrough(sshTarget, to));
   return {
     file: settings.talosctlPath,
     identity,
@@ -144,12 +147,12 @@ async function createForwardTransport(settings: Settings, link: SshLink): Promis
     step: (program, command, target) =>
       carriedBy({
         mode: 'forward',
-        wire,
+        sshTarget,
         program,
         arguments: buildArguments(command, target, identity),
         ...stepInputOf(command),
       }),
-    dial: (to) => dialThrough(wire, to),
+    dial: (to) => dialThrough(sshTarget, to),
     link: {
       ...link,
       close() {
