@@ -34,9 +34,9 @@ export function rejectExtraArguments(command: string, words: readonly string[], 
 /** @throws AppError `configuration` if the value is not in `known` */
 export function oneOf<T extends string>(option: string, given: string | undefined, known: readonly T[]): T | null {
   if (given === undefined) return null;
-  const found = known.find((one) => one === given);
-  if (found === undefined) throw usage(`--${option} takes ${known.join(', ')}`);
-  return found;
+  const match = known.find((one) => one === given);
+  if (match === undefined) throw usage(`--${option} takes ${known.join(', ')}`);
+  return match;
 }
 
 /** Returns true if a user can answer questions. */

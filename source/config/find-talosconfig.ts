@@ -18,7 +18,7 @@ export interface TalosconfigSearch {
 
 export const formatSearchedLocation = ({ place, found }: TalosconfigSearch): string => `${place}: ${found}`;
 
-export interface FoundTalosconfig {
+export interface TalosconfigSearchResult {
   /** The path is absolute. `file` is null if no talosconfig was found. */
   readonly file: { readonly path: string; readonly text: string } | null;
   /** The locations that were searched, in order, for the screen that lists them. */
@@ -40,7 +40,7 @@ export interface TalosconfigNames {
  * but here a named file must exist, because the next one could be for another cluster.
  * @throws AppError `configuration` if a named file does not exist, or a file cannot be read
  */
-export async function findTalosconfig(places: Places, names: TalosconfigNames): Promise<FoundTalosconfig> {
+export async function findTalosconfig(places: Places, names: TalosconfigNames): Promise<TalosconfigSearchResult> {
   const searched: TalosconfigSearch[] = [];
   const named: [string, string | null | undefined, string][] = [
     ['--talosconfig', names.flag, 'not given'],
@@ -64,7 +64,7 @@ export async function findTalosconfig(places: Places, names: TalosconfigNames): 
 }
 
 /** Considers only `--talosconfig`, because a practice cluster must never find a real talosconfig. */
-export async function findNamedTalosconfig(places: Places, flag: string | undefined): Promise<FoundTalosconfig> {
+export async function findNamedTalosconfig(places: Places, flag: string | undefined): Promise<TalosconfigSearchResult> {
   if (!flag) return { file: null, searched: [{ place: '--talosconfig', found: 'not given' }] };
   return { file: await readNamed(places, flag, '--talosconfig', []), searched: [] };
 }

@@ -99,8 +99,8 @@ class JsonReader {
   }
 
   private string(): string {
-    const found = this.take(text);
-    if (found !== null) return JSON.parse(found);
+    const match = this.take(text);
+    if (match !== null) return JSON.parse(match);
     return this.fail('this string is not closed on its line, or has a control character or an unknown \\ sequence');
   }
 
@@ -111,10 +111,10 @@ class JsonReader {
   /** Consumes and returns the pattern's match at the current position, or returns null. */
   private take(pattern: RegExp): string | null {
     pattern.lastIndex = this.position;
-    const found = pattern.exec(this.source);
-    if (!found) return null;
+    const match = pattern.exec(this.source);
+    if (!match) return null;
     this.position = pattern.lastIndex;
-    return found[0];
+    return match[0];
   }
 
   private takeCharacter(character: string): boolean {

@@ -103,8 +103,8 @@ function describeIssue(issue: z.core.$ZodIssue, root: unknown): string[] {
   if (issue.code === 'custom' && issue.params?.isExplained) return [`${key}: ${issue.message}`];
   const schema = schemaAt(issue.path);
   const allowed = schema ? allowedIn(schema) : issue.message;
-  const found = valueAt(root, issue.path);
-  return [`${key}: ${found === undefined ? 'missing' : `found ${showValue(found)}`}, must be ${allowed}`];
+  const actual = valueAt(root, issue.path);
+  return [`${key}: ${actual === undefined ? 'missing' : `found ${showValue(actual)}`}, must be ${allowed}`];
 }
 
 /** Returns the schema for the key names of the object that contains this key. */

@@ -35,10 +35,10 @@ export async function readConfigurationFile(
   what: string,
   maxMebibytes = defaultMaxMebibytes,
 ): Promise<string | null> {
-  const found = await readTextFile(path, maxMebibytes);
-  if (found === null || 'text' in found) return found?.text ?? null;
-  const message = `The ${what} ${sanitizeLine(path)} cannot be read: ${found.problem}.`;
-  throw new AppError('configuration', message, found.hint);
+  const result = await readTextFile(path, maxMebibytes);
+  if (result === null || 'text' in result) return result?.text ?? null;
+  const message = `The ${what} ${sanitizeLine(path)} cannot be read: ${result.problem}.`;
+  throw new AppError('configuration', message, result.hint);
 }
 
 async function read(path: string, maxMebibytes: number): Promise<string> {

@@ -1,7 +1,7 @@
 import { quoteForShell } from '../domain/shell-quote.ts';
 import { AppError } from '../text/errors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
-import { type FoundTalosconfig, findNamedTalosconfig, findTalosconfig } from './find-talosconfig.ts';
+import { findNamedTalosconfig, findTalosconfig, type TalosconfigSearchResult } from './find-talosconfig.ts';
 import { defaultConfig, type LoadedConfig, loadConfig } from './load.ts';
 import { cleanAddresses, didYouMean, jumpDestinationPattern } from './names.ts';
 import { expandPath, expandProgram, type Places } from './paths.ts';
@@ -89,7 +89,7 @@ export interface ResolveInput extends Places {
   /** For a practice cluster, no config.json is read, and only the talosconfig from the flag is used. */
   readonly practice?: boolean;
   /** Reads the talosconfig on the jump host. If it is omitted, the jump host is not searched. @throws AppError */
-  readonly readThere?: (jumpHost: JumpSettings) => Promise<NonNullable<FoundTalosconfig['file']>>;
+  readonly readThere?: (jumpHost: JumpSettings) => Promise<NonNullable<TalosconfigSearchResult['file']>>;
   /** The path of the named talosconfig, if the command can create it. */
   readonly newTalosconfig?: string | undefined;
 }

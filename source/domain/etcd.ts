@@ -240,14 +240,14 @@ export function summarizeEtcd(nodes: readonly NodeRecord[], listed: Loaded<reado
   const conditions = members.map((member): MemberCondition => {
     const status = statuses.find(({ memberId }) => memberId === member.id) ?? null;
     const node = nodeOf.get(member.id);
-    const found = problemOf(member, status, highest);
+    const diagnosis = problemOf(member, status, highest);
     return {
       id: member.id,
       name: memberName(member, members) ?? (node && lastValue(node.facts.hostname)) ?? member.id,
       address: node?.address ?? null,
       learner: status?.learner ?? member.learner,
-      healthy: found.reason === null,
-      ...found,
+      healthy: diagnosis.reason === null,
+      ...diagnosis,
     };
   });
   const voters = conditions.filter((member) => !member.learner);

@@ -51,7 +51,7 @@ export function splitCommand(text: string): readonly string[] | null {
 
 const isFile = (path: string): Promise<boolean> =>
   stat(path).then(
-    (found) => found.isFile(),
+    (stats) => stats.isFile(),
     () => false,
   );
 

@@ -113,7 +113,7 @@ async function sharedPatches(
     ['patches/all.yaml', shared.all],
     [ofControlPlanes, shared.controlPlanes],
   ] as const;
-  const found = await Promise.all(
+  const planned = await Promise.all(
     wanted.map(async ([file, documents]) => {
       const isNeeded = documents.length > 0 && (await textAt(path.join(folder, file))) === null;
       return isNeeded ? [[file, documentsText(documents)] as const] : [];
@@ -128,7 +128,7 @@ async function sharedPatches(
       `Set talosVersion to ${other} in cluster.yaml, or write ${ofControlPlanes} yourself.`,
     );
   }
-  return found.flat();
+  return planned.flat();
 }
 
 /** Keeps the user's text and appends the missing values, because generating a configuration needs all of them. */

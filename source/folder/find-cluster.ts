@@ -17,7 +17,7 @@ import { givenBy } from './given.ts';
 import { configuredClusterId } from './joining-secrets.ts';
 
 /** Describes the talosconfig's cluster, as reported by one of its control planes. */
-export interface FoundCluster extends JoinedCluster {
+export interface DiscoveredCluster extends JoinedCluster {
   /** This is that control plane's machine configuration, with all secrets and the parts that 1.14 moved elsewhere. */
   readonly configuration: string;
 }
@@ -69,7 +69,7 @@ async function clusterOf(
   documents: readonly ConfigurationDocument[],
   folder: string,
   via: Via,
-): Promise<FoundCluster | null> {
+): Promise<DiscoveredCluster | null> {
   const talos = (await client.readFact('version', [node], via)).values.get(node)?.talosVersion;
   const nodes = (await client.readMembers(node, via)).values.get(node) ?? [];
   const members = (await client.readEtcdMembers(node, via)).values.get(node);
@@ -97,8 +97,8 @@ async function* configurationsBehind(client: Client, nodes: readonly string[], v
   for (const node of new Set([itself, ...nodes])) {
     const { values, endpointFailure } = await client.readConfigurations([node], via);
     if (endpointFailure && node !== itself) return;
-    const found = values.get(node);
-    const documents = found && keptOf(found);
+    const configuration = values.get(node);
+    const documents = configuration && keptOf(configuration);
     if (documents) yield [node, documents] as const;
   }
 }
@@ -108,7 +108,7 @@ export async function findCluster(
   client: Client,
   { endpoints, nodes }: { readonly endpoints: readonly string[]; readonly nodes: readonly string[] },
   folder: string,
-): Promise<FoundCluster | null> {
+): Promise<DiscoveredCluster | null> {
   for (const endpoint of endpoints) {
     const via = { endpoint, timeoutMs };
     for await (const [node, documents] of configurationsBehind(client, nodes, via)) {

@@ -65,8 +65,8 @@ export function contractNotes(
 }
 
 function textAt(documents: Documents, ...places: readonly (readonly [string, ...string[]])[]): string | null {
-  const found = places.map(([kind, ...path]) => valueAt(documents, kind, ...path));
-  return found.find((value): value is string => typeof value === 'string' && value !== '') ?? null;
+  const values = places.map(([kind, ...path]) => valueAt(documents, kind, ...path));
+  return values.find((value): value is string => typeof value === 'string' && value !== '') ?? null;
 }
 
 const clusterName = (documents: Documents): string | null =>
@@ -78,7 +78,7 @@ const endpoint = (documents: Documents): string | null =>
 /** Returns a `missing` message instead if the node does not report one of the values. */
 export function givenBy({ documents, talos, kubernetes }: NodeConfigReport): Given | { readonly missing: string } {
   const { kubeletImage, installImage } = factsOf(documents);
-  const found = {
+  const values = {
     clusterName: clusterName(documents),
     endpoint: endpoint(documents),
     talosVersion: contractOf(documents, talos),
@@ -86,11 +86,11 @@ export function givenBy({ documents, talos, kubernetes }: NodeConfigReport): Giv
     // This is only a placeholder, because each node keeps its own installer image.
     installImage: installImage ?? 'installer',
   };
-  const { kubernetesVersion } = found;
-  if (found.clusterName === null) return { missing: 'the node does not report the name of the cluster' };
-  if (found.endpoint === null) return { missing: 'the node does not report the endpoint of the cluster' };
+  const { kubernetesVersion } = values;
+  if (values.clusterName === null) return { missing: 'the node does not report the name of the cluster' };
+  if (values.endpoint === null) return { missing: 'the node does not report the endpoint of the cluster' };
   if (kubernetesVersion === null) return { missing: 'the node does not report its Kubernetes version' };
-  return { ...found, clusterName: found.clusterName, endpoint: found.endpoint, kubernetesVersion };
+  return { ...values, clusterName: values.clusterName, endpoint: values.endpoint, kubernetesVersion };
 }
 
 /** The folder's own values take precedence, so that an upgraded node shows up as a difference. */

@@ -74,22 +74,22 @@ export async function openPreparedFolder(folder: OpenFolder, signal: AbortSignal
     machines,
     async withConfiguration(machine, tools, use) {
       const { hostname } = machine;
-      const found = (await read(folder, [machine], tools.signal)).find(
+      const config = (await read(folder, [machine], tools.signal)).find(
         (one) => isWhole(one) && (one.hostname === hostname || one.addresses.includes(machine.address)),
       );
-      if (!found) {
+      if (!config) {
         const hint = '`talos-tui drift` says why the folder cannot be read.';
         throw new AppError('configuration', `the folder has no complete configuration for ${hostname}`, hint);
       }
-      return withChecked(hostname, textOf(found), tools, use);
+      return withChecked(hostname, textOf(config), tools, use);
     },
     async talosconfig(tools) {
-      const found = entries.find((one) => isWhole(one) && one.role === 'controlplane');
-      const given = found && givenBy({ documents: found.documents, talos: null, kubernetes: null });
-      if (!found || !given || 'missing' in given) {
+      const config = entries.find((one) => isWhole(one) && one.role === 'controlplane');
+      const given = config && givenBy({ documents: config.documents, talos: null, kubernetes: null });
+      if (!config || !given || 'missing' in given) {
         throw new AppError('configuration', 'the folder has no complete configuration of a control plane');
       }
-      const secrets = await generateSecrets(given.talosVersion, textOf(found), tools);
+      const secrets = await generateSecrets(given.talosVersion, textOf(config), tools);
       const text = await withPrivateFile('secrets.yaml', acceptedSecrets(secrets) ?? secrets, (file) =>
         generateTalosconfig(file, given, tools),
       );

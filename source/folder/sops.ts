@@ -59,10 +59,10 @@ export async function decrypt(
 
 /** @throws AppError with the reason that SOPS gave */
 export async function decrypted(file: string, tools: SopsTools): Promise<string> {
-  const found = await decrypt(file, tools);
-  if ('text' in found) return found.text;
+  const outcome = await decrypt(file, tools);
+  if ('text' in outcome) return outcome.text;
   const name = path.basename(file);
-  const message = found === keyMissing ? `is ${found.reason}` : found.reason;
-  const next = found.next ?? `Check that \`sops --decrypt ${name}\` works in this folder.`;
+  const message = outcome === keyMissing ? `is ${outcome.reason}` : outcome.reason;
+  const next = outcome.next ?? `Check that \`sops --decrypt ${name}\` works in this folder.`;
   throw new AppError('configuration', `${name} ${message}`, next);
 }

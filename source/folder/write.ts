@@ -18,15 +18,15 @@ export async function uncommitted(
   run: RunProgram,
   signal: AbortSignal,
 ): Promise<readonly string[]> {
-  const found: string[] = [];
+  const uncommittedFiles: string[] = [];
   for (const { path: file, before } of changes) {
     // `git status` would miss links to elsewhere, other repositories, and whatever its settings hide.
     const args = ['cat-file', '--filters', `HEAD:./${path.basename(file)}`];
     const folder = path.dirname(file);
     const { exitCode, stdout } = await run({ file: 'git', arguments: args, folder, timeoutMs, signal });
-    if (exitCode !== 0 || stdout !== before) found.push(file);
+    if (exitCode !== 0 || stdout !== before) uncommittedFiles.push(file);
   }
-  return found;
+  return uncommittedFiles;
 }
 
 async function put(file: string, text: string): Promise<void> {

@@ -35,12 +35,12 @@ export function readValues(files: readonly ReadFile[]): ReadValues {
   const file = files.find((one) => one.file === valuesFile);
   if (!file) return { file: null, values: {}, mistakes: [] };
   if (!isGood(file)) return { file: null, values: {}, mistakes: [file.mistake] };
-  const found = file.documents[0]?.value ?? {};
-  const there = fields.filter((field) => found[field] !== undefined);
-  const isRight = (field: keyof WrittenValues): boolean => rules[field].pattern.test(String(found[field]));
+  const content = file.documents[0]?.value ?? {};
+  const there = fields.filter((field) => content[field] !== undefined);
+  const isRight = (field: keyof WrittenValues): boolean => rules[field].pattern.test(String(content[field]));
   return {
     file,
-    values: Object.fromEntries(there.filter(isRight).map((field) => [field, String(found[field])])),
+    values: Object.fromEntries(there.filter(isRight).map((field) => [field, String(content[field])])),
     mistakes: there
       .filter((field) => !isRight(field))
       .map((field) => ({ file: valuesFile, line: null, reason: `${field} must be ${rules[field].must}` })),

@@ -124,12 +124,12 @@ const upgradePlan = z
 
 async function readUpgraders(read: Read): Promise<readonly Upgrader[]> {
   const tuppr = 'tuppr.home-operations.com/v1alpha1';
-  const found = await Promise.all([
+  const upgraders = await Promise.all([
     read(tuppr, 'talosupgrades', tupprUpgrade('Talos')),
     read(tuppr, 'kubernetesupgrades', tupprUpgrade('Kubernetes')),
     read('upgrade.cattle.io/v1', 'plans', upgradePlan),
   ]);
-  return found.flat(2);
+  return upgraders.flat(2);
 }
 
 /** Returns null if the cluster does not serve the group. If it serves only other versions, the first is used. */

@@ -52,12 +52,12 @@ function rootOf(document: Document): YAMLMap {
 
 function listIn(document: Document, kind: EntryPlan['kind']): YAMLSeq {
   const root = rootOf(document);
-  const found = root.get(lists[kind], true);
-  if (isAlias(found)) throw unusableFile('has YAML aliases where entries must be written');
-  if (isSeq(found)) {
+  const existing = root.get(lists[kind], true);
+  if (isAlias(existing)) throw unusableFile('has YAML aliases where entries must be written');
+  if (isSeq(existing)) {
     // In flow style (`[]`), the added entries would end up on one long line.
-    if (found.items.length === 0) found.flow = false;
-    return found;
+    if (existing.items.length === 0) existing.flow = false;
+    return existing;
   }
   const made = document.createNode([]) as YAMLSeq;
   root.set(lists[kind], made);

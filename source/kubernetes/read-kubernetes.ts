@@ -100,7 +100,7 @@ const budgets = {
  */
 export function readKubernetes(kubeconfig: string, limits: Limits): Promise<KubernetesReport> {
   return withApi(kubeconfig, limits, async (api) => {
-    const [listed, running, budgeted, found] = await Promise.all([
+    const [listed, running, budgeted, discovery] = await Promise.all([
       readList(api, nodesList),
       readList(api, podsList),
       readList(api, budgets),
@@ -109,8 +109,8 @@ export function readKubernetes(kubeconfig: string, limits: Limits): Promise<Kube
     ]);
     const core = { nodes: listed, pods: running, budgets: budgeted, now: api.now() };
     const [storage, { drivers, instances, upgraders, unread }] = await Promise.all([
-      readSystems(found, { list: (list) => readList(api, list), core: async () => core }),
-      readAddOns('groups' in found ? found.groups : null, (list) => readList(api, list)),
+      readSystems(discovery, { list: (list) => readList(api, list), core: async () => core }),
+      readAddOns('groups' in discovery ? discovery.groups : null, (list) => readList(api, list)),
     ]);
     const unchecked = uncheckedStorage(
       drivers,

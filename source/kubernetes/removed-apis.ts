@@ -40,7 +40,7 @@ const requested = /^apiserver_requested_deprecated_apis\{(.*)\}/gm;
 
 /** Lists the requested resources that the upgrade removes, e.g. "flowschemas of flowcontrol.apiserver.k8s.io/v1beta3". */
 export function requestedApis(metrics: string, from: string, to: string): readonly string[] {
-  const found = [...metrics.matchAll(requested)].flatMap(([, labels = '']) => {
+  const names = [...metrics.matchAll(requested)].flatMap(([, labels = '']) => {
     const {
       group,
       version,
@@ -52,7 +52,7 @@ export function requestedApis(metrics: string, from: string, to: string): readon
     const isRemoved = compareMinors(removed, from) > 0 && compareMinors(removed, to) <= 0;
     return isRemoved ? [sanitizeLine(`${resource} of ${group}/${version}`)] : [];
   });
-  return [...new Set(found)];
+  return [...new Set(names)];
 }
 
 /** Lists the APIs that the cluster still uses and that an upgrade between two Kubernetes minors removes. */

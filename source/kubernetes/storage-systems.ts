@@ -89,7 +89,7 @@ async function readSystem(system: StorageSystem, sources: Sources): Promise<Stor
   const read = (wanted: boolean) =>
     Promise.all(
       Object.entries(system.lists)
-        .filter(([resource]) => system.foundBy.includes(resource) === wanted)
+        .filter(([resource]) => system.detectedBy.includes(resource) === wanted)
         .map(async (entry) => [entry[0], await readObjects(system, entry, sources)] as const),
     );
   const first = await read(true);
@@ -108,12 +108,12 @@ function sanitized(value: unknown): unknown {
 }
 
 /** Throws an AppError only if cancelled. */
-export async function readSystems(found: Discovery, sources: Sources): Promise<readonly StorageReading[]> {
-  if ('problem' in found) return [{ id: 'storage', title: 'Storage', problem: found.problem }];
+export async function readSystems(discovery: Discovery, sources: Sources): Promise<readonly StorageReading[]> {
+  if ('problem' in discovery) return [{ id: 'storage', title: 'Storage', problem: discovery.problem }];
   const readings = await Promise.all(
     declaredSystems.map(async (system) => {
       const { id, title, group, version } = system;
-      const versions = found.groups ? found.groups.get(group) : [version];
+      const versions = discovery.groups ? discovery.groups.get(group) : [version];
       if (versions === undefined) return null;
       if (versions.includes(version)) {
         return readSystem(system, sources).catch((error: unknown) => ({

@@ -17,7 +17,7 @@ import type { Program } from '../talosctl/commands.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import type { Faults } from '../ui/core/screen.ts';
 import { flagsFor, type Origin, pinned } from './contexts/other-contexts.ts';
-import { type FoundByJump, findByJump, type HandOver } from './jump/find-by-jump.ts';
+import { findByJump, type HandOver, type JumpSetup } from './jump/find-by-jump.ts';
 import type { Addressed } from './machine-names.ts';
 import type { Demo, ProgramOptions } from './program-options.ts';
 import { readRemembered } from './remembered-file.ts';
@@ -61,7 +61,7 @@ export interface ClusterSetup {
   /** This is the local talosctl. */
   readonly program: Program;
   /** Connects to the jump host, even before a cluster exists, or throws an AppError. It is null without a jump host. */
-  readonly openLink: FoundByJump['openLink'];
+  readonly openLink: JumpSetup['openLink'];
   /** A new cluster is added to this talosconfig. */
   readonly ownTalosconfig: string;
   /** Resolves the settings again after the talosconfig has changed, keeping its path and the context in use. */
@@ -101,15 +101,15 @@ export const practiceHint = 'No cluster yet? `talos-tui --demo` starts a practic
  */
 export async function find(wanted: ProgramOptions, demo: Demo | null, handOver: HandOver): Promise<ClusterSetup> {
   const places = userPlaces();
-  const found =
+  const setup =
     demo === null
       ? await findReal(wanted, places, handOver, null)
       : // The simulator is imported lazily, because a real cluster does not need it.
         await (await import('./practice/find-practice.ts')).findPractice(wanted, demo, places);
   // The output of CLI commands also mentions keys of the live view.
-  setOwnKeys(found.settings.keys);
+  setOwnKeys(setup.settings.keys);
   if (demo !== null) nameInCommands(null);
-  return found;
+  return setup;
 }
 
 /** The name resolver is only loaded if a node is given by name. */

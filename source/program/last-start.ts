@@ -42,8 +42,8 @@ export const fileOf = (at: Places, key: string): string =>
 
 /** Returns a string that changes whenever the file does. */
 export function startStampOf(file: string): string {
-  const found = statSync(file, { throwIfNoEntry: false });
-  return found ? [found.mtimeMs, found.size, found.ino].join(' ') : 'missing';
+  const stats = statSync(file, { throwIfNoEntry: false });
+  return stats ? [stats.mtimeMs, stats.size, stats.ino].join(' ') : 'missing';
 }
 
 const isText = (value: unknown): value is string => typeof value === 'string';

@@ -95,7 +95,7 @@ function rememberedAddress(name: string, remembered: RememberedNodes, machines: 
   return only && !another && isFree ? only.address : null;
 }
 
-export interface FoundMachines {
+export interface ResolvedMachines {
   /** The keys are the names as typed. An address maps to itself. */
   readonly addresses: ReadonlyMap<string, string>;
   /** This is empty if the cluster's node lists were not needed or could not be read. */
@@ -107,7 +107,7 @@ export interface FoundMachines {
  * knows them.
  * @throws AppError `configuration` if several machines share a name
  */
-export async function findMachines(names: readonly string[], sources: NameSources): Promise<FoundMachines> {
+export async function findMachines(names: readonly string[], sources: NameSources): Promise<ResolvedMachines> {
   const { settings, transport, remembered } = sources;
   const addresses = new Map(names.filter((name) => isAddress(hostOf(name))).map((name) => [name, name]));
   const missing = (): readonly string[] => names.filter((name) => !addresses.has(name));

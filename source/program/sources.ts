@@ -55,10 +55,10 @@ export function compareAfterApply(
 }
 
 /** Provides the data for the tabs of the node screen. It stops with the engine at the latest. */
-function openTabs(engine: Engine, found: ClusterSetup): TabsSource {
+function openTabs(engine: Engine, setup: ClusterSetup): TabsSource {
   const { store: cluster, feed: channel, client, beforeStop } = engine;
-  const { settings } = found;
-  const pods = openPodReports(engine, found);
+  const { settings } = setup;
+  const pods = openPodReports(engine, setup);
   const now = (): number => Date.now();
   const { store, want, again, stop } = createTabReader({ cluster, client, channel, now });
   const files = createNodeFileReader(channel.follow);
@@ -115,10 +115,10 @@ function readNewest({ store }: Pick<Engine, 'store'>, snapshots: Pick<Snapshots,
 /** Provides the sources that write local files, such as snapshots and support bundles, and the recovery tasks. */
 function openFiles(
   engine: Engine,
-  found: ClusterSetup,
+  setup: ClusterSetup,
   opened: OpenUpgrade,
 ): Pick<EverydaySources, 'files' | 'recovery'> {
-  const snapshots = openSnapshots(engine, found);
+  const snapshots = openSnapshots(engine, setup);
   const newest = readNewest(engine, snapshots);
   const files: FilesSource = {
     newestSnapshot: newest.get,
@@ -128,12 +128,12 @@ function openFiles(
       newest.look();
       return 'snapshot' in taken ? { sentences: snapshotSentences(taken) } : taken;
     },
-    kubeconfig: openKubeconfig(engine, found),
-    support: openSupport(engine, found),
+    kubeconfig: openKubeconfig(engine, setup),
+    support: openSupport(engine, setup),
   };
   return {
     files,
-    recovery: openRecoveries(engine, found, (address) => getNodeBusyReason(opened, address), newest.look),
+    recovery: openRecoveries(engine, setup, (address) => getNodeBusyReason(opened, address), newest.look),
   };
 }
 
@@ -151,7 +151,7 @@ function getNodeBusyReason({ upgrade }: OpenUpgrade, address: string): string | 
 /** @param onContext - opens another cluster in place of this one */
 export function openEveryday(
   engine: Engine,
-  found: ClusterSetup,
+  setup: ClusterSetup,
   opened: OpenUpgrade,
   onContext: (context: string) => void,
 ): EverydaySources {
@@ -159,39 +159,39 @@ export function openEveryday(
   reader.keepUp();
   const stop = compareAfterApply(opened.upgrade.run, reader.again);
   engine.beforeStop(async () => stop());
-  const timeline = openTimeline(engine, found);
+  const timeline = openTimeline(engine, setup);
   timeline.keepUp();
-  const doctor = openDoctor(engine, found, timeline);
+  const doctor = openDoctor(engine, setup, timeline);
   return {
-    actions: openActions(engine, found, (address) => getNodeBusyReason(opened, address)),
+    actions: openActions(engine, setup, (address) => getNodeBusyReason(opened, address)),
     power: opened.power,
     doctor: {
       getState: doctor.store.getState,
       subscribe: doctor.store.subscribe,
       start: doctor.start,
       stop: doctor.close,
-      mute: (id) => changeMuted(doctor, engine, found, id),
+      mute: (id) => changeMuted(doctor, engine, setup, id),
     },
     timeline: {
       getState: timeline.store.getState,
       subscribe: timeline.store.subscribe,
       again: timeline.again,
     },
-    ...openFiles(engine, found, opened),
-    tabs: openTabs(engine, found),
-    meters: openMeters(engine, found),
+    ...openFiles(engine, setup, opened),
+    tabs: openTabs(engine, setup),
+    meters: openMeters(engine, setup),
     drift,
-    conversion: openConversions(engine, found, reader),
-    extensions: openExtensions(imageFactoryOf(found)),
-    certificate: openCertificate(engine, found),
-    contexts: openContexts(engine, found, onContext),
+    conversion: openConversions(engine, setup, reader),
+    extensions: openExtensions(imageFactoryOf(setup)),
+    certificate: openCertificate(engine, setup),
+    contexts: openContexts(engine, setup, onContext),
     manifests: createManifestsSource(async (guide) => {
       const { offerManifests } = await import('./upgrade-k8s/manifests.ts');
-      const end = await offerManifests({ engine, found, upgrade: opened.upgrade, guide }, 'Kubernetes');
+      const end = await offerManifests({ engine, setup, upgrade: opened.upgrade, guide }, 'Kubernetes');
       // The nodes now have a new kube-proxy image, which the folder may lack.
       if (end === 'updated') reader.again();
       return end;
     }, Date.now),
-    editConfiguration: createConfigurationEditor({ engine, found, run: runProgram, now: Date.now }),
+    editConfiguration: createConfigurationEditor({ engine, setup, run: runProgram, now: Date.now }),
   };
 }

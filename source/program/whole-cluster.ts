@@ -1,10 +1,10 @@
 import type { ClusterSetup } from './find.ts';
 
 /** Cluster-wide tasks need this, because a fixed list of nodes in config.json would hide the other nodes. */
-export function withAllNodes(found: ClusterSetup): ClusterSetup {
+export function withAllNodes(setup: ClusterSetup): ClusterSetup {
   // Without any nodes, discovery starts at the endpoints.
-  const nodesFrom = found.settings.nodes.length === 0 ? 'none' : 'talosconfig';
-  return { ...found, settings: { ...found.settings, nodesFrom } };
+  const nodesFrom = setup.settings.nodes.length === 0 ? 'none' : 'talosconfig';
+  return { ...setup, settings: { ...setup.settings, nodesFrom } };
 }
 
 /** This allows two attempts (5 s each, plus a pause) for a node that drops packets, with time to spare. */

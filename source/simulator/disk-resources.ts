@@ -117,7 +117,7 @@ function attachedVolumes(state: NodeState, { id, bytes, content, partitions }: A
   ];
 }
 
-interface Found {
+interface VolumeInfo {
   /** This is a device name such as "sdb1". */
   readonly id: string;
   readonly content: string;
@@ -129,7 +129,7 @@ interface Found {
 /** @param partition - the partition's parent, index and label, or null for a whole disk */
 function discoveredVolume(
   state: NodeState,
-  { id, content, bytes, label }: Found,
+  { id, content, bytes, label }: VolumeInfo,
   partition: Readonly<Record<string, string | number>> | null,
 ): Resource {
   const type = partition === null ? 'disk' : 'partition';

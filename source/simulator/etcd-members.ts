@@ -30,8 +30,8 @@ export function membersAfter(
 ): readonly Membership[] {
   if ('fault' in action && action.fault === 'quorum-lost') return withoutQuorum(before, action.at);
   const isOver = 'clear' in action && ['quorum-lost', 'all'].includes(action.clear);
-  const found = isOver ? before.map(withOldData) : before;
-  const changed = found.map((one) => joined(afterAction(one, action, found, faults), found, faults));
+  const current = isOver ? before.map(withOldData) : before;
+  const changed = current.map((one) => joined(afterAction(one, action, current, faults), current, faults));
   return changed.every((one, at) => one === before[at]) ? before : changed;
 }
 

@@ -135,12 +135,12 @@ export async function execute(argv: readonly string[], surroundings: Surrounding
 
 /** With bare machines, the CA, endpoints and default nodes come from the real talosconfig file. */
 async function applyTalosconfigContext(declared: Scenario, line: CommandLine, text: string | null) {
-  const found = contextOf(await parseTalosconfig(text ?? ''), line.context);
-  const { ca = '', endpoints = [], nodes = [], name = '' } = found ?? {};
+  const context = contextOf(await parseTalosconfig(text ?? ''), line.context);
+  const { ca = '', endpoints = [], nodes = [], name = '' } = context ?? {};
   return {
     scenario: { ...declared, authority: ca, endpoints, context: name },
     line: line.nodes.length > 0 ? line : { ...line, nodes },
-    hasTalosconfig: found !== null,
+    hasTalosconfig: context !== null,
   };
 }
 

@@ -84,17 +84,17 @@ const maxSymlinkDepth = 20;
 /** Follows links, and returns the target under its own name. Returns null if nothing is at the path. */
 export function findFile(root: SimulatedFile, path: string, links = maxSymlinkDepth): SimulatedFile | null {
   const names = path.split('/').filter((name) => name !== '' && name !== '.');
-  let found = root;
+  let current = root;
   for (const [at, name] of names.entries()) {
-    const entry = found.entries?.find((one) => one.name === name);
+    const entry = current.entries?.find((one) => one.name === name);
     if (!entry || links === 0) return null;
     if (entry.target !== undefined) {
       const before = entry.target.startsWith('/') ? [] : names.slice(0, at);
       return findFile(root, posix.join('/', ...before, entry.target, ...names.slice(at + 1)), links - 1);
     }
-    found = entry;
+    current = entry;
   }
-  return found;
+  return current;
 }
 
 const label = 'system_u:object_r:ephemeral_t:s0';

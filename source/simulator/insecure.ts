@@ -18,9 +18,9 @@ const certificateRequired =
  * control plane cannot act as a proxy.
  */
 export function waitingMachine({ world, line }: Call): Waiting | { readonly error: string } {
-  const found = line.nodes.map((address) => waitingAt(world, address));
-  const [first = { error: noNodes }] = found;
-  return found.find((one) => 'state' in one) ?? first;
+  const results = line.nodes.map((address) => waitingAt(world, address));
+  const [first = { error: noNodes }] = results;
+  return results.find((one) => 'state' in one) ?? first;
 }
 
 /** A client without a certificate may only read. */

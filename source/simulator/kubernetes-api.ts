@@ -136,7 +136,7 @@ async function handleRequest(
     return;
   }
   const body = isKnown && ['PATCH', 'POST'].includes(request.method ?? '') ? await bodyOf(request) : '';
-  const { code, value } = isKnown ? found(request, body, world, record) : refusal(401, 'Unauthorized');
+  const { code, value } = isKnown ? routeRequest(request, body, world, record) : refusal(401, 'Unauthorized');
   if (typeof value === 'string') response.writeHead(code, { 'content-type': 'text/plain' }).end(value);
   else response.writeHead(code, { 'content-type': 'application/json' }).end(JSON.stringify(value));
 }
@@ -157,7 +157,7 @@ interface ApiResponse {
   readonly value: object | string;
 }
 
-function found(
+function routeRequest(
   { url: path, method }: IncomingMessage,
   body: string,
   world: World,

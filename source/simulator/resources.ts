@@ -191,12 +191,12 @@ function machineConfigurations(state: NodeState, world: World): readonly Resourc
     }));
 }
 
-export interface FoundType extends ResourceType {
+export interface ResolvedResourceType extends ResourceType {
   readonly of: (state: NodeState, world: World) => readonly Resource[];
 }
 
 /** Returns null if the name is unknown to this node's Talos version or is an ambiguous alias. */
-export function findResourceType(name: string, state: NodeState): FoundType | null {
+export function findResourceType(name: string, state: NodeState): ResolvedResourceType | null {
   const lower = name.toLowerCase();
   const [type = typeOf(lower), another] = typesNamed(lower);
   if (type === undefined || another !== undefined) return null;

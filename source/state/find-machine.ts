@@ -109,18 +109,18 @@ async function steadyTarget(
   meant: Machine,
   signal: AbortSignal,
 ): Promise<Aim | Problem> {
-  const found = await findMachine(options, target, meant, signal);
-  if ('problem' in found) return found;
+  const verified = await findMachine(options, target, meant, signal);
+  if ('problem' in verified) return verified;
   const kept = await readKept(options, target, isShared, signal);
   if ('problem' in kept) return kept;
   for (const node of kept) {
     if (node === hostOf(target.node)) {
       if (isShared) continue;
-      return { target, identity: found.identity };
+      return { target, identity: verified.identity };
     }
     const there = { endpoint: target.endpoint, node };
     // A virtual IP may have moved since the first request.
-    const same = await findMachine(options, there, { ...meant, identity: found.identity }, signal);
+    const same = await findMachine(options, there, { ...meant, identity: verified.identity }, signal);
     if (!('problem' in same)) return { target: there, identity: same.identity };
   }
   return {

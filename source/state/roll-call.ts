@@ -134,11 +134,11 @@ export function createRollCall(options: RollCallOptions): RollCall {
 
   /** Resolves as soon as one of the nodes responds, or when the request ends without a response. */
   async function waitForFirstResponse(first: readonly string[], asking: Promise<void>): Promise<void> {
-    const found = Promise.withResolvers<void>();
+    const responded = Promise.withResolvers<void>();
     const unsubscribe = store.subscribe(() => {
-      if (first.some(isGood)) found.resolve();
+      if (first.some(isGood)) responded.resolve();
     });
-    await Promise.race([asking, found.promise]);
+    await Promise.race([asking, responded.promise]);
     unsubscribe();
   }
 

@@ -139,12 +139,12 @@ export const selectIsVirtual: (state: ClusterState) => boolean = memoize(({ endp
  * Finds what is left of a machine in etcd and Kubernetes. `knownNode` is its original record, which is used if it is no
  * longer listed, and `plan` plans a removal.
  */
-export function remainsIn(state: ClusterState, found: NodeRecord, plan: (request: Removal) => ActionPlan): Remains {
+export function remainsIn(state: ClusterState, knownNode: NodeRecord, plan: (request: Removal) => ActionPlan): Remains {
   const { nodes, etcdMembers, kubernetesNodes } = state;
   return {
-    node: nodes.byId[found.address] ?? found,
+    node: nodes.byId[knownNode.address] ?? knownNode,
     nodes: selectNodes(nodes),
-    member: selectMembers(state).find(({ address }) => address === found.address) ?? null,
+    member: selectMembers(state).find(({ address }) => address === knownNode.address) ?? null,
     listed: etcdMembers.status === 'ok' ? etcdMembers.value.map(({ id }) => id) : null,
     objects: kubernetesNodes,
     blockersOf: (request) => plan(request).steps.flatMap(({ blocked }) => blocked),

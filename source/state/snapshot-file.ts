@@ -158,9 +158,9 @@ export async function checkRestorable(
   const isCopy = size % pageBytes === 0;
   const state = await inspectDatabase(file, isCopy);
   if (state.kind !== 'complete') return { kind: state.kind, problem: describeBadDatabase(state, name, size) };
-  const found = isCopy ? null : await soundness(name, file, size, signal);
-  if (found && 'problem' in found) {
-    return { kind: size % pageBytes === checksumBytes ? 'damaged' : 'truncated', problem: found.problem };
+  const result = isCopy ? null : await soundness(name, file, size, signal);
+  if (result && 'problem' in result) {
+    return { kind: size % pageBytes === checksumBytes ? 'damaged' : 'truncated', problem: result.problem };
   }
   return { isCopy, revision: state.revision };
 }
@@ -177,9 +177,9 @@ async function verified(
   if (reportedBytes !== null && reportedBytes !== bytes) {
     return { problem: `the etcd snapshot ${file} has ${bytes} bytes, but talosctl reports ${reportedBytes}` };
   }
-  const found = await soundness(file, unverified, bytes, signal);
-  if ('problem' in found) return found;
-  return { snapshot: { path: file, bytes, sha256: found.whole }, info };
+  const result = await soundness(file, unverified, bytes, signal);
+  if ('problem' in result) return result;
+  return { snapshot: { path: file, bytes, sha256: result.whole }, info };
 }
 
 /** File systems without hard links (FAT and many network file systems) fail with these codes. */
@@ -214,8 +214,8 @@ async function taken(job: SnapshotJob, unverified: string): Promise<VerifiedSnap
     const problem = `could not take an etcd snapshot from ${node}: ${reason}`;
     return local === undefined ? { problem } : { problem, writeError: new Error(local) };
   }
-  const found = await verified(job, unverified, saved);
-  return 'snapshot' in found ? ((await keepSnapshot(job.path, unverified)) ?? found) : found;
+  const result = await verified(job, unverified, saved);
+  return 'snapshot' in result ? ((await keepSnapshot(job.path, unverified)) ?? result) : result;
 }
 
 /**

@@ -55,9 +55,9 @@ function createDerivedClient(
       const values: [string, string][] = [];
       // The types are read in sequence, because there may be many and a dead node should time out only once.
       for (const type of types) {
-        const found = await readType(type, address, via);
-        if (typeof found === 'string') return { problem: found };
-        values.push(...found);
+        const result = await readType(type, address, via);
+        if (typeof result === 'string') return { problem: result };
+        values.push(...result);
       }
       return new Map(values);
     },

@@ -131,9 +131,9 @@ export function createMaintenanceClient(program: Program, run: RunProgram): Main
       const unread: UnreadPart[] = [];
       /** Returns null if the machine lacks the value or the read fails. A failure is added to `unread`. */
       async function readValue<T>(name: UnreadPart['part'], reader: Reader<T>): Promise<T | null> {
-        const found = partIn(await start(insecurely(address, reader.command), signal), reader, address);
-        if ('value' in found) return found.value;
-        unread.push({ part: name, problem: found.problem });
+        const result = partIn(await start(insecurely(address, reader.command), signal), reader, address);
+        if ('value' in result) return result.value;
+        unread.push({ part: name, problem: result.problem });
         return null;
       }
       const part = <T>(one: { readonly reader: (words: readonly string[]) => Reader<T> }): Reader<T> => one.reader([]);

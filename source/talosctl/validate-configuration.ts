@@ -120,8 +120,8 @@ export function readValidation(stderr: string, text: string, secrets: readonly s
     const field = fieldIn(sentence);
     const own = kindIn(sentence);
     const line = /\(line (\d+)\)/.exec(sentence)?.[1];
-    const found = field ? find(main, field) : own && find({ kind: own, name: null }, []);
-    return { reason: hidden(sentence), line: line === undefined ? found || null : Number(line) };
+    const documentLine = field ? find(main, field) : own && find({ kind: own, name: null }, []);
+    return { reason: hidden(sentence), line: line === undefined ? documentLine || null : Number(line) };
   });
 }
 

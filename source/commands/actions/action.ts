@@ -54,19 +54,19 @@ export const logCommandHint = (service: string, node: string): string =>
   `for its log, run: ${talosTuiLine('logs', node, '-s', service)}`;
 
 /** Records that the node's cordon now belongs to the user, not to an interrupted run. */
-function forgetOwnCordon({ found, target }: ActionJob, clusterId: string | null): void {
+function forgetOwnCordon({ setup, target }: ActionJob, clusterId: string | null): void {
   if (clusterId === null) return;
   try {
-    noteOwnCordons(found.stateFolder, clusterId, { [target.address]: false });
+    noteOwnCordons(setup.stateFolder, clusterId, { [target.address]: false });
   } catch {
     // The next run reads the cordon state from the cluster.
   }
 }
 
 /** Warns of an unfinished run, which may have left the node in this state or be active in another talos-tui. */
-function unfinishedRunWarnings({ engine, found }: ActionJob, clusterId: string | null): readonly string[] {
+function unfinishedRunWarnings({ engine, setup }: ActionJob, clusterId: string | null): readonly string[] {
   const { clusterName, context } = engine.store.getState();
-  const text = unfinishedRun(found.stateFolder, lastValue(clusterName) ?? context, clusterId);
+  const text = unfinishedRun(setup.stateFolder, lastValue(clusterName) ?? context, clusterId);
   return text === null ? [] : [text];
 }
 
@@ -99,7 +99,7 @@ function reportProgress(actions: ActionsSource, { target: { name }, prompter }: 
 
 /** Previews the checked step. Returns null once it is confirmed, or the exit code if it will not run. */
 async function whenConfirmed(
-  { found, agree }: ActionJob,
+  { setup, agree }: ActionJob,
   actions: ActionsSource,
   warnings: readonly string[],
 ): Promise<number | null> {
@@ -110,7 +110,7 @@ async function whenConfirmed(
     const isRefused = phaseOf(actionState) === 'failed' && step.blocked.length === 0;
     const preview = isRefused
       ? blockedPreview(actionState.progress[0]?.words ?? 'it cannot be done')
-      : previewOfStep(step, (command) => shownCommand(command, found.transport.identity), warnings);
+      : previewOfStep(step, (command) => shownCommand(command, setup.transport.identity), warnings);
     const exitCode = await agree(preview);
     // If the check has expired in the meantime, it is repeated.
     if (exitCode !== null || actions.confirm(actionState.ticket, step.word)) return exitCode;
@@ -119,12 +119,12 @@ async function whenConfirmed(
 
 /** Restarts a service, or cordons, drains or uncordons a node. Returns the exit code. */
 export async function changeByAction(job: ActionJob, change: ShortChange): Promise<number> {
-  const { target, engine, found, onLeave, agree } = job;
+  const { target, engine, setup, onLeave, agree } = job;
   const already = describeAlreadyDone(change, job);
   if (already !== null) return (await agree(nothingToDo(already))) ?? exitCodes.healthy;
   const actions = openActions(
     engine,
-    found,
+    setup,
     () => null,
     (service) => logCommandHint(service, target.name),
   );

@@ -29,7 +29,7 @@ export interface Preview {
 
 type Shown = (command: PlannedCommand) => string;
 
-const found = (status: Finding['status'], reason: string, remedy: string | null = null): Finding => ({
+const createFinding = (status: Finding['status'], reason: string, remedy: string | null = null): Finding => ({
   status,
   reason,
   remedy,
@@ -38,7 +38,7 @@ const found = (status: Finding['status'], reason: string, remedy: string | null 
 export function previewOfPlan({ nodes, checks, verdict }: PowerPlan, shown: Shown): Preview {
   const [node] = nodes;
   const reading = checks.flatMap(({ status, summary }) =>
-    status === 'reading' ? [found('blocked', `still ${summary}`)] : [],
+    status === 'reading' ? [createFinding('blocked', `still ${summary}`)] : [],
   );
   return {
     verdict,
@@ -47,7 +47,7 @@ export function previewOfPlan({ nodes, checks, verdict }: PowerPlan, shown: Show
     findings: [
       ...checks.flatMap(({ findings }) =>
         findings.map(({ status, reason, remedy, key, isOverridden }) => ({
-          ...found(isOverridden ? 'warning' : status, reason, remedy),
+          ...createFinding(isOverridden ? 'warning' : status, reason, remedy),
           ...(key !== undefined && { key }),
         })),
       ),
@@ -67,8 +67,8 @@ export function previewOfStep(
     command: command ? shown(command) : instead,
     does,
     findings: [
-      ...blocked.map((reason) => found('blocked', reason)),
-      ...[...warnings, ...others].map((reason) => found('warning', reason)),
+      ...blocked.map((reason) => createFinding('blocked', reason)),
+      ...[...warnings, ...others].map((reason) => createFinding('warning', reason)),
     ],
   };
 }
@@ -84,7 +84,7 @@ export const blockedPreview = (reason: string, remedy: string | null = null): Pr
   verdict: 'blocked',
   command: null,
   does: [],
-  findings: [found('blocked', reason, remedy)],
+  findings: [createFinding('blocked', reason, remedy)],
 });
 
 export interface ActionTarget {
@@ -143,7 +143,7 @@ export interface Prompter extends Pick<Dialogue, 'say' | 'printedAt' | 'setStand
 export interface ActionJob {
   readonly target: ActionTarget;
   readonly engine: Engine;
-  readonly found: ClusterSetup;
+  readonly setup: ClusterSetup;
   readonly prompter: Prompter;
   /** Sets the lines to print if the program is interrupted. They say what continues and how to check on it. */
   readonly onLeave: (words: () => readonly string[]) => void;

@@ -40,12 +40,12 @@ async function whenIdentified({ surveyStore }: Engine): Promise<string | null> {
 }
 
 /** Returns 'same' if an earlier talos-tui left this reboot unfinished, or a blocked preview for another run. */
-async function earlierRun({ engine, found, target }: ActionJob, run: RunSource): Promise<'same' | Preview | null> {
+async function earlierRun({ engine, setup, target }: ActionJob, run: RunSource): Promise<'same' | Preview | null> {
   const { clusterName, context } = engine.store.getState();
   const unfinishedText = run.unfinished(lastValue(clusterName) ?? context);
   if (unfinishedText === null) return null;
   const clusterId = await whenIdentified(engine);
-  const earlier = clusterId === null ? null : findRun(found.stateFolder, clusterId);
+  const earlier = clusterId === null ? null : findRun(setup.stateFolder, clusterId);
   if (earlier?.kind === 'run' && isRebootOf(earlier.state, target.address)) return 'same';
   // The run belonged to another cluster with the same name, or it ended without a report.
   if (earlier?.kind === 'none' || (earlier?.kind === 'run' && earlier.state.phase === 'ended')) return null;
@@ -136,8 +136,8 @@ function leave(run: RunSource, name: string): readonly string[] {
 
 /** Reboots a node as the live view does, with a run's journal and supervisor. Returns the exit code. */
 export async function changeByRun(job: ActionJob, { mode, drain, overrides = [] }: Reboot): Promise<number> {
-  const { engine, found, target, prompter, onLeave, agree } = job;
-  const { upgrade, power } = openUpgrade(engine, found, null);
+  const { engine, setup, target, prompter, onLeave, agree } = job;
+  const { upgrade, power } = openUpgrade(engine, setup, null);
   const { run, shown, start } = upgrade;
   onLeave(() => leave(run, target.name));
   start();

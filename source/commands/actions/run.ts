@@ -109,20 +109,20 @@ const exitCodeOf = ({ verdict }: Preview): number => {
   return verdict === 'blocked' ? exitCodes.notHealthy : exitCodes.healthy;
 };
 
-async function changeFound(
+async function changeNode(
   program: ProgramOptions,
   request: ChangeRequest,
-  found: ClusterSetup,
+  setup: ClusterSetup,
   shutdown: Shutdown,
 ): Promise<number> {
   const { change, yes, dryRun } = request;
-  const { readOnly, roles } = found.settings;
+  const { readOnly, roles } = setup.settings;
   const refusal = findPermissionBlocker({ readOnly, roles }, guarded[change.kind]);
   if (refusal !== null && !dryRun) {
     warn(`nothing was changed: ${refusal}`);
     return exitCodes.notHealthy;
   }
-  const engine = startEngine({ ...found, keepUp: true });
+  const engine = startEngine({ ...setup, keepUp: true });
   shutdown.onCleanUp('processes', engine.stop);
   if (process.stderr.isTTY) warn('reading the cluster');
   await whenWhole(engine, readDeadlineMs);
@@ -143,12 +143,12 @@ async function changeFound(
     if (isOver) return;
     const words = exitNoticeLines();
     // The empty line is needed because Ctrl+C leaves "^C" on the current line.
-    await prompter.say(['', ...(found.faults === null ? words : ['the practice cluster is discarded on exit'])]);
+    await prompter.say(['', ...(setup.faults === null ? words : ['the practice cluster is discarded on exit'])]);
   });
   const onLeave = (words: () => readonly string[]): void => {
     exitNoticeLines = words;
   };
-  const job: ActionJob = { target, engine, found, prompter, onLeave, agree };
+  const job: ActionJob = { target, engine, setup, prompter, onLeave, agree };
   const exitCode = await (change.kind === 'reboot' ? changeByRun(job, change) : changeByAction(job, change));
   isOver = true;
   return exitCode;
@@ -159,5 +159,5 @@ async function changeFound(
  * @throws AppError `configuration` for invalid usage, or if there is no talosconfig
  */
 export async function runChange(program: ProgramOptions, request: ChangeRequest, shutdown: Shutdown): Promise<void> {
-  await withCluster(program, shutdown, (found) => changeFound(program, request, found, shutdown));
+  await withCluster(program, shutdown, (setup) => changeNode(program, request, setup, shutdown));
 }

@@ -69,10 +69,10 @@ function planJson(
  */
 export async function planApply(program: ProgramOptions, wanted: ApplyRequest, shutdown: Shutdown): Promise<void> {
   await withCluster(program, shutdown, async (given) => {
-    const found = wanted.upgrade ? withAllNodes(given) : given;
-    const engine = startEngine({ ...found, keepUp: false });
+    const setup = wanted.upgrade ? withAllNodes(given) : given;
+    const engine = startEngine({ ...setup, keepUp: false });
     shutdown.onCleanUp('processes', engine.stop);
-    const opened = openUpgrade(engine, found, null, folderOpener(found, true));
+    const opened = openUpgrade(engine, setup, null, folderOpener(setup, true));
     const { plan, changes, outlook } = await readPlan(engine, opened, wanted);
     const { shown } = opened.upgrade;
     const lines = [...(outlook ? outlookLines(outlook) : []), ...planLines(plan, shown)];

@@ -25,7 +25,7 @@ import { planLines, readPlan } from './plan.ts';
  */
 async function begin(
   talk: PlainSession,
-  found: ClusterSetup,
+  setup: ClusterSetup,
   wanted: ApplyRequest,
   isDone: boolean,
 ): Promise<number | null> {
@@ -37,7 +37,7 @@ async function begin(
   const isAssigned =
     !wanted.upgrade &&
     read.plan.verdict !== 'ready' &&
-    (await askAboutPatches(dialogue, await unconfirmedPatches(engine, found)));
+    (await askAboutPatches(dialogue, await unconfirmedPatches(engine, setup)));
   const { request, plan, outlook } = isAssigned ? await readPlan(engine, opened, wanted) : read;
   if (isDone && plan.nodes.length === 0) return exitCodes.healthy;
   await dialogue.say([...(outlook ? outlookLines(outlook) : []), ...planLines(plan, upgrade.shown)]);
@@ -94,8 +94,8 @@ async function finishFirst(
   return run.getState().kind === 'none' ? isUpgraded : exitCode;
 }
 
-async function applyFound(found: ClusterSetup, wanted: ApplyRequest, shutdown: Shutdown): Promise<number> {
-  const talk = openTalk(found, null, shutdown);
+async function applyToCluster(setup: ClusterSetup, wanted: ApplyRequest, shutdown: Shutdown): Promise<number> {
+  const talk = openTalk(setup, null, shutdown);
   const { upgrade } = talk.opened;
   upgrade.run.open();
   await waitForRunLookup(upgrade.run);
@@ -103,12 +103,12 @@ async function applyFound(found: ClusterSetup, wanted: ApplyRequest, shutdown: S
   const exitCode =
     typeof first === 'number'
       ? first
-      : ((await begin(talk, found, wanted, wanted.upgrade !== undefined && first)) ??
+      : ((await begin(talk, setup, wanted, wanted.upgrade !== undefined && first)) ??
         (await finishRun(upgrade, talk.dialogue, Date.now)));
   const isUpgraded = exitCode === exitCodes.healthy || hasUpgraded(upgrade.run.getState());
   if (wanted.upgrade && isUpgraded) {
-    await updateFolder(talk, found);
-    await finishManifests(talk, found);
+    await updateFolder(talk, setup);
+    await finishManifests(talk, setup);
   }
   return exitCode;
 }
@@ -119,6 +119,6 @@ async function applyFound(found: ClusterSetup, wanted: ApplyRequest, shutdown: S
  */
 export async function runApply(program: ProgramOptions, wanted: ApplyRequest, shutdown: Shutdown): Promise<void> {
   await withCluster(program, shutdown, (found) =>
-    applyFound(wanted.upgrade ? withAllNodes(found) : found, wanted, shutdown),
+    applyToCluster(wanted.upgrade ? withAllNodes(found) : found, wanted, shutdown),
   );
 }

@@ -151,8 +151,8 @@ export async function runCompletion(request: CompletionRequest, shutdown: Shutdo
   if ('shell' in request) await print(scripts[request.shell]);
   else {
     // Configuration errors are ignored here, because they are reported when the command runs.
-    const found = await complete(request.line, known).catch(() => []);
-    await print(found.map(({ word, help }) => `${sanitizeLine(word)}\t${help}\n`).join(''));
+    const candidates = await complete(request.line, known).catch(() => []);
+    await print(candidates.map(({ word, help }) => `${sanitizeLine(word)}\t${help}\n`).join(''));
   }
   shutdown.begin({ kind: 'quit', exitCode: 0, message: null });
 }

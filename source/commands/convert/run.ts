@@ -80,8 +80,8 @@ async function write(
 }
 
 /** If the user does not answer, the conversion continues with cautious guesses. */
-async function settleGuesses(engine: Engine, found: ClusterSetup, shutdown: Shutdown): Promise<void> {
-  const open = await unconfirmedPatches(engine, found);
+async function settleGuesses(engine: Engine, setup: ClusterSetup, shutdown: Shutdown): Promise<void> {
+  const open = await unconfirmedPatches(engine, setup);
   if (!open?.patches.some(isGuessed)) return;
   const dialogue = openDialogue(shutdown);
   await askAboutPatches(dialogue, open).finally(dialogue.stop);
@@ -131,19 +131,19 @@ export async function runConvert(
   }
 
   if (talosVersion !== null) {
-    const found = await find(program, program.demo, (work) => work());
-    shutdown.onCleanUp('files', found.remove);
-    return endWith(async () => end(await openConversion(found, { version: talosVersion }, { only })), shutdown);
+    const setup = await find(program, program.demo, (work) => work());
+    shutdown.onCleanUp('files', setup.remove);
+    return endWith(async () => end(await openConversion(setup, { version: talosVersion }, { only })), shutdown);
   }
-  const { found, missing } = await findPlainly(program, shutdown);
+  const { setup, missing } = await findPlainly(program, shutdown);
   return endWith(async () => {
     if (missing) return exitCodes.nothingRead;
-    const engine = await readCluster(found, shutdown);
+    const engine = await readCluster(setup, shutdown);
     if (verify) {
       const { verifyNodes } = await import('../../program/convert/verify-conversion.ts');
-      return verifyNodes(engine, found.stateFolder, namedNodes(verify, engine.store.getState()), print);
+      return verifyNodes(engine, setup.stateFolder, namedNodes(verify, engine.store.getState()), print);
     }
-    if (!dryRun) await settleGuesses(engine, found, shutdown);
-    return end(await openConversion(found, engine, { only }));
+    if (!dryRun) await settleGuesses(engine, setup, shutdown);
+    return end(await openConversion(setup, engine, { only }));
   }, shutdown);
 }

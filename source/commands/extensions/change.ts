@@ -61,9 +61,9 @@ async function editsOf(
 }
 
 /** Returns the new schematics of the chosen nodes, and the version to install (null if unchanged). */
-async function proposalFor(request: ExtensionsRequest, found: ClusterSetup, engine: Engine, choices: Choices) {
+async function proposalFor(request: ExtensionsRequest, setup: ClusterSetup, engine: Engine, choices: Choices) {
   await whenWhole(engine, settleDeadlineMs);
-  const factory = imageFactoryOf(found);
+  const factory = imageFactoryOf(setup);
   const nodes = selectNodes(engine.store.getState().nodes).filter(({ address }) => !choices.leftOut.includes(address));
   // A target version in config.json applies only to upgrades, so it is ignored here.
   const version = request.to === null ? null : choices.target.version;
@@ -84,11 +84,11 @@ const schematicsJson = ({ schematics }: Proposal) =>
 
 async function forDryRun(
   request: ExtensionsRequest,
-  found: ClusterSetup,
+  setup: ClusterSetup,
   engine: Engine,
   given: Choices,
 ): Promise<Adjusted> {
-  const { proposal, version, notes } = await proposalFor(request, found, engine, given);
+  const { proposal, version, notes } = await proposalFor(request, setup, engine, given);
   const notice =
     changedSchematics(proposal).length > 0
       ? [sendingNotice(proposal), 'A dry run sends nothing, so these images may not exist yet.']
@@ -103,12 +103,12 @@ async function forDryRun(
 /** Shows and registers the new schematics. Returns the wizard's choices, or an exit code to skip the wizard. */
 async function forRun(
   request: ExtensionsRequest,
-  found: ClusterSetup,
+  setup: ClusterSetup,
   { engine, dialogue }: PlainSession,
   given: Choices,
 ): Promise<Choices | number> {
   if (engine.store.getState().readOnly) throw new AppError('configuration', 'this context is read-only');
-  const { factory, proposal, version, notes } = await proposalFor(request, found, engine, given);
+  const { factory, proposal, version, notes } = await proposalFor(request, setup, engine, given);
   const agrees = async (label: string, text: readonly string[]): Promise<boolean> => {
     const options = [option(label), option('quit')];
     const answer = await dialogue.ask({

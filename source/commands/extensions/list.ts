@@ -15,13 +15,13 @@ import { reportJson, reportText } from '../views/run.ts';
 import type { ExtensionsRequest } from './command.ts';
 
 async function search(
-  found: ClusterSetup,
+  setup: ClusterSetup,
   nodes: readonly NodeRecord[],
   words: readonly string[],
   isJson: boolean,
 ): Promise<Output> {
   const version = newestVersion(nodes);
-  const official = await readOfficial(imageFactoryOf(found), version);
+  const official = await readOfficial(imageFactoryOf(setup), version);
   if ('problem' in official) throw new AppError('unavailable', official.problem);
   const extensions = official.filter(({ name, description }) =>
     words.every((word) => `${name} ${description}`.toLowerCase().includes(word.toLowerCase())),
@@ -36,9 +36,9 @@ async function search(
 
 /** Prints the extensions of the nodes, or searches those of the Image Factory. */
 export function listExtensions(program: ProgramOptions, request: ExtensionsRequest, shutdown: Shutdown): Promise<void> {
-  return withCluster(program, shutdown, async (found) => {
-    const { engine, nodes } = await readNodes(found, request.nodes, shutdown);
-    if (request.search) return search(found, nodes, request.search, program.json);
+  return withCluster(program, shutdown, async (setup) => {
+    const { engine, nodes } = await readNodes(setup, request.nodes, shutdown);
+    if (request.search) return search(setup, nodes, request.search, program.json);
     const addresses = nodes.map(({ address }) => address);
     const input = { cluster: engine.store.getState(), own: emptyDraft, nodes: addresses, now: Date.now() };
     for (const warning of extensionsView.warnings?.(input) ?? []) warn(warning);

@@ -93,11 +93,11 @@ function createSayer(
  * @throws AppError `configuration` if there is no talosconfig
  */
 export async function runHealthCommand(program: ProgramOptions, talosOnly: boolean, shutdown: Shutdown): Promise<void> {
-  const { found, missing } = await findPlainly(program, shutdown);
+  const { setup, missing } = await findPlainly(program, shutdown);
   await endWith(async () => {
     if (missing) return exitCodes.nothingRead;
     const sayer = createSayer(openPrint(shutdown), shutdown);
-    const engine = await readCluster({ ...found, readsStorage: true }, shutdown);
+    const engine = await readCluster({ ...setup, readsStorage: true }, shutdown);
     await engine.apiServers.read();
     await engine.storage.whenRead();
     if (!talosOnly && process.stderr.isTTY) warn('talosctl health waits up to a minute if something is unhealthy');

@@ -103,16 +103,16 @@ function warnOf(engine: Engine, { server }: Offered): void {
 async function run(
   program: ProgramOptions,
   wanted: KubeconfigFlags,
-  found: ClusterSetup,
+  setup: ClusterSetup,
   shutdown: Shutdown,
 ): Promise<Output> {
-  const request = wanted.print ? null : requestOf(wanted, found);
-  const reason = findPermissionBlocker({ readOnly: false, roles: found.settings.roles }, 'kubeconfig');
+  const request = wanted.print ? null : requestOf(wanted, setup);
+  const reason = findPermissionBlocker({ readOnly: false, roles: setup.settings.roles }, 'kubeconfig');
   if (reason !== null) {
     warn(reason);
     return nothing(exitCodes.nothingRead);
   }
-  const engine = startEngine({ ...found, keepUp: false });
+  const engine = startEngine({ ...setup, keepUp: false });
   shutdown.onCleanUp('processes', engine.stop);
   const files = kubeconfigFiles(engine);
   await files.open();
@@ -137,5 +137,5 @@ export async function runKubeconfig(
   shutdown: Shutdown,
 ): Promise<void> {
   if (wanted.print && program.json) throw usage('--json does not work with --print, because a kubeconfig is YAML');
-  await withCluster(program, shutdown, (found) => run(program, wanted, found, shutdown));
+  await withCluster(program, shutdown, (setup) => run(program, wanted, setup, shutdown));
 }

@@ -93,7 +93,7 @@ interface Lane {
 function createLane(ring: LogRing, options: MergerOptions): Lane {
   const start = firstWanted(ring, options);
   let scanned = start;
-  let found: readonly number[] = [];
+  let matches: readonly number[] = [];
   let at = 0;
 
   function scanNextBatch(end: number): void {
@@ -101,7 +101,7 @@ function createLane(ring: LogRing, options: MergerOptions): Lane {
     if (!chunk) return;
     const from = scanned - chunk.first;
     const to = Math.min(from + stepLines, chunk.count, end - chunk.first);
-    found = givenLines(options, chunk, from, to);
+    matches = givenLines(options, chunk, from, to);
     at = 0;
     scanned = chunk.first + to;
   }
@@ -112,9 +112,9 @@ function createLane(ring: LogRing, options: MergerOptions): Lane {
     cut: start,
     atOrAfter(line) {
       scanned = Math.max(scanned, line);
-      while (at < found.length && (found[at] ?? 0) < line) at++;
-      while (at >= found.length && scanned < this.end) scanNextBatch(this.end);
-      const next = found[at] ?? null;
+      while (at < matches.length && (matches[at] ?? 0) < line) at++;
+      while (at >= matches.length && scanned < this.end) scanNextBatch(this.end);
+      const next = matches[at] ?? null;
       if (next === null) this.cut = Math.max(this.cut, scanned);
       return next;
     },

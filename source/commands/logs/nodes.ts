@@ -158,9 +158,9 @@ export async function resolveNodes(
   warn: (text: string) => void,
 ): Promise<readonly NamedNode[]> {
   if (named.length > 0) {
-    const found = await findNamed(named, settings, cluster);
-    const first = (address: string): number => found.findIndex((node) => node.address === address);
-    return found.filter(({ address }, index) => first(address) === index);
+    const resolved = await findNamed(named, settings, cluster);
+    const first = (address: string): number => resolved.findIndex((node) => node.address === address);
+    return resolved.filter(({ address }, index) => first(address) === index);
   }
   if (typedNames) {
     return settings.nodes.map((address) => ({

@@ -76,17 +76,17 @@ function pastLines({ tail, since }: LogsWanted, { logs }: Settings): number {
   return tail ?? (since === null ? logs.tailLines : -1);
 }
 
-async function printOn(job: Job, found: ClusterSetup, shutdown: Shutdown): Promise<void> {
+async function printOn(job: Job, setup: ClusterSetup, shutdown: Shutdown): Promise<void> {
   const { wanted, nodes, sources, nodeNames, format, output, signal } = job;
-  const lines = pastLines(wanted, found.settings);
+  const lines = pastLines(wanted, setup.settings);
   const isFiltered = isTailFiltered(wanted);
   const settings: Settings = {
-    ...found.settings,
+    ...setup.settings,
     nodes: nodes.map(({ address }) => address),
     nodesFrom: 'configuration',
-    logs: { ...found.settings.logs, memoryMegabytes: memory.follow, tailLines: isFiltered ? -1 : lines },
+    logs: { ...setup.settings.logs, memoryMegabytes: memory.follow, tailLines: isFiltered ? -1 : lines },
   };
-  const engine = startEngine({ ...found, settings, keepUp: true });
+  const engine = startEngine({ ...setup, settings, keepUp: true });
   shutdown.onCleanUp('processes', engine.stop);
   const { test, since } = wanted;
   const merger = createMerger({ test, since, until: null, tail: lines < 0 ? null : lines, isFiltered });
@@ -95,9 +95,9 @@ async function printOn(job: Job, found: ClusterSetup, shutdown: Shutdown): Promi
   await followAll({ engine, sources, merger, printer, nodeNames, note: warn, signal });
 }
 
-async function prepare(program: ProgramOptions, wanted: LogsWanted, found: ClusterSetup, cluster: LoggedCluster) {
-  const typedNames = program.flags.nodes === undefined ? null : found.typedNames;
-  const nodes = await resolveNodes(wanted.nodes, typedNames, found.settings, cluster, warn);
+async function prepare(program: ProgramOptions, wanted: LogsWanted, setup: ClusterSetup, cluster: LoggedCluster) {
+  const typedNames = program.flags.nodes === undefined ? null : setup.typedNames;
+  const nodes = await resolveNodes(wanted.nodes, typedNames, setup.settings, cluster, warn);
   const { services, containers, kernel, previous, events } = wanted;
   const isChosen = services.length > 0 || containers.length > 0 || kernel || previous || events;
   if (!isChosen) throw await nothingChosen(cluster, nodes);
@@ -110,15 +110,15 @@ async function prepare(program: ProgramOptions, wanted: LogsWanted, found: Clust
 async function run(
   program: ProgramOptions,
   wanted: LogsWanted,
-  found: ClusterSetup,
+  setup: ClusterSetup,
   shutdown: Shutdown,
 ): Promise<void> {
   const ending = new AbortController();
   shutdown.onCleanUp('screen', () => ending.abort());
   const output = openStandardOutput(shutdown, ending.signal);
-  const cluster = openCluster(found.settings, found.transport, wanted.nodes);
+  const cluster = openCluster(setup.settings, setup.transport, wanted.nodes);
   shutdown.onCleanUp('processes', cluster.stop);
-  const { nodes, sources, isOne, nodeNames } = await prepare(program, wanted, found, cluster);
+  const { nodes, sources, isOne, nodeNames } = await prepare(program, wanted, setup, cluster);
   const isTerminal = process.stdout.isTTY === true;
   const colours = isTerminal && !process.env.NO_COLOR && process.env.TERM !== 'dumb';
   const kind = program.json ? 'json' : isTerminal && !wanted.raw ? 'columns' : 'raw';
@@ -139,7 +139,7 @@ async function run(
     return shutdown.begin({ kind: 'quit', exitCode, message: null });
   }
   await cluster.stop();
-  await printOn(job, found, shutdown);
+  await printOn(job, setup, shutdown);
 }
 
 /**
@@ -148,7 +148,7 @@ async function run(
  */
 export async function runLogs(program: ProgramOptions, logs: LogsRequest, shutdown: Shutdown): Promise<void> {
   const wanted = readWanted(logs, Date.now());
-  const { found, missing } = await findPlainly(program, shutdown);
+  const { setup, missing } = await findPlainly(program, shutdown);
   if (missing) return shutdown.begin({ kind: 'quit', exitCode: exitCodes.nothingRead, message: null });
-  await run(program, wanted, found, shutdown);
+  await run(program, wanted, setup, shutdown);
 }

@@ -82,8 +82,8 @@ async function readLists(
   );
 }
 
-function listed(found: readonly LogSource[]): string {
-  const names = [...new Set(found.map(shortName))];
+function listed(matches: readonly LogSource[]): string {
+  const names = [...new Set(matches.map(shortName))];
   return someOf(names, maxListedMatches);
 }
 
@@ -106,11 +106,11 @@ async function containersOf(
   return wanted.flatMap((one) => {
     const test = testsOf(one).find((candidate) => ids.some(candidate));
     if (test === undefined && isRead) throw unknownContainer(one, ids);
-    const found = lists.flatMap(({ address, containers }) =>
+    const matches = lists.flatMap(({ address, containers }) =>
       test ? matching(containers ?? [], test).map(({ id }) => containerLog(address, id)) : [],
     );
-    if (found.length > 1) warn(`-k ${one}: ${listed(found)}`);
-    return found;
+    if (matches.length > 1) warn(`-k ${one}: ${listed(matches)}`);
+    return matches;
   });
 }
 

@@ -96,14 +96,14 @@ function withoutTalosctl(state: ClusterState, { kind, message, hint }: Failure):
  * @throws AppError `configuration` if there is no talosconfig
  */
 export async function runOnce(program: ProgramOptions, shutdown: Shutdown): Promise<void> {
-  const { found, missing } = await findPlainly(program, shutdown);
+  const { setup, missing } = await findPlainly(program, shutdown);
   const read = async (): Promise<ClusterState> => {
-    const { apiServers, storage, store } = await readCluster({ ...found, showsHealth: true }, shutdown);
+    const { apiServers, storage, store } = await readCluster({ ...setup, showsHealth: true }, shutdown);
     await apiServers.read();
     await storage.whenRead();
     return store.getState();
   };
-  const state = missing ? withoutTalosctl(beginCluster(found.settings), missing) : await read();
+  const state = missing ? withoutTalosctl(beginCluster(setup.settings), missing) : await read();
   const { text, exitCode } = (program.json ? jsonOutput : tableOutput)(state, Date.now());
   await openPrint(shutdown)(text);
   shutdown.begin({ kind: 'quit', exitCode, message: null });

@@ -48,28 +48,28 @@ export async function withJob(
   work: (job: RecoveryJob) => Promise<number>,
 ): Promise<void> {
   await withCluster(program, shutdown, async (given) => {
-    const found = withAllNodes(given);
-    const refusal = findPermissionBlocker(found.settings, guardOfTask[task]);
+    const setup = withAllNodes(given);
+    const refusal = findPermissionBlocker(setup.settings, guardOfTask[task]);
     if (refusal !== null) {
       warn(`nothing was changed: ${refusal}`);
       return exitCodes.notHealthy;
     }
-    const engine = startEngine({ ...found, keepUp: true });
+    const engine = startEngine({ ...setup, keepUp: true });
     shutdown.onCleanUp('processes', engine.stop);
     warn('reading the cluster');
-    const warnings = await readForRecovery(engine, found, task);
-    const actions = openActions(engine, found, () => null, logCommandHint);
+    const warnings = await readForRecovery(engine, setup, task);
+    const actions = openActions(engine, setup, () => null, logCommandHint);
     const prompter = wrapping(openTerminalPrompter(shutdown));
     let isOver = false;
     const conclude = (): void => {
       isOver = true;
     };
-    const left = found.faults === null ? interruptedMessage : practiceExitMessage;
+    const left = setup.faults === null ? interruptedMessage : practiceExitMessage;
     shutdown.onCleanUp('screen', async () => {
       // The empty line is needed because Ctrl+C leaves "^C" on the current line.
       if (!isOver) await prompter.say(['', left]);
     });
-    const exitCode = await work({ engine, found, prompter, actions, warnings, left, conclude });
+    const exitCode = await work({ engine, setup, prompter, actions, warnings, left, conclude });
     conclude();
     return exitCode;
   });

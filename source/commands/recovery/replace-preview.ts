@@ -39,10 +39,10 @@ async function checked(actions: ActionsSource, request: Removal): Promise<Action
   return step && refusal !== null ? { ...step, blocked: [refusal] } : step;
 }
 
-async function previewOf(engine: Engine, found: ClusterSetup, node: NodeRecord): Promise<ReplacementPreview> {
-  const actions = openActions(engine, found, () => null);
+async function previewOf(engine: Engine, setup: ClusterSetup, node: NodeRecord): Promise<ReplacementPreview> {
+  const actions = openActions(engine, setup, () => null);
   const shown = (step: ActionStep): Preview =>
-    previewOfStep(step, (command) => shownCommand(command, found.transport.identity), []);
+    previewOfStep(step, (command) => shownCommand(command, setup.transport.identity), []);
   await engine.kubernetesNodes.read();
   const remains = remainsIn(engine.store.getState(), node, actions.plan);
   const next = nextReplacement(remains, nothingReplaced, Date.now());
@@ -93,11 +93,11 @@ function linesOf({ verdict, node, steps, findings }: ReplacementPreview): readon
 /** Lists the steps and blockers for `replace --dry-run`. It changes nothing and does not wait for Kubernetes. */
 export async function previewReplacement(
   engine: Engine,
-  found: ClusterSetup,
+  setup: ClusterSetup,
   node: NodeRecord,
   isJson: boolean,
 ): Promise<Output> {
-  const preview = await previewOf(engine, found, node);
+  const preview = await previewOf(engine, setup, node);
   return {
     text: isJson ? jsonText({ action: 'replace', ...preview }) : plainText(linesOf(preview)),
     exitCode: preview.verdict === 'blocked' ? exitCodes.notHealthy : exitCodes.healthy,

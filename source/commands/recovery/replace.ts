@@ -25,18 +25,18 @@ function nodeNamed(typed: string, { store }: Engine): NodeRecord {
 /** @throws AppError `configuration` for invalid usage, or if there is no talosconfig */
 export async function runReplaceDry(program: ProgramOptions, typed: string, shutdown: Shutdown): Promise<void> {
   await withCluster(program, shutdown, async (given) => {
-    const found = withAllNodes(given);
-    const engine = startEngine({ ...found, keepUp: true });
+    const setup = withAllNodes(given);
+    const engine = startEngine({ ...setup, keepUp: true });
     shutdown.onCleanUp('processes', engine.stop);
     if (process.stderr.isTTY) warn('reading the cluster');
     await whenWhole(engine, readDeadlineMs);
-    return previewReplacement(engine, found, nodeNamed(typed, engine), program.json);
+    return previewReplacement(engine, setup, nodeNamed(typed, engine), program.json);
   });
 }
 
 /** Returns the new machine's addresses, or an empty list to add it later. A practice cluster never asks. */
-async function askForNewMachine({ prompter, found }: RecoveryJob): Promise<readonly string[]> {
-  while (found.faults === null) {
+async function askForNewMachine({ prompter, setup }: RecoveryJob): Promise<readonly string[]> {
+  while (setup.faults === null) {
     const typed = await prompter.request('the address of the new machine to add it now', 'add it later');
     if (typed === null) break;
     const read = readTypedAddresses(typed);

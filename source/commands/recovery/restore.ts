@@ -34,18 +34,18 @@ const exitCodeOf = {
 /** Checks the snapshot and describes the next step for `talos-tui etcd restore --dry-run`. It changes nothing. */
 export async function planRestore(
   engine: Engine,
-  found: ClusterSetup,
+  setup: ClusterSetup,
   typed: string,
   ageIdentity: string | null,
   isJson = false,
 ): Promise<Output> {
   const { signal } = new AbortController();
-  const opened = await openSnapshot(engine, found, { typed, ageIdentity }, signal);
+  const opened = await openSnapshot(engine, setup, { typed, ageIdentity }, signal);
   if ('problem' in opened) {
     warn(opened.problem);
     return { text: '', exitCode: exitCodes.notHealthy };
   }
-  const reader = openRestoreReader(engine, found, opened, signal);
+  const reader = openRestoreReader(engine, setup, opened, signal);
   const observation = await reader.look();
   const memory = updateRestoreProgress(
     startMemory(reader.answers.read(observation.orders, observation.now)),

@@ -11,19 +11,19 @@ export type SnapshotWanted = BackupWanted;
 /** Saves a snapshot for `talos-tui etcd snapshot`, and reports it as one line of JSON or as text. */
 export async function saveSnapshot(
   engine: Engine,
-  found: ClusterSetup,
+  setup: ClusterSetup,
   wanted: SnapshotWanted,
   isJson: boolean,
 ): Promise<Output> {
   const cluster = engine.store.getState();
   const isUnread = etcdView.exitCode({ cluster, own: null, nodes: [], now: Date.now() }) === exitCodes.nothingRead;
   if (process.stderr.isTTY) warn('saving an etcd snapshot');
-  const saved = await backUp(engine, found, wanted, warn);
+  const saved = await backUp(engine, setup, wanted, warn);
   if (saved === null) return { text: '', exitCode: isUnread ? exitCodes.nothingRead : exitCodes.notHealthy };
   const { node, snapshot, info, decrypted, deleted, earlier, unproven, secrets } = saved;
   if (isJson && secrets?.isOfCluster === false) warn(secretsSentence(secrets));
   if (!isJson) return { text: `${backupSentences(saved).join('\n')}\n`, exitCode: exitCodes.healthy };
-  const { certificateNotAfter } = found.settings;
+  const { certificateNotAfter } = setup.settings;
   const report = {
     schema: 1,
     snapshot: { node, ...snapshot, etcd: info, decrypted, deleted, earlier, unproven },

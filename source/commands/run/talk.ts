@@ -35,10 +35,10 @@ export function leavingLines(view: RunView, left: readonly string[]): readonly s
 /** Notifies an absent user that a question is waiting, if notifications are configured. */
 async function notify(
   { engine, opened, dialogue }: PlainSession,
-  found: ClusterSetup,
+  setup: ClusterSetup,
   shutdown: Shutdown,
 ): Promise<void> {
-  const { notify: settings } = found.settings;
+  const { notify: settings } = setup.settings;
   if (settings === null) return;
   const { startNotifying } = await import('../shared/notify.ts');
   let typedAt = 0;
@@ -73,15 +73,15 @@ export interface PlainSession {
  * @param typed - the requested upgrade, or null if there is none
  * @throws AppError `configuration` for an invalid target
  */
-export function openTalk(found: ClusterSetup, typed: WantedUpgrade | null, shutdown: Shutdown): PlainSession {
-  const engine = startEngine({ ...found, keepUp: true });
+export function openTalk(setup: ClusterSetup, typed: WantedUpgrade | null, shutdown: Shutdown): PlainSession {
+  const engine = startEngine({ ...setup, keepUp: true });
   shutdown.onCleanUp('processes', engine.stop);
-  const opened = openUpgrade(engine, found, typed, folderOpener(found, true));
+  const opened = openUpgrade(engine, setup, typed, folderOpener(setup, true));
   for (const warning of opened.warnings) warn(warning);
   const { run } = opened.upgrade;
   const dialogue = openDialogue(shutdown);
   // A practice cluster and its run end with the program, so there is nothing to report on exit.
-  let isConcluded = found.faults !== null;
+  let isConcluded = setup.faults !== null;
   shutdown.onCleanUp('screen', async () => {
     dialogue.stop();
     const lines = isConcluded ? [] : leavingLines(run.getState(), run.leftRunning());
@@ -92,6 +92,6 @@ export function openTalk(found: ClusterSetup, typed: WantedUpgrade | null, shutd
     isConcluded = true;
   };
   const talk = { engine, opened, dialogue, conclude };
-  void notify(talk, found, shutdown);
+  void notify(talk, setup, shutdown);
   return talk;
 }

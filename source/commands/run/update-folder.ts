@@ -116,9 +116,9 @@ export function hasUpgraded(view: RunView): boolean {
 }
 
 /** Calls `offerToUpdateVersions` for this cluster's folder. */
-export async function updateFolder({ engine, dialogue }: PlainSession, found: ClusterSetup): Promise<void> {
+export async function updateFolder({ engine, dialogue }: PlainSession, setup: ClusterSetup): Promise<void> {
   // The user is not waiting for the folder, so its program must not ask for a password now.
-  const { reader, source } = openDrift(engine, folderOpener(found, false));
+  const { reader, source } = openDrift(engine, folderOpener(setup, false));
   await readLive(engine, new AbortController().signal);
   await offerVersions(dialogue, { ...source, read: reader.read });
 }

@@ -42,18 +42,18 @@ export function warn(text: string): void {
 export async function findPlainly(
   program: ProgramOptions,
   shutdown: Shutdown,
-): Promise<{ readonly found: ClusterSetup; readonly missing: Missing | null }> {
-  const found = await find(program, program.demo, (work) => work());
-  shutdown.onCleanUp('files', found.remove);
-  const jump = found.transport.link?.getState();
+): Promise<{ readonly setup: ClusterSetup; readonly missing: Missing | null }> {
+  const setup = await find(program, program.demo, (work) => work());
+  shutdown.onCleanUp('files', setup.remove);
+  const jump = setup.transport.link?.getState();
   if (jump?.kind === 'lost') throw new AppError('jump-host', jump.failure.message, jump.failure.hint);
-  const missing = whatIsMissing(found);
+  const missing = whatIsMissing(setup);
   if (missing?.kind === 'configuration') {
     throw new AppError('configuration', missingLines(missing).join('\n'), practiceHint);
   }
-  for (const warning of warningsOf(found.settings, Date.now())) warn(warning);
+  for (const warning of warningsOf(setup.settings, Date.now())) warn(warning);
   if (missing) warn([...missingLines(missing), practiceHint].join('\n'));
-  return { found, missing };
+  return { setup, missing };
 }
 
 /** Resolves with null once the text has been written, or with the error if the write failed. */
@@ -89,10 +89,10 @@ export function openPrint(shutdown: Shutdown): Print {
 export async function withCluster(
   program: ProgramOptions,
   shutdown: Shutdown,
-  work: (found: ClusterSetup) => Promise<Output | number>,
+  work: (setup: ClusterSetup) => Promise<Output | number>,
 ): Promise<void> {
-  const { found, missing } = await findPlainly(program, shutdown);
-  const output = missing ? exitCodes.nothingRead : await work(found);
+  const { setup, missing } = await findPlainly(program, shutdown);
+  const output = missing ? exitCodes.nothingRead : await work(setup);
   if (typeof output !== 'number') await openPrint(shutdown)(output.text);
   const exitCode = typeof output === 'number' ? output : output.exitCode;
   shutdown.begin({ kind: 'quit', exitCode, message: null });

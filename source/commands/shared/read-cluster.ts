@@ -49,13 +49,13 @@ type IsEnough = (state: ClusterState) => boolean;
 
 /** Starts an engine and waits until everything has been read once, or until `isEnough` returns true. */
 export async function readCluster(
-  found: ClusterSetup & { readonly showsHealth?: boolean; readonly readsStorage?: boolean },
+  setup: ClusterSetup & { readonly showsHealth?: boolean; readonly readsStorage?: boolean },
   shutdown: Shutdown,
   isEnough?: IsEnough,
 ): Promise<Engine> {
-  const engine = startEngine({ ...found, keepUp: false });
+  const engine = startEngine({ ...setup, keepUp: false });
   shutdown.onCleanUp('processes', engine.stop);
-  showReleases(engine.store, found);
+  showReleases(engine.store, setup);
   const whole = whenWhole(engine, readDeadlineMs);
   const enough = isEnough ? whenSettled(engine.store, readDeadlineMs, isEnough) : whole;
   if (!(await Promise.race([whole, enough]))) warn('some requests timed out');
@@ -87,14 +87,14 @@ async function addressesOf(
  * @throws AppError `configuration` for an unknown node name
  */
 export async function readNodes(
-  found: ClusterSetup,
+  setup: ClusterSetup,
   names: readonly string[],
   shutdown: Shutdown,
   isWhole = false,
   isEnough?: IsEnough,
 ): Promise<ReadNodes> {
-  const only = isWhole ? null : await addressesOf(found, names);
-  const settings = only && ({ ...found.settings, nodes: only, nodesFrom: 'configuration' } as const);
-  const engine = await readCluster(settings ? { ...found, settings } : found, shutdown, isEnough);
+  const only = isWhole ? null : await addressesOf(setup, names);
+  const settings = only && ({ ...setup.settings, nodes: only, nodesFrom: 'configuration' } as const);
+  const engine = await readCluster(settings ? { ...setup, settings } : setup, shutdown, isEnough);
   return { engine, nodes: namedNodes(only ? [] : names, engine.store.getState()) };
 }

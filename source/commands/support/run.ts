@@ -97,12 +97,12 @@ function exitCodeOf(parts: readonly SupportPart[]): number {
 async function nodesOf(
   program: ProgramOptions,
   wanted: SupportFlags,
-  found: ClusterSetup,
+  setup: ClusterSetup,
 ): Promise<readonly NamedNode[]> {
-  const cluster = openCluster(found.settings, found.transport, wanted.nodes);
+  const cluster = openCluster(setup.settings, setup.transport, wanted.nodes);
   try {
-    const typedNames = program.flags.nodes === undefined ? null : found.typedNames;
-    return await resolveNodes(wanted.nodes, typedNames, found.settings, cluster, warn);
+    const typedNames = program.flags.nodes === undefined ? null : setup.typedNames;
+    return await resolveNodes(wanted.nodes, typedNames, setup.settings, cluster, warn);
   } finally {
     await cluster.stop();
   }
@@ -111,13 +111,13 @@ async function nodesOf(
 async function run(
   program: ProgramOptions,
   wanted: SupportFlags,
-  found: ClusterSetup,
+  setup: ClusterSetup,
   shutdown: Shutdown,
 ): Promise<Output> {
-  const reason = findPermissionBlocker({ readOnly: false, roles: found.settings.roles }, 'support');
+  const reason = findPermissionBlocker({ readOnly: false, roles: setup.settings.roles }, 'support');
   if (reason !== null) throw new AppError('permission', reason);
-  const nodes = await nodesOf(program, wanted, found);
-  const engine = startEngine({ ...found, keepUp: false });
+  const nodes = await nodesOf(program, wanted, setup);
+  const engine = startEngine({ ...setup, keepUp: false });
   shutdown.onCleanUp('processes', engine.stop);
   const files = supportFiles(engine);
   await files.open();
@@ -138,5 +138,5 @@ async function run(
  * @throws AppError `configuration` for invalid usage, or if there is no talosconfig
  */
 export async function runSupport(program: ProgramOptions, wanted: SupportFlags, shutdown: Shutdown): Promise<void> {
-  await withCluster(program, shutdown, (found) => run(program, wanted, found, shutdown));
+  await withCluster(program, shutdown, (setup) => run(program, wanted, setup, shutdown));
 }

@@ -48,17 +48,17 @@ async function readTabOnNodes(
  * @throws AppError `configuration` if there is no talosconfig
  */
 export async function runTab(program: ProgramOptions, command: TabCommand, shutdown: Shutdown): Promise<void> {
-  await withCluster(program, shutdown, async (found) => {
+  await withCluster(program, shutdown, async (setup) => {
     // Diagnostics need all nodes, because a node's etcd member is assessed against the other members.
     const isWhole = command.tab === 'diagnostics';
-    const { engine, nodes } = await readNodes(found, command.nodes, shutdown, isWhole);
+    const { engine, nodes } = await readNodes(setup, command.nodes, shutdown, isWhole);
     const ending = new AbortController();
     shutdown.onCleanUp('screen', () => ending.abort());
     const only = nodes.length === 1 ? (nodes[0]?.address ?? null) : null;
     const hasPods = command.tab === 'containers' && !program.json;
     const [readings] = await Promise.all([
       readTabOnNodes(nodes, command, engine, ending.signal),
-      hasPods && openPodReports(engine, found).read(only, ending.signal),
+      hasPods && openPodReports(engine, setup).read(only, ending.signal),
       isWhole && engine.apiServers.read(),
     ]);
     const cluster = engine.store.getState();

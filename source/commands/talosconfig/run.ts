@@ -26,8 +26,8 @@ export async function runTalosconfig(
     throw new AppError('configuration', `the talosconfig could not be written: ${reason}`, next);
   });
   const flags = { ...program.flags, talosconfig: made.path, context: made.context };
-  await withCluster({ ...program, flags }, shutdown, async (found) => {
-    const { store } = await readCluster(found, shutdown);
+  await withCluster({ ...program, flags }, shutdown, async (setup) => {
+    const { store } = await readCluster(setup, shutdown);
     const { trouble, nodes: all } = store.getState();
     const nodes = selectNodes(all);
     const responding = nodes.filter(({ contact }) => contact.state === 'answering').length;

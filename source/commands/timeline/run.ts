@@ -18,10 +18,10 @@ export async function runTimeline(
   shutdown: Shutdown,
 ): Promise<void> {
   const since = timeFrom('--since', request.since, Date.now()) ?? 0;
-  await withCluster(program, shutdown, async (found) => {
-    const { engine, nodes } = await readNodes(found, request.nodes, shutdown, true);
+  await withCluster(program, shutdown, async (setup) => {
+    const { engine, nodes } = await readNodes(setup, request.nodes, shutdown, true);
     const limit = AbortSignal.timeout(limitMs);
-    const all = await readTimeline(engine, found, limit);
+    const all = await readTimeline(engine, setup, limit);
     const input = {
       cluster: engine.store.getState(),
       own: { ...all, entries: all.entries.filter((entry) => reachesInto(entry, since)) },

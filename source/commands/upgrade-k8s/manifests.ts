@@ -25,12 +25,12 @@ const inLines = (dialogue: Dialogue): ManifestsGuide => ({
 /** Offers to update the manifests, and then the user's folder. */
 export async function finishManifests(
   talk: PlainSession,
-  found: ClusterSetup,
+  setup: ClusterSetup,
   after: 'Kubernetes' | 'Talos' = 'Kubernetes',
 ): Promise<void> {
   const { engine, opened, dialogue } = talk;
   talk.conclude();
-  const end = await offerManifests({ engine, found, upgrade: opened.upgrade, guide: inLines(dialogue) }, after);
+  const end = await offerManifests({ engine, setup, upgrade: opened.upgrade, guide: inLines(dialogue) }, after);
   // The update gives the nodes a new kube-proxy image, so the folder may now be out of date.
-  if (end === 'updated') await updateFolder(talk, found);
+  if (end === 'updated') await updateFolder(talk, setup);
 }

@@ -65,18 +65,18 @@ export interface Adjusted {
   readonly json: object;
 }
 
-type Adjust = (found: ClusterSetup, engine: Engine, choices: Choices) => Promise<Adjusted>;
+type Adjust = (setup: ClusterSetup, engine: Engine, choices: Choices) => Promise<Adjusted>;
 
 interface Job {
   readonly adjust?: Adjust | undefined;
   readonly upgrade: WantedUpgrade;
-  readonly found: ClusterSetup;
+  readonly setup: ClusterSetup;
   readonly target: UpgradeTarget;
   readonly releases: ReleaseTable;
 }
 
-function choose({ upgrade, found, target }: Job, state: ClusterState): Choices {
-  return whileAnswered(state, () => choicesFrom(target, upgrade, found.settings.upgrade, selectNodes(state.nodes)));
+function choose({ upgrade, setup, target }: Job, state: ClusterState): Choices {
+  return whileAnswered(state, () => choicesFrom(target, upgrade, setup.settings.upgrade, selectNodes(state.nodes)));
 }
 
 const isNamed = ({ version, image }: UpgradeTarget): boolean => version !== null || image !== null;
@@ -101,7 +101,7 @@ async function readPlan(context: Job, engine: Engine): Promise<PlanOutcome & Par
   const isSettled = await whenWhole(engine, settleDeadlineMs);
   // This rejects unknown node names before the long wait.
   const typed = choose(context, store.getState());
-  const adjusted = await context.adjust?.(context.found, engine, typed);
+  const adjusted = await context.adjust?.(context.setup, engine, typed);
   survey.start();
   const stopTelling = process.stderr.isTTY ? reportSlowSurvey(surveyStore, warn) : () => {};
   const isSurveyed = await whenSurveyed(survey, surveyDeadlineMs);
@@ -109,9 +109,9 @@ async function readPlan(context: Job, engine: Engine): Promise<PlanOutcome & Par
   if (!isSettled || !isSurveyed) warn('some requests timed out');
   const state = store.getState();
   // Newer releases may have arrived in the meantime.
-  const { target } = readTarget(context.upgrade, context.found.settings.upgrade, context.releases);
+  const { target } = readTarget(context.upgrade, context.setup.settings.upgrade, context.releases);
   const choices = adjusted?.choices ?? choose(withTarget({ ...context, target }, state), state);
-  const known = withOwnCordons(surveyStore.getState(), context.found.stateFolder);
+  const known = withOwnCordons(surveyStore.getState(), context.setup.stateFolder);
   const input = planInput(state, known, choices, context.releases, Date.now());
   return { ...adjusted, plan: makePlan(input), isAnswered: isAnswered(state) };
 }
@@ -125,27 +125,27 @@ function headingOf({ transport, faults }: ClusterSetup, state: ClusterState): He
 }
 
 async function planned(job: Job, isJson: boolean, shutdown: Shutdown): Promise<Output> {
-  const engine = startEngine({ ...job.found, keepUp: false });
+  const engine = startEngine({ ...job.setup, keepUp: false });
   shutdown.onCleanUp('processes', engine.stop);
   if (process.stderr.isTTY) warn('reading the cluster; this takes up to a few minutes if something does not respond');
   const outcome = await readPlan(job, engine);
-  const heading = headingOf(job.found, engine.store.getState());
+  const heading = headingOf(job.setup, engine.store.getState());
   if (isJson) return planJson(outcome, heading, job.releases, outcome.json);
   const { text, exitCode } = planText(outcome, heading);
   return { text: outcome.lines ? [...outcome.lines, '', text].join('\n') : text, exitCode };
 }
 
 /** @throws AppError `configuration` if the target is unclear */
-async function jobOf(upgrade: WantedUpgrade, found: ClusterSetup): Promise<Job> {
-  const configured = found.settings.upgrade;
-  const { table: releases, list } = openReleases(found);
+async function jobOf(upgrade: WantedUpgrade, setup: ClusterSetup): Promise<Job> {
+  const configured = setup.settings.upgrade;
+  const { table: releases, list } = openReleases(setup);
   const refreshed = list?.refresh().then((outcome) => outcome === null || warn(outcome));
   // The command waits for a fresh release list only if it would fail without one.
   const to = upgrade.to ?? configured.to;
   if (to !== null && typedVersion(to, releases) === 'no release') await refreshed;
   const { target, note } = readTarget(upgrade, configured, releases);
   if (note !== null) warn(note);
-  return { upgrade, found, target, releases };
+  return { upgrade, setup, target, releases };
 }
 
 /** Rejects a target that no cluster could accept, before looking for talosctl. @throws AppError `configuration` */

@@ -34,39 +34,39 @@ async function findAndKeep(
   demo: Demo | null,
   { shutdown, lend }: Lent,
 ): Promise<ClusterSetup> {
-  const found = await find(program, demo, lend);
-  shutdown.onCleanUp('files', found.remove);
-  return found;
+  const setup = await find(program, demo, lend);
+  shutdown.onCleanUp('files', setup.remove);
+  return setup;
 }
 
 /** Creates a cluster. Returns its setup, or null if the user quits. */
 async function deploy(
-  found: ClusterSetup,
+  setup: ClusterSetup,
   wanted: WantedDeployment,
   screen: ViewTerminal & { readonly shutdown: Shutdown },
 ): Promise<ClusterSetup | null> {
   const { openDeployment } = await import('../../program/deploy/deploy.ts');
   const { runDeployScreen, deployExitMessage } = await import('../../ui/ask-deploy.tsx');
-  const source = await openDeployment(found, wanted);
-  const { keys, mouse } = found.settings;
+  const source = await openDeployment(setup, wanted);
+  const { keys, mouse } = setup.settings;
   if ((await runDeployScreen({ ...screen, source, keys, mouse })) === 'quit') {
     const message = deployExitMessage(source);
     screen.shutdown.begin({ kind: 'quit', exitCode: exitCodes.healthy, message });
     return null;
   }
-  const opened = await found.reopen();
+  const opened = await setup.reopen();
   screen.shutdown.onCleanUp('files', opened.remove);
   return opened;
 }
 
 /** Shows what the live view is missing and how to fix it. Returns the user's choice. */
 async function welcome(
-  found: ClusterSetup,
+  setup: ClusterSetup,
   missing: Missing,
   screen: { readonly terminal: InkTerminal; readonly shutdown: Shutdown },
 ): Promise<WelcomeChoice> {
   const { showWelcomeScreen } = await import('../../ui/welcome.tsx');
-  const isWithoutCluster = found.settings.talosconfig === null;
+  const isWithoutCluster = setup.settings.talosconfig === null;
   const choice = await showWelcomeScreen({ ...screen, missing: { ...missing, isWithoutCluster } });
   if (choice !== 'quit') return choice;
   const exitCode = missing.kind === 'configuration' ? exitCodes.usage : exitCodes.nothingRead;
@@ -81,14 +81,14 @@ async function welcome(
 /** Guides the user to a practice cluster or a new deployment. Returns null if the user quits. */
 async function findCluster(
   program: ProgramOptions,
-  found: ClusterSetup,
+  setup: ClusterSetup,
   { missing, wanted }: { readonly missing: Missing | null; readonly wanted: WantedDeployment | null },
   screen: Parameters<typeof deploy>[2] & Lent,
 ): Promise<ClusterSetup | null> {
-  const choice = missing ? await welcome(found, missing, screen) : 'deploy';
+  const choice = missing ? await welcome(setup, missing, screen) : 'deploy';
   if (choice === 'quit') return null;
   if (choice === 'practice') return findAndKeep(program, 'homelab', screen);
-  return deploy(found, wanted ?? { deploy: [] }, screen);
+  return deploy(setup, wanted ?? { deploy: [] }, screen);
 }
 
 /** Runs the screen until the user quits. @throws AppError for an error in the configuration */
@@ -110,24 +110,24 @@ export async function runScreen(
     };
     return viewTerminal ? viewTerminal.terminal.lend(lent) : lent();
   };
-  let found = await findAndKeep(program, program.demo, { shutdown, lend });
+  let setup = await findAndKeep(program, program.demo, { shutdown, lend });
   const wanted = first !== null && 'deploy' in first ? first : null;
-  const missing = wanted === null ? whatIsMissing(found) : null;
-  const isFound = !missing && !wanted;
-  const initialRequests = isFound ? await sendInitialRequests(found) : null;
+  const missing = wanted === null ? whatIsMissing(setup) : null;
+  const hasCluster = !missing && !wanted;
+  const initialRequests = hasCluster ? await sendInitialRequests(setup) : null;
   // If the early request has not been reused by now, the configuration has changed since the last start.
   endEarly();
   viewTerminal ??= takeTerminal(program.framesPerSecond, shutdown);
-  viewTerminal.terminal.setTheme(found.settings.theme);
-  if (!isFound) {
+  viewTerminal.terminal.setTheme(setup.settings.theme);
+  if (!hasCluster) {
     const screen = { ...viewTerminal, shutdown, lend };
-    const known = await findCluster(program, found, { missing, wanted }, screen);
+    const known = await findCluster(program, setup, { missing, wanted }, screen);
     if (!known) return;
-    found = known;
+    setup = known;
   }
-  const picture = isFound && first === null ? (taken === null ? 'wanted' : 'drawn') : 'none';
+  const picture = hasCluster && first === null ? (taken === null ? 'wanted' : 'drawn') : 'none';
   await showClusters(
-    { found, asked: initialRequests, first, picture, warnings: [] },
+    { setup, asked: initialRequests, first, picture, warnings: [] },
     { program, viewTerminal, shutdown },
   );
 }

@@ -20,7 +20,7 @@ import { drawPicture, maxStateWaitMs } from './head-start.ts';
 import type { ViewTerminal } from './terminal.ts';
 
 interface Notified extends Pick<NotifyOptions, 'run' | 'actions'> {
-  readonly found: ClusterSetup;
+  readonly setup: ClusterSetup;
   readonly engine: Engine;
   readonly shutdown: Shutdown;
 }
@@ -29,9 +29,9 @@ interface Notified extends Pick<NotifyOptions, 'run' | 'actions'> {
 async function notifyUser(
   { keyPressedAt, onceKeyPressed }: InkTerminal,
   { showNote }: StartedScreen,
-  { found, engine, shutdown, run, actions }: Notified,
+  { setup, engine, shutdown, run, actions }: Notified,
 ): Promise<void> {
-  const { notify: settings } = found.settings;
+  const { notify: settings } = setup.settings;
   if (settings === null) return;
   const { presentMs, startNotifying } = await import('../shared/notify.ts');
   const options: NotifyOptions = {
@@ -91,7 +91,7 @@ interface Surface {
 }
 
 interface Showing {
-  readonly found: ClusterSetup;
+  readonly setup: ClusterSetup;
   /** The initial requests, or null if they have not been sent yet. */
   readonly asked: StartupPrefetch | null;
   readonly first: FirstPage | null;
@@ -123,16 +123,16 @@ const keep = (
   writeRemembered(stateFolder, settings, { names: toKeep(store.getState(), Date.now()), before, view });
 
 async function begin(
-  { found, asked: initialRequests, isSwitched }: Showing,
+  { setup, asked: initialRequests, isSwitched }: Showing,
   remembered: RememberedNodes,
   { program, shutdown }: Surface,
 ): Promise<Engine> {
   const { startEngine } = await import('../../program/engine.ts');
   const { describeStart, noteStart } = await import('../../program/note-start.ts');
-  const transport = initialRequests?.transport ?? found.transport;
-  const engine = startEngine({ ...found, transport, remembered, keepUp: true, showsHealth: true });
-  const isNoted = found.faults === null && !isSwitched;
-  const start = isNoted ? describeStart(userPlaces(), program.flags, found.settings, found.transport) : null;
+  const transport = initialRequests?.transport ?? setup.transport;
+  const engine = startEngine({ ...setup, transport, remembered, keepUp: true, showsHealth: true });
+  const isNoted = setup.faults === null && !isSwitched;
+  const start = isNoted ? describeStart(userPlaces(), program.flags, setup.settings, setup.transport) : null;
   engine.beforeStop(async () => {
     if (start) await noteStart(start, toKeep(engine.store.getState(), Date.now()));
   });
@@ -142,17 +142,17 @@ async function begin(
 
 /** `onContext` is called when the user chooses another cluster. */
 async function showCluster(showing: Showing, surface: Surface, onContext: (context: string) => void): Promise<void> {
-  const { found, first, picture } = showing;
+  const { setup, first, picture } = showing;
   const { viewTerminal, shutdown } = surface;
-  const remembered = readRemembered(found.stateFolder, found.settings);
+  const remembered = readRemembered(setup.stateFolder, setup.settings);
   const meanwhile = {
     asked: showing.asked,
     remembered: remembered.nodes,
     taken: viewTerminal,
     isDrawn: picture === 'drawn',
   };
-  const isLoaded = picture === 'none' ? () => {} : await showMeanwhile(found, meanwhile);
-  const initialRequests = showing.asked ?? (await sendInitialRequests(found));
+  const isLoaded = picture === 'none' ? () => {} : await showMeanwhile(setup, meanwhile);
+  const initialRequests = showing.asked ?? (await sendInitialRequests(setup));
   const engine = await begin({ ...showing, asked: initialRequests }, remembered.nodes, surface);
   // Yielding between the imports lets the responses of the nodes be processed.
   await setImmediate();
@@ -161,11 +161,11 @@ async function showCluster(showing: Showing, surface: Surface, onContext: (conte
   );
   await setImmediate();
   const { startScreen, formatExitMessage } = await import('./screen.ts');
-  const opened = openUpgrade(engine, found, first !== null && 'upgrade' in first ? first.upgrade : null);
+  const opened = openUpgrade(engine, setup, first !== null && 'upgrade' in first ? first.upgrade : null);
   const { upgrade, warnings } = opened;
-  for (const stop of [showReleases(engine.store, found), keepUpReleases(found)]) engine.beforeStop(async () => stop());
+  for (const stop of [showReleases(engine.store, setup), keepUpReleases(setup)]) engine.beforeStop(async () => stop());
   isLoaded();
-  const everyday = openEveryday(engine, found, opened, onContext);
+  const everyday = openEveryday(engine, setup, opened, onContext);
   const screen = startScreen({
     ...viewTerminal,
     cluster: engine.store,
@@ -185,30 +185,30 @@ async function showCluster(showing: Showing, surface: Surface, onContext: (conte
       shutdown.onCleanUp('screen', takeAway.close);
       return takeAway;
     },
-    faults: found.faults,
+    faults: setup.faults,
     upgrade,
     everyday,
     // An expired certificate needs no warning here, because the header shows it.
-    warnings: [...showing.warnings, ...found.settings.warnings, ...warnings],
-    keys: found.settings.keys,
+    warnings: [...showing.warnings, ...setup.settings.warnings, ...warnings],
+    keys: setup.settings.keys,
     remembered: viewAtStart(remembered, surface.program, showing),
-    mouse: found.settings.mouse,
+    mouse: setup.settings.mouse,
     onRefresh() {
-      found.transport.link?.retry();
+      setup.transport.link?.retry();
       engine.feed.refresh();
     },
     onQuit() {
       // A practice cluster and its run end with the program, so there is nothing to report.
-      const message = found.faults === null ? formatExitMessage(upgrade.run, everyday.recovery) : null;
+      const message = setup.faults === null ? formatExitMessage(upgrade.run, everyday.recovery) : null;
       shutdown.begin({ kind: 'quit', exitCode: exitCodes.healthy, message });
     },
     onCrash: (error) => shutdown.begin({ kind: 'bug', error }),
   });
-  engine.beforeStop(() => keep(engine, found, remembered.nodes, screen.view()));
+  engine.beforeStop(() => keep(engine, setup, remembered.nodes, screen.view()));
   shutdown.onCleanUp('screen', screen.close);
   const { run } = upgrade;
   await notifyUser(viewTerminal.terminal, screen, {
-    found,
+    setup,
     engine,
     run,
     actions: everyday.actions,
@@ -220,11 +220,11 @@ async function showCluster(showing: Showing, surface: Surface, onContext: (conte
 async function openOther({ others, settings }: ClusterSetup, context: string): Promise<Showing> {
   const showing = { asked: null, first: null, picture: 'wanted', isSwitched: true, warnings: [] } as const;
   try {
-    return { ...showing, found: await others.open(context) };
+    return { ...showing, setup: await others.open(context) };
   } catch (error) {
     if (!(error instanceof AppError)) throw error;
     const reason = sanitizeLine(`${context} could not be opened: ${error.message}`);
-    return { ...showing, found: await others.open(settings.context ?? ''), warnings: [reason] };
+    return { ...showing, setup: await others.open(settings.context ?? ''), warnings: [reason] };
   }
 }
 
@@ -232,15 +232,15 @@ async function openOther({ others, settings }: ClusterSetup, context: string): P
 export async function showClusters(first: Showing, surface: Surface): Promise<void> {
   const { shutdown, viewTerminal } = surface;
   for (let showing = first; ; ) {
-    const { found } = showing;
+    const { setup } = showing;
     const chosen = Promise.withResolvers<string>();
     const endPart = shutdown.beginPart();
-    shutdown.onCleanUp('files', found.leave);
+    shutdown.onCleanUp('files', setup.leave);
     await showCluster(showing, surface, chosen.resolve);
     const context = await chosen.promise;
     // This returns to the alternate screen, so that the shell is not shown while the next cluster opens.
     shutdown.onCleanUp('screen', () => viewTerminal.terminal.stdout.write(entering));
     await endPart();
-    showing = await openOther(found, context);
+    showing = await openOther(setup, context);
   }
 }

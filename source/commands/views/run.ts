@@ -85,12 +85,12 @@ export const reportJson = <Own>(report: Report<Own>, input: ViewInput<Own>): Out
 const doctorMs = { min: 60_000, perNode: 250 };
 
 /** Reads the folder and compares the nodes with it. */
-async function readDrift(engine: Engine, found: ClusterSetup, { nodes = [] }: ReportWanted): Promise<DriftState> {
-  const { reader } = openDrift(engine, folderOpener(found, true));
+async function readDrift(engine: Engine, setup: ClusterSetup, { nodes = [] }: ReportWanted): Promise<DriftState> {
+  const { reader } = openDrift(engine, folderOpener(setup, true));
   await reader.read();
   const { folder, nodes: compared } = reader.store.getState();
   // Files that match no node can be identified only if the whole cluster is compared.
-  const isWhole = nodes.length === 0 && found.settings.nodesFrom !== 'configuration';
+  const isWhole = nodes.length === 0 && setup.settings.nodesFrom !== 'configuration';
   return {
     folder: folder.kind === 'read' && !isWhole ? { ...folder, unmatched: [] } : folder,
     nodes: compared,
@@ -98,8 +98,8 @@ async function readDrift(engine: Engine, found: ClusterSetup, { nodes = [] }: Re
 }
 
 /** Reads the extra data that only the doctor needs. */
-async function readDoctor(engine: Engine, found: ClusterSetup): Promise<DoctorState> {
-  const doctor = openDoctor(engine, found);
+async function readDoctor(engine: Engine, setup: ClusterSetup): Promise<DoctorState> {
+  const doctor = openDoctor(engine, setup);
   // On a slow connection, the first attempt may have hit the short timeout for a snapshot.
   const isListed = engine.store.getState().kubernetesNodes.status === 'ok';
   const limitMs = Math.max(doctorMs.min, doctorMs.perNode * engine.store.getState().nodes.ids.length);
@@ -114,7 +114,7 @@ async function readDoctor(engine: Engine, found: ClusterSetup): Promise<DoctorSt
 interface Entry<Own> {
   readonly report: Report<Own>;
   readonly isWhole: boolean;
-  read(engine: Engine, found: ClusterSetup, wanted: ReportWanted): Promise<Own>;
+  read(engine: Engine, setup: ClusterSetup, wanted: ReportWanted): Promise<Own>;
 }
 
 const reports = {
@@ -142,16 +142,16 @@ export async function runView(
       shutdown,
     );
   }
-  await withCluster(program, shutdown, async (found) => {
+  await withCluster(program, shutdown, async (setup) => {
     if (wanted.restore !== undefined) {
-      const engine = await readCluster(withAllNodes(found), shutdown, isNamed);
-      return planRestore(engine, found, wanted.restore, wanted.ageIdentity ?? null, program.json);
+      const engine = await readCluster(withAllNodes(setup), shutdown, isNamed);
+      return planRestore(engine, setup, wanted.restore, wanted.ageIdentity ?? null, program.json);
     }
     const { report, isWhole, read }: Entry<unknown> = reports[name] as Entry<unknown>;
     const isEnough = wanted.snapshot && canSave;
-    const { engine, nodes } = await readNodes(found, wanted.nodes ?? [], shutdown, isWhole, isEnough);
-    if (wanted.snapshot) return saveSnapshot(engine, found, wanted.snapshot, program.json);
-    const own = await read(engine, found, wanted);
+    const { engine, nodes } = await readNodes(setup, wanted.nodes ?? [], shutdown, isWhole, isEnough);
+    if (wanted.snapshot) return saveSnapshot(engine, setup, wanted.snapshot, program.json);
+    const own = await read(engine, setup, wanted);
     const input = {
       cluster: engine.store.getState(),
       own,

@@ -18,9 +18,9 @@ import type { ActionStep } from './types.ts';
 
 /** Checks the nodes that Kubernetes reports immediately before the cordon. */
 export function findCordonBlockers(name: string, nodes: KubernetesReport['nodes']): readonly string[] {
-  const found = nodes.find((node) => node.name === name);
-  if (!found) return [`Kubernetes has no node ${name}`];
-  return found.cordoned ? [`${name} is already cordoned`] : [];
+  const nodeObject = nodes.find((node) => node.name === name);
+  if (!nodeObject) return [`Kubernetes has no node ${name}`];
+  return nodeObject.cordoned ? [`${name} is already cordoned`] : [];
 }
 
 /** Returns true if it is certain that no other node can take new pods while this one is cordoned. */
@@ -50,9 +50,9 @@ export function planCordon(input: PlanInput, address: string): ActionStep {
 
 /** Checks the nodes that Kubernetes reports immediately before the uncordon. */
 export function findUncordonBlockers(name: string, nodes: KubernetesReport['nodes']): readonly string[] {
-  const found = nodes.find((node) => node.name === name);
-  if (!found) return [`Kubernetes has no node ${name}`];
-  return found.cordoned ? [] : [`${name} is no longer cordoned`];
+  const nodeObject = nodes.find((node) => node.name === name);
+  if (!nodeObject) return [`Kubernetes has no node ${name}`];
+  return nodeObject.cordoned ? [] : [`${name} is no longer cordoned`];
 }
 
 /**
@@ -159,9 +159,9 @@ function machineOf({ nodes }: PlanInput, name: string): NodeRecord | null {
 
 /** Immediately before the deletion, checks that the Node object exists and its kubelet is not alive. */
 export function findNodeDeletionBlockers(name: string, nodes: KubernetesReport['nodes']): readonly string[] {
-  const found = nodes.find((node) => node.name === name);
-  if (!found) return [`Kubernetes has no Node ${name}`];
-  return found.ready ? [stillReady(name)] : [];
+  const nodeObject = nodes.find((node) => node.name === name);
+  if (!nodeObject) return [`Kubernetes has no Node ${name}`];
+  return nodeObject.ready ? [stillReady(name)] : [];
 }
 
 function findLiveMachineBlockers(name: string, machine: NodeRecord | null): readonly string[] {

@@ -31,10 +31,10 @@ function findServiceBlockers(
   if (refusal !== null) return [refusal];
   const services = lastValue(node.facts.services);
   if (services === null) return [`the services of ${name} are not loaded yet; try again in a moment`];
-  const found = services.find(({ id }) => id === service);
-  if (!found) return [`${name} has no service ${service}`];
-  if (verb === 'start' && isRunning(found)) return [`${service} is already running on ${name}; restart it instead`];
-  if (verb === 'stop' && !isRunning(found)) return [`${service} is not running on ${name}`];
+  const current = services.find(({ id }) => id === service);
+  if (!current) return [`${name} has no service ${service}`];
+  if (verb === 'start' && isRunning(current)) return [`${service} is already running on ${name}; restart it instead`];
+  if (verb === 'stop' && !isRunning(current)) return [`${service} is not running on ${name}`];
   return [];
 }
 
@@ -66,11 +66,11 @@ function describeServiceEffects(name: string, service: string, verb: ServiceVerb
 }
 
 function warningsAbout(name: string, service: string, node: NodeRecord): readonly string[] {
-  const found = (lastValue(node.facts.services) ?? []).find(({ id }) => id === service);
-  const isFailing = found !== undefined && (hasServiceFailed(found) || found.health === 'Fail');
+  const current = (lastValue(node.facts.services) ?? []).find(({ id }) => id === service);
+  const isFailing = current !== undefined && (hasServiceFailed(current) || current.health === 'Fail');
   const stage = lastValue(node.facts.machineStatus)?.stage;
   return [
-    ...(isFailing ? [`${service} has a problem on ${name}: ${found.message}`] : []),
+    ...(isFailing ? [`${service} has a problem on ${name}: ${current.message}`] : []),
     ...(stage === 'booting' ? [`${name} is booting, so the service may still be starting`] : []),
   ];
 }

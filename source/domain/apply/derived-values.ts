@@ -121,11 +121,11 @@ function shownValues(type: string, resource: PrintedResource): Values {
 
 /** Returns the values of all resources of one type, without secrets. */
 export function derivedValues(type: string, resources: readonly PrintedResource[]): Derived {
-  const found = resources
+  const entries = resources
     .filter((resource) => !isOfPods(type, resource))
     .flatMap((resource) =>
       shownValues(type, resource).map(([place, text]) => [`${type} ${resource.id}: ${place}`, text] as const),
     );
-  const lists = withLists(found).slice(0, maxValuesPerType);
+  const lists = withLists(entries).slice(0, maxValuesPerType);
   return new Map(lists.map(([place, text]) => [place, cut(text)]));
 }

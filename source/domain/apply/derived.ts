@@ -67,8 +67,8 @@ function moduleType(talosVersion: string | null): string {
  */
 export function derivedTypes(differences: readonly Difference[], talosVersion: string | null): readonly string[] {
   const places = differences.flatMap(placesOf);
-  const found = shownBy.filter(([pattern]) => places.some((place) => pattern.test(place)));
-  const types = new Set(found.flatMap(([, names]) => names.split(' ')));
+  const matches = shownBy.filter(([pattern]) => places.some((place) => pattern.test(place)));
+  const types = new Set(matches.flatMap(([, names]) => names.split(' ')));
   return [...types].map((type) => (type === 'kernelmodules' ? moduleType(talosVersion) : type));
 }
 
@@ -154,10 +154,10 @@ export function derivedChanges(before: readonly [Derived, Derived], now: Derived
     .map((key) => ({ key, was: valueAt(last, now, key), is: valueAt(now, last, key) }))
     .filter(({ was = '', is = '' }) => was !== is);
   const [known, present] = [last, now].map((derived) => new Set([...derived.keys()].map(resourceOf)));
-  return [...Map.groupBy(changes, ({ key }) => resourceOf(key))].flatMap(([resource, found]) => {
-    if (found.length > 1 && !known?.has(resource)) return [`${subjectOf(resource)}: new`];
-    if (found.length > 1 && !present?.has(resource)) return [`${subjectOf(resource)}: removed`];
-    const shown = found.filter(({ key }) => !key.endsWith(`: ${podInputs}`));
+  return [...Map.groupBy(changes, ({ key }) => resourceOf(key))].flatMap(([resource, matches]) => {
+    if (matches.length > 1 && !known?.has(resource)) return [`${subjectOf(resource)}: new`];
+    if (matches.length > 1 && !present?.has(resource)) return [`${subjectOf(resource)}: removed`];
+    const shown = matches.filter(({ key }) => !key.endsWith(`: ${podInputs}`));
     if (shown.length === 0) return [`${subjectOf(resource)}: restarts with new configuration files or secrets`];
     return shown.map(({ key, was, is }) => changeText(key, was, is));
   });

@@ -100,8 +100,8 @@ export function withOwnAt(
   const all = [...documents];
   for (const { kind, name, path } of places) {
     const own = node.find((one) => isOf({ kind, name }, one));
-    const found = all.findIndex((one) => isOf({ kind, name }, one));
-    const at = found === -1 ? all.length : found;
+    const index = all.findIndex((one) => isOf({ kind, name }, one));
+    const at = index === -1 ? all.length : index;
     const there = all[at]?.value ?? {};
     const value = own && valueAt([own], kind, ...path);
     const changed = value === undefined ? without(there, path) : put(there, path, value);

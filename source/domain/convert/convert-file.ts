@@ -63,10 +63,10 @@ function takenFields(documents: readonly NewDocument[], { documents: there }: Fo
 const mainOf = ({ documents }: FolderFile): Fields => documents.find(({ kind }) => kind === 'v1alpha1')?.value ?? {};
 
 function endpointIn({ documents }: FolderFile): string | null {
-  const found =
+  const endpoint =
     valueAt(documents, 'v1alpha1', 'cluster', 'controlPlane', 'endpoint') ??
     valueAt(documents, 'KubeClusterConfig', 'endpoint');
-  return typeof found === 'string' ? found : null;
+  return typeof endpoint === 'string' ? endpoint : null;
 }
 
 function attempt(file: FolderFile, subsystem: Subsystem, context: Context): Attempt | null {

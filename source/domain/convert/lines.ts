@@ -48,12 +48,12 @@ const detail = (text: string): ConversionLine => ({ kind: 'detail', text });
 
 /** Files with identical lines are grouped under one heading. */
 function fileLines(files: readonly ConvertedFile[]): readonly ConversionLine[] {
-  const found = new Map<string, string[]>();
+  const filesByText = new Map<string, string[]>();
   for (const file of files) {
     const text = partLines(file).join('\n');
-    if (text !== '') found.set(text, [...(found.get(text) ?? []), file.file]);
+    if (text !== '') filesByText.set(text, [...(filesByText.get(text) ?? []), file.file]);
   }
-  return [...found].flatMap(([text, names]) => [
+  return [...filesByText].flatMap(([text, names]) => [
     heading(''),
     heading(names.join(', ')),
     ...text.split('\n').map(detail),

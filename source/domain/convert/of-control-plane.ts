@@ -206,13 +206,13 @@ export const ofControlPlane: readonly Subsystem[] = [
     isForControlPlanes: true,
     makes(old, context) {
       const place = 'machine.features.kubernetesTalosAPIAccess';
-      const found = document(
+      const documents = document(
         'KubeTalosAPIAccessConfig',
         same(old.at(place), 'allowedRoles', 'allowedKubernetesNamespaces'),
       );
       if (!isSwitchedOn(old, place, context)) return [];
-      if (found.length === 0 && context.isFirst) old.refuse(`${place} is enabled, but allows no role or namespace`);
-      return found;
+      if (documents.length === 0 && context.isFirst) old.refuse(`${place} is enabled, but allows no role or namespace`);
+      return documents;
     },
   },
 ];

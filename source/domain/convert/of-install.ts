@@ -33,11 +33,11 @@ function sizeFor(old: OldForm, size: unknown): string {
 
 /** Builds a CEL expression that includes the conditions that Talos adds to the old selector. */
 function selectorFor(old: OldForm, selector: Fields): string {
-  const found = Object.entries(patterns).map(([name, field]) =>
+  const globs = Object.entries(patterns).map(([name, field]) =>
     selector[name] ? `glob(${JSON.stringify(String(selector[name]))}, disk.${field})` : '',
   );
   const usual = ['disk.transport != ""', '!disk.readonly', '!disk.cdrom'];
-  return [sizeFor(old, selector.size), ...found, types[String(selector.type)], ...usual].filter(Boolean).join(' && ');
+  return [sizeFor(old, selector.size), ...globs, types[String(selector.type)], ...usual].filter(Boolean).join(' && ');
 }
 
 /** A symlink such as /dev/disk/by-id/… is not the device path, and a template value may be either of them. */

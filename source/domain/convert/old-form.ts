@@ -81,15 +81,15 @@ export function openOldForm(main: Fields): OldForm {
   const refusals: string[] = [];
 
   function sectionAt(path: FieldPath): OldSection {
-    const found = valueIn(main, path);
+    const sectionValue = valueIn(main, path);
     const read = (name: string | number): unknown => {
       taken.add(keyOf([...path, name]));
-      return childOf(found, name) ?? undefined;
+      return childOf(sectionValue, name) ?? undefined;
     };
     return {
       path,
-      isThere: found !== undefined,
-      value: found ?? null,
+      isThere: sectionValue !== undefined,
+      value: sectionValue ?? null,
       read,
       take(name) {
         const value = read(name);
@@ -97,12 +97,12 @@ export function openOldForm(main: Fields): OldForm {
       },
       in: (name) => sectionAt([...path, name]),
       entries: () =>
-        Array.isArray(found)
-          ? found.map((_, index) => sectionAt([...path, index]))
-          : Object.keys(isFields(found) ? found : {}).map((name) => sectionAt([...path, name])),
+        Array.isArray(sectionValue)
+          ? sectionValue.map((_, index) => sectionAt([...path, index]))
+          : Object.keys(isFields(sectionValue) ? sectionValue : {}).map((name) => sectionAt([...path, name])),
       whole() {
         taken.add(keyOf(path));
-        return found === undefined || found === null ? undefined : new Moved(path, found);
+        return sectionValue === undefined || sectionValue === null ? undefined : new Moved(path, sectionValue);
       },
     };
   }

@@ -68,7 +68,7 @@ function findTalhelperBlocker({ documents }: Attempt, users: readonly ConvertedM
 
 function findUncertaintyBlocker(one: Attempt, files: readonly PlannedFile[]): Cause | null {
   for (const { file, doubts } of files) {
-    const doubt = doubts?.find((found) => isInDoubt(one, found));
+    const doubt = doubts?.find((candidate) => isInDoubt(one, candidate));
     if (doubt) return { file, reason: doubt.reason };
   }
   return null;
@@ -131,7 +131,7 @@ function findOldFormBlocker({ documents }: Part, its: readonly Part[]): Cause | 
   for (const { kind } of documents) {
     const excluded = excludedBy[kind] ?? [];
     for (const one of its.filter(stays)) {
-      const place = one.places.find((found) => excluded.some((other) => isWithin(found, other)));
+      const place = one.places.find((candidate) => excluded.some((other) => isWithin(candidate, other)));
       if (place === undefined) continue;
       const reason = `${kind} excludes ${place}, which stays: ${one.cause?.reason}`;
       return { file: one.file.file, reason };

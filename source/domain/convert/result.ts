@@ -124,8 +124,8 @@ export function planLike(
       documents.some(({ kind }) => folder.some((one) => one.kind === kind)) &&
       places.every((place) => valueIn(main, fieldPath(place)) === undefined),
   );
-  const found = like && like.length > 0 ? plan(like.map(({ subsystem }) => subsystem)) : undefined;
-  return found && found.moves.length > 0 ? found : null;
+  const matchingPlan = like && like.length > 0 ? plan(like.map(({ subsystem }) => subsystem)) : undefined;
+  return matchingPlan && matchingPlan.moves.length > 0 ? matchingPlan : null;
 }
 
 /**

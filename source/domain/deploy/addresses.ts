@@ -29,7 +29,7 @@ function rangeOf(word: string): Read | null {
 
 /** Parses addresses and ranges separated by spaces or commas. Duplicates are removed and order is kept. */
 export function readTypedAddresses(text: string): Read {
-  const found = new Set<string>();
+  const unique = new Set<string>();
   for (const word of text.split(/[\s,]+/).filter(Boolean)) {
     const read = isOneAddress(word)
       ? { addresses: [word] }
@@ -37,10 +37,10 @@ export function readTypedAddresses(text: string): Read {
           problem: `${word} is not an address; use e.g. 192.168.1.21 or 192.168.1.21-23`,
         });
     if ('problem' in read) return read;
-    for (const address of read.addresses) found.add(address);
-    if (found.size > maxTypedAddresses) return { problem: `at most ${maxTypedAddresses} addresses at once` };
+    for (const address of read.addresses) unique.add(address);
+    if (unique.size > maxTypedAddresses) return { problem: `at most ${maxTypedAddresses} addresses at once` };
   }
-  return found.size === 0 ? { problem: 'type at least one address' } : { addresses: [...found] };
+  return unique.size === 0 ? { problem: 'type at least one address' } : { addresses: [...unique] };
 }
 
 /** Accepts a bare host or a full URL such as "https://192.168.1.50:6443". */

@@ -4,7 +4,7 @@ import { installationsOf, nextBootOf } from '../installations.ts';
 import { lastValue } from '../loaded.ts';
 import { talosVersionOf } from '../node-facts.ts';
 import { bootedAt } from '../on-the-way.ts';
-import { checkIfFound, type DoctorCheck, type DoctorFinding } from './finding.ts';
+import { buildCheckIfFound, type DoctorCheck, type DoctorFinding } from './finding.ts';
 import type { Patient } from './patient.ts';
 
 /**
@@ -40,5 +40,5 @@ export function bootDefaultCheck({ node, exam }: Patient, own: readonly PastChan
       { label: 'default version', text: version },
     ],
   };
-  return checkIfFound('boot loader', 'get bootedentry', [finding])[0] ?? null;
+  return buildCheckIfFound('boot loader', 'get bootedentry', [finding])[0] ?? null;
 }

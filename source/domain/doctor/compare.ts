@@ -3,7 +3,7 @@ import { lastValue } from '../loaded.ts';
 import { readLine } from '../logs/line.ts';
 import { isSilent, nodeName } from '../node.ts';
 import { listed } from '../words.ts';
-import { checkIfFound, type DoctorCheck, type DoctorFinding, toOurClock } from './finding.ts';
+import { buildCheckIfFound, type DoctorCheck, type DoctorFinding, toOurClock } from './finding.ts';
 import type { Patient } from './patient.ts';
 import { cleanLine } from './witness-line.ts';
 
@@ -123,5 +123,5 @@ function sameAddresses(patients: readonly Patient[]): readonly DoctorFinding[] {
 /** Reports settings that are definitely wrong when compared with the other machines. */
 export function settingsChecks(patients: readonly Patient[]): readonly DoctorCheck[] {
   const findings = [wrongEndpoints, sameNodeNames, sameAddresses].flatMap((find) => find(patients));
-  return checkIfFound('settings', '', findings);
+  return buildCheckIfFound('settings', '', findings);
 }

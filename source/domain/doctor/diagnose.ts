@@ -270,11 +270,11 @@ function currentFindings(cluster: ExaminedCluster, all: readonly DoctorFinding[]
   );
   // The etcd service is also down while a member joins, which should not be reported twice.
   const isTwice = ({ key, node }: DoctorFinding): boolean => key === 'service:etcd' && explained.has(node);
-  const found = all.filter((one) => !isRecovering(one) && (!isTwice(one) || isFailure(one)));
-  const problems = found.filter((one) => isProblem(one) && !isApart(one));
+  const candidates = all.filter((one) => !isRecovering(one) && (!isTwice(one) || isFailure(one)));
+  const problems = candidates.filter((one) => isProblem(one) && !isApart(one));
   const rest = unexplainedIn({ ...cluster, nodes: cluster.patients.map(({ node }) => node) }, problems);
   const storms = logStorms(cluster.patients, [...problems, ...rest]);
-  return withoutStarts([...found, ...rest, ...storms], cluster.patients, cluster.changes);
+  return withoutStarts([...candidates, ...rest, ...storms], cluster.patients, cluster.changes);
 }
 
 /** Muting a name also hides the effects of its problems. Muting a single finding or a notice hides only that. */

@@ -11,7 +11,7 @@ import { clusterAlarmChecks, clusterEtcdCheck, quorumAdvice } from './etcd.ts';
 import { etcdDataFindings } from './etcd-data.ts';
 import { etcdEntries, fullMemberId } from './etcd-log.ts';
 import { peerFindings } from './etcd-peers.ts';
-import { checkIfFound, type DoctorCheck, type DoctorFinding } from './finding.ts';
+import { buildCheckIfFound, type DoctorCheck, type DoctorFinding } from './finding.ts';
 import type { Patient } from './patient.ts';
 
 const opens = { tab: 'etcd' } as const;
@@ -147,7 +147,10 @@ export function etcdClusterChecks(
   return [
     quorumCheck(planes, etcd),
     ...clusterAlarmChecks(etcd),
-    ...checkIfFound('etcd members', 'etcd members', [...twoClusters(planes, members), ...leftovers(planes, members)]),
-    ...checkIfFound('etcd logs', 'logs etcd', [...etcdDataFindings(planes), ...peerFindings(planes)]),
+    ...buildCheckIfFound('etcd members', 'etcd members', [
+      ...twoClusters(planes, members),
+      ...leftovers(planes, members),
+    ]),
+    ...buildCheckIfFound('etcd logs', 'logs etcd', [...etcdDataFindings(planes), ...peerFindings(planes)]),
   ];
 }

@@ -63,12 +63,12 @@ function removedMember(patient: Patient): readonly DoctorFinding[] {
   const isListed = etcd.list === 'read' && etcd.members?.some(({ id }) => id === member?.id);
   if (entry === undefined || isListed) return [];
   const { what, run } = wipeOf(patient);
-  const found = { ...quoting(patient, entry), name: 'etcd-data', key: 'etcd:removed' } as const;
+  const base = { ...quoting(patient, entry), name: 'etcd-data', key: 'etcd:removed' } as const;
   // `etcd leave` stops the service and deletes the data.
   if (etcdServiceOf(node)?.state === 'Finished') {
     return [
       {
-        ...found,
+        ...base,
         text: 'it has left etcd',
         next: 'To make it join again, reboot it.',
         fix: { does: 'reboot' },
@@ -77,10 +77,10 @@ function removedMember(patient: Patient): readonly DoctorFinding[] {
   }
   const text = 'it was removed from etcd, and cannot join again with its old data';
   if (!isSpared(patient)) {
-    return [{ ...found, text, next: 'Keep its data for now, and get the other members healthy first.' }];
+    return [{ ...base, text, next: 'Keep its data for now, and get the other members healthy first.' }];
   }
   const spare = etcd.quorum?.tolerates === 0 ? ' Until then, no other control plane may fail.' : '';
-  return [{ ...found, text, next: `Wipe ${what}; it then joins as a new member.${spare}`, run }];
+  return [{ ...base, text, next: `Wipe ${what}; it then joins as a new member.${spare}`, run }];
 }
 
 /** bbolt, the write-ahead log and raft log these errors about files that they cannot use. */

@@ -13,7 +13,7 @@ import {
 import type { Failure } from '../failure.ts';
 import { type HealthReason, healthReason } from '../health.ts';
 import { listed } from '../words.ts';
-import { checkIfFound, type DoctorCheck, type DoctorFinding } from './finding.ts';
+import { buildCheckIfFound, type DoctorCheck, type DoctorFinding } from './finding.ts';
 
 const opens = { tab: 'etcd' } as const;
 
@@ -183,5 +183,5 @@ export function clusterAlarmChecks(etcd: EtcdSummary): readonly DoctorCheck[] {
       }),
     );
   if (isCorruptEverywhere(etcd)) findings.unshift(corruptionOfAll());
-  return checkIfFound('etcd alarms', 'etcd status', findings);
+  return buildCheckIfFound('etcd alarms', 'etcd status', findings);
 }

@@ -120,7 +120,7 @@ export interface DoctorCheck {
 }
 
 /** Returns a check only if there are findings, so that it is hidden otherwise. */
-export const checkIfFound = (
+export const buildCheckIfFound = (
   name: string,
   command: string,
   findings: readonly DoctorFinding[],

@@ -6,7 +6,7 @@ import { identityOf } from '../machine.ts';
 import { isSilent, nodeName } from '../node.ts';
 import { bootedAt } from '../on-the-way.ts';
 import { compareVersions } from '../versions.ts';
-import { checkIfFound, type DoctorCheck, type DoctorFinding } from './finding.ts';
+import { buildCheckIfFound, type DoctorCheck, type DoctorFinding } from './finding.ts';
 import { isEnding } from './machine.ts';
 import { type Patient, silentSince } from './patient.ts';
 
@@ -88,7 +88,7 @@ export function removedCheck(
     opens: { tab: 'overview' },
     since: last.at,
   };
-  return checkIfFound('Talos API', 'version', [finding])[0] ?? null;
+  return buildCheckIfFound('Talos API', 'version', [finding])[0] ?? null;
 }
 
 /** These changes determine which Talos version a machine runs. */

@@ -181,7 +181,7 @@ export function formerNames(
   objects: readonly NodeObject[],
   nodes: readonly NodeRecord[],
 ): ReadonlyMap<string, DoctorFinding> {
-  const found = nodes.flatMap((node) => {
+  const entries = nodes.flatMap((node) => {
     const name = lastValue(node.facts.kubernetes)?.name;
     const own = [node.address, ...node.announced.addresses].map(hostOf);
     return objects
@@ -203,7 +203,7 @@ export function formerNames(
         },
       ]);
   });
-  return new Map(found);
+  return new Map(entries);
 }
 
 export function nodeObjectsCheck(

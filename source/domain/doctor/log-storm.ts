@@ -65,8 +65,8 @@ const isSettled = ({ node, now }: Patient): boolean =>
 const maxLogsToRead = 18;
 
 /** Selects every API server, one instance of each other workload, and everything on unhealthy nodes. */
-export function logsOfRunning(patients: readonly Patient[], found: readonly DoctorFinding[]): readonly LogToRead[] {
-  const ill = found.flatMap(({ node }) => node ?? []);
+export function logsOfRunning(patients: readonly Patient[], findings: readonly DoctorFinding[]): readonly LogToRead[] {
+  const ill = findings.flatMap(({ node }) => node ?? []);
   const rank = ({ node }: Patient): number => (ill.includes(node.address) ? 0 : 1);
   const all = patients
     .filter(isSettled)
@@ -143,14 +143,14 @@ const services = ['kubelet', 'cri', 'etcd'].map((id): Running => ({ id, part: 's
 const ofPodNetwork: readonly FindingName[] = ['system-pod', 'network-pod', 'cni', 'condition'];
 
 /** Finds recurring errors on otherwise healthy nodes. During a cluster outage, every node logs errors. */
-export function logStorms(patients: readonly Patient[], found: readonly DoctorFinding[]): readonly DoctorFinding[] {
-  if (found.some(({ gravity }) => gravity === 'bad')) return [];
-  const explaining = found.filter(({ isAlone }) => !isAlone);
+export function logStorms(patients: readonly Patient[], findings: readonly DoctorFinding[]): readonly DoctorFinding[] {
+  if (findings.some(({ gravity }) => gravity === 'bad')) return [];
+  const explaining = findings.filter(({ isAlone }) => !isAlone);
   const ill = new Set(explaining.map(({ node }) => node));
   const down = new Set(explaining.filter(({ name }) => !ofPodNetwork.includes(name)).map(({ node }) => node));
-  const failing = new Set(found.map(({ node, key }) => `${node} ${key}`));
+  const failing = new Set(findings.map(({ node, key }) => `${node} ${key}`));
   // The kubelet, the runtime and the control plane only repeat what keeps pods from starting.
-  const arePodsStuck = found.some(({ name }) => name === 'pods');
+  const arePodsStuck = findings.some(({ name }) => name === 'pods');
   const echoes = (id: string): boolean =>
     arePodsStuck && ['kubelet', 'cri', 'kube-controller-manager', 'kube-scheduler'].includes(id);
   // Every component logs errors while a control plane reboots.

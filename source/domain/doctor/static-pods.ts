@@ -112,11 +112,11 @@ export function staticPodsCheck(patient: Patient): readonly DoctorCheck[] {
   const isServerKnown = server.some(({ findings }) => findings.length > 0);
   function findings(pods: readonly StaticPod[]): readonly NodeFinding[] {
     const failing = pods.filter((pod) => pod.isReady === false || isInLoop(pod, { node, now }));
-    const found =
+    const podFindings =
       pods.length === 0 ? unreported(patient, containers) : failing.map((pod) => podFinding(pod, patient, containers));
-    if (!isServerKnown && !found.some(({ key }) => key === apiServerKey)) return found;
+    if (!isServerKnown && !podFindings.some(({ key }) => key === apiServerKey)) return podFindings;
     const next = 'It needs the API server on this node. Fix that first.';
-    return found
+    return podFindings
       .filter(({ key }) => !isServerKnown || (key !== apiServerKey && key !== none.key))
       .map((one) => (staticPods.slice(1).some((name) => one.key.endsWith(name)) ? { ...one, next } : one));
   }

@@ -7,7 +7,7 @@ import { lastValue } from '../loaded.ts';
 import { failedBootAdvice, nextTimeAdvice } from '../timeline/absence-entries.ts';
 import type { KnownBoot } from '../timeline/known-boots.ts';
 import { counted } from '../words.ts';
-import { checkIfFound, type DoctorCheck, type DoctorFinding } from './finding.ts';
+import { buildCheckIfFound, type DoctorCheck, type DoctorFinding } from './finding.ts';
 import { kernelMessagesBefore } from './kernel-log.ts';
 import type { PodWarning } from './kubernetes.ts';
 import type { Patient } from './patient.ts';
@@ -51,7 +51,7 @@ function failedBootFindings({ node, now }: Patient, boots: readonly KnownBoot[])
 export function stopsCheck(patient: Patient, boots: readonly KnownBoot[] = []): readonly DoctorCheck[] {
   const { failed = [], stopped = [] } = Object.groupBy(boots, ({ cause }) => (cause === 'failed' ? cause : 'stopped'));
   const findings = [...failedBootFindings(patient, failed), ...stopFindings(patient, stopped)];
-  return checkIfFound('earlier boots', 'read /var/log/kernel.log', findings);
+  return buildCheckIfFound('earlier boots', 'read /var/log/kernel.log', findings);
 }
 
 function stopFindings({ node, now }: Patient, boots: readonly KnownBoot[]): readonly DoctorFinding[] {

@@ -1,6 +1,6 @@
 import { kubernetesNameOf } from '../kubernetes-nodes.ts';
 import { type Loaded, lastValue } from '../loaded.ts';
-import { checkIfFound, type DoctorCheck, type DoctorFinding } from './finding.ts';
+import { buildCheckIfFound, type DoctorCheck, type DoctorFinding } from './finding.ts';
 import type { PodWarning } from './kubernetes.ts';
 import type { Patient } from './patient.ts';
 import { aboutPod, crashesInLog, exitedPods, isBetweenCrashes, longRunMs, type PodFailure } from './pod-failure.ts';
@@ -103,6 +103,6 @@ export function systemPodChecks(
     const { node, now } = patient;
     const reported = (byNode.get(kubernetesNameOf(node) ?? '') ?? []).flatMap((one) => failingOf(one, all, now));
     const findings = node.contact.state === 'answering' ? findingsOfNode(patient, reported) : [];
-    return checkIfFound('system pods', 'containers -k', findings);
+    return buildCheckIfFound('system pods', 'containers -k', findings);
   });
 }

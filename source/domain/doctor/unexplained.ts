@@ -85,10 +85,10 @@ function unreadEtcd({ nodes, etcd }: LiveView, planes: readonly NodeRecord[]): r
   ];
 }
 
-function ofEtcd(view: LiveView, planes: readonly NodeRecord[], found: readonly DoctorFinding[]) {
-  const isNamed = found.some(({ name }) => name === 'bootstrap' || name === 'etcd-quorum');
+function ofEtcd(view: LiveView, planes: readonly NodeRecord[], findings: readonly DoctorFinding[]) {
+  const isNamed = findings.some(({ name }) => name === 'bootstrap' || name === 'etcd-quorum');
   if (view.etcd.members === null) return isNamed ? [] : unreadEtcd(view, planes);
-  const ill = new Set(found.map(({ node }) => node));
+  const ill = new Set(findings.map(({ node }) => node));
   const untold = etcdTroubles(view.etcd).filter(
     ({ name, member: { address } }) => name !== 'etcd-alarm' && (address === null || !ill.has(address)),
   );
@@ -134,9 +134,9 @@ function ofApi({ nodes, etcd, machines, warnings }: LiveView, planes: readonly N
 }
 
 /** Reports the problems that the live view shows but no check found, so that the doctor never misses them. */
-export function unexplainedIn(view: LiveView, found: readonly DoctorFinding[]): readonly DoctorFinding[] {
+export function unexplainedIn(view: LiveView, findings: readonly DoctorFinding[]): readonly DoctorFinding[] {
   const planes = view.nodes.filter((node) => roleOfNode(node) === 'controlplane');
-  const ill = new Set(found.map(({ node }) => node));
+  const ill = new Set(findings.map(({ node }) => node));
   const ofNodes = view.nodes.filter(({ address }) => !ill.has(address)).flatMap(ofNode);
-  return [...ofNodes, ...ofEtcd(view, planes, [...found, ...ofNodes]), ...ofApi(view, planes)];
+  return [...ofNodes, ...ofEtcd(view, planes, [...findings, ...ofNodes]), ...ofApi(view, planes)];
 }

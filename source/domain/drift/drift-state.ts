@@ -237,12 +237,12 @@ export function sharedDifferences(
   nodes: DriftState['nodes'],
   addresses: readonly string[],
 ): readonly SharedDifference[] {
-  const found = addresses.flatMap((address) => {
+  const all = addresses.flatMap((address) => {
     const comparison = nodes[address];
     const differences = comparison?.kind === 'compared' ? comparison.drift.differences : [];
     return differences.map((difference) => ({ address, difference }));
   });
-  const groups = Map.groupBy(found, ({ difference }) => {
+  const groups = Map.groupBy(all, ({ difference }) => {
     const { folder, node } = difference;
     // The values are wrapped in objects so that a missing value is not serialised as null.
     return JSON.stringify([placeText(difference), { folder }, { node }], inOrder);

@@ -50,7 +50,7 @@ export function matchNodes<T extends FolderEntry>(entries: readonly T[], nodes: 
   const [named, shared] = [true, false].map((wanted) => entries.filter((one) => namesMachine(one, nodes) === wanted));
   // The host name itself may be the setting that has changed.
   const renamed = named?.filter(({ hostname }) => hostname && !nodes.some((node) => isCalled(node, hostname)));
-  const found = nodes.map((node) => {
+  const matches = nodes.map((node) => {
     const candidates = [
       named?.filter((one) => isFor(one, node)),
       renamed?.filter((one) => isForItsPlace(one, node)),
@@ -58,13 +58,13 @@ export function matchNodes<T extends FolderEntry>(entries: readonly T[], nodes: 
     ];
     return { node, own: candidates.find((some) => some?.length) ?? [] };
   });
-  const used = new Set(found.flatMap(({ own }) => own));
+  const used = new Set(matches.flatMap(({ own }) => own));
   return {
     entries: Object.fromEntries(
-      found.flatMap(({ node, own: [one, ...more] }) => (one && more.length === 0 ? [[node.address, one]] : [])),
+      matches.flatMap(({ node, own: [one, ...more] }) => (one && more.length === 0 ? [[node.address, one]] : [])),
     ),
     ambiguous: Object.fromEntries(
-      found.flatMap(({ node, own }) => (own.length > 1 ? [[node.address, own.map(({ file }) => file)]] : [])),
+      matches.flatMap(({ node, own }) => (own.length > 1 ? [[node.address, own.map(({ file }) => file)]] : [])),
     ),
     unmatched: entries.filter((one) => !used.has(one)).map(({ file }) => file),
   };

@@ -117,8 +117,8 @@ export function effectOf(difference: Located, talosVersion: string | null): Effe
   const places = placesOf(difference);
   const isRemoved = difference.folder === undefined && difference.node !== undefined;
   if (isRemoved && places.some(staysUntilReboot)) return 'reboot';
-  const found = places.map((place) => effectAt(place, talosMinor(talosVersion)));
-  return latestFirst.find((effect) => found.includes(effect)) ?? 'at once';
+  const timings = places.map((place) => effectAt(place, talosMinor(talosVersion)));
+  return latestFirst.find((effect) => timings.includes(effect)) ?? 'at once';
 }
 
 const version = /^v?\d+\.\d+\.\d+/;

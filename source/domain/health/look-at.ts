@@ -19,8 +19,8 @@ const places: readonly RegExp[] = [/^(?:active diagnostics: )?([^\s"]+): /, /\bn
 
 function nodeIn(part: string, nodes: readonly NodeRecord[]): NodeRecord | undefined {
   const words = places.flatMap((place) => {
-    const found = place.global ? [...part.matchAll(place)] : [place.exec(part)];
-    return found.flatMap((match) => match?.[1]?.split(/[\s"]+/) ?? []);
+    const matches = place.global ? [...part.matchAll(place)] : [place.exec(part)];
+    return matches.flatMap((match) => match?.[1]?.split(/[\s"]+/) ?? []);
   });
   return words.flatMap((word) => nodeCalled(word, nodes) ?? nodeOfStaticPod(word, nodes) ?? [])[0];
 }

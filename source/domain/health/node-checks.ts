@@ -30,14 +30,14 @@ function getFindingTarget({ opens, key }: DoctorFinding, address: string): Inspe
 /** A read error also becomes a finding, because a check that could not be read has not passed. */
 function findingsOf(node: NodeRecord, { findings, error }: DoctorCheck): readonly HealthFinding[] {
   const [name, { address }] = [nodeName(node), node];
-  const found = findings.map((one) =>
+  const failed = findings.map((one) =>
     healthFinding('failed', `${name}: ${one.text}`, getFindingTarget(one, address), one.next || null),
   );
-  if (error === null) return found;
+  if (error === null) return failed;
   if (error.kind === 'permission') {
-    return [...found, healthFinding('not allowed', `${name}: the role of the talosconfig cannot read it`)];
+    return [...failed, healthFinding('not allowed', `${name}: the role of the talosconfig cannot read it`)];
   }
-  return [...found, healthFinding('failed', `${name}: cannot be read: ${error.message}`, { kind: 'node', address })];
+  return [...failed, healthFinding('failed', `${name}: cannot be read: ${error.message}`, { kind: 'node', address })];
 }
 
 /** Runs one of the doctor's checks on all nodes. */

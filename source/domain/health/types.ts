@@ -64,8 +64,8 @@ export function concludeCheck({ id, title, passed, findings, reading }: Outcome)
   const states = [...findings.map(({ state }) => state), ...(reading === null ? [] : ['reading' as const])];
   const state = gravest(states);
   const first = findings.find((one) => one.state === state);
-  const found = first && first.reason + andMore(findings.length - 1, ', ');
-  return { id, title, state, summary: found ?? (state === 'reading' ? (reading ?? '') : passed), findings };
+  const summary = first && first.reason + andMore(findings.length - 1, ', ');
+  return { id, title, state, summary: summary ?? (state === 'reading' ? (reading ?? '') : passed), findings };
 }
 
 /**

@@ -94,19 +94,19 @@ export function isMessageKey(key: string): boolean {
 }
 
 export function timeAndLevel(text: string, scan: (visit: VisitField) => void): TimeAndLevel {
-  const found: { time: number | null; level: Level } = { time: null, level: noLevel };
+  const parsed: { time: number | null; level: Level } = { time: null, level: noLevel };
   scan((key, from, to) => {
-    if (found.time === null && timeKeys.has(key)) found.time = timeOf(text, from, to);
-    else if (found.level === noLevel && levelKeys.has(key)) found.level = fieldLevel(text, key, from, to);
-    return found.time !== null && found.level !== noLevel;
+    if (parsed.time === null && timeKeys.has(key)) parsed.time = timeOf(text, from, to);
+    else if (parsed.level === noLevel && levelKeys.has(key)) parsed.level = fieldLevel(text, key, from, to);
+    return parsed.time !== null && parsed.level !== noLevel;
   });
-  return found;
+  return parsed;
 }
 
 function timeOf(text: string, from: number, to: number): number | null {
   const quotes = isQuoted(text, from) ? 1 : 0;
-  const found = isoTimeAt(text, from + quotes);
-  if (found !== null && found.end === to - quotes) return found.time;
+  const parsed = isoTimeAt(text, from + quotes);
+  if (parsed !== null && parsed.end === to - quotes) return parsed.time;
   return quotes === 1 ? null : epochTime(text.slice(from, to));
 }
 

@@ -66,9 +66,9 @@ function nestedEnd(text: string, from: number): number {
 
 /** The line must start with a brace. */
 export function jsonHead(text: string): Head {
-  const found = timeAndLevel(text, (visit) => scanObject(text, 0, visit));
-  const level = found.level === noLevel ? verbosityLevel(text) : found.level;
-  return { time: found.time, level, from: 0, words: parseJsonMessage };
+  const parsed = timeAndLevel(text, (visit) => scanObject(text, 0, visit));
+  const level = parsed.level === noLevel ? verbosityLevel(text) : parsed.level;
+  return { time: parsed.time, level, from: 0, words: parseJsonMessage };
 }
 
 /**

@@ -30,16 +30,16 @@ function leadingTime(text: string): TimeAt | null {
   const isBracketed = text.charCodeAt(0) === 0x5b;
   if (isBracketed && text.startsWith(talos)) return behind(text, goTimeAt(text, talos.length), 0);
   const from = isBracketed ? 1 : 0;
-  const found = isoTimeAt(text, from) ?? goTimeAt(text, from);
-  if (found === null || !isBracketed) return behind(text, found, 0);
-  return text[found.end] === ']' ? behind(text, found, 1) : null;
+  const parsed = isoTimeAt(text, from) ?? goTimeAt(text, from);
+  if (parsed === null || !isBracketed) return behind(text, parsed, 0);
+  return text[parsed.end] === ']' ? behind(text, parsed, 1) : null;
 }
 
 /** Moves `end` past any bracket, colon and spaces that follow the time. */
-function behind(text: string, found: TimeAt | null, bracket: number): TimeAt | null {
-  if (found === null) return null;
-  const end = found.end + bracket;
-  return { time: found.time, end: behindSpaces(text, text[end] === ':' ? end + 1 : end) };
+function behind(text: string, parsed: TimeAt | null, bracket: number): TimeAt | null {
+  if (parsed === null) return null;
+  const end = parsed.end + bracket;
+  return { time: parsed.time, end: behindSpaces(text, text[end] === ':' ? end + 1 : end) };
 }
 
 const maxLevelNameLength = 12;

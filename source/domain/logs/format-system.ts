@@ -10,9 +10,9 @@ import { type Level, levelOf, noLevel } from './level.ts';
 const auditMark = /^(type=[^\s=]{1,60}) msg=audit\((\d{1,12}\.\d{1,9}):\d{1,16}\): */;
 
 export function auditHead(head: string): Head | null {
-  const found = auditMark.exec(head);
-  if (found === null) return null;
-  return { time: epochTime(found[2] ?? ''), level: noLevel, from: found[0].length, words: parseAuditMessage };
+  const match = auditMark.exec(head);
+  if (match === null) return null;
+  return { time: epochTime(match[2] ?? ''), level: noLevel, from: match[0].length, words: parseAuditMessage };
 }
 
 function parseAuditMessage(text: string, { from }: Head): LogMessageParts {
@@ -24,14 +24,14 @@ function parseAuditMessage(text: string, { from }: Head): LogMessageParts {
  * which appears because `talosctl logs -k` prints the raw files. Returns null for other lines.
  */
 export function criPrefix(text: string): TimeAt | null {
-  const found = isoTimeAt(text, 0);
-  if (found === null) return null;
-  const stream = text.slice(found.end, found.end + 8);
+  const match = isoTimeAt(text, 0);
+  if (match === null) return null;
+  const stream = text.slice(match.end, match.end + 8);
   if (stream !== ' stdout ' && stream !== ' stderr ') return null;
-  const tag = text.charAt(found.end + 8);
-  const end = found.end + 9;
+  const tag = text.charAt(match.end + 8);
+  const end = match.end + 9;
   if ((tag !== 'F' && tag !== 'P') || (end < text.length && text[end] !== ' ')) return null;
-  return { time: found.time, end: Math.min(end + 1, text.length) };
+  return { time: match.time, end: Math.min(end + 1, text.length) };
 }
 
 /** The kubelet and most Kubernetes components write `I1123 04:58:23.977616    2089 file.go:163] msg`. */
@@ -41,10 +41,10 @@ const klogHeader = /^[IWEF]\d{4} \d\d:\d\d:\d\d\.\d{1,9} {1,10}\d{1,10} ([^\s\]]
 const levels: Readonly<Record<string, Level>> = { I: 2, W: 3, E: 4, F: 5 };
 
 export function klogHead(head: string, near: number): Head | null {
-  const found = klogHeader.exec(head);
-  if (found === null) return null;
+  const match = klogHeader.exec(head);
+  if (match === null) return null;
   const level = levels[head.charAt(0)] ?? noLevel;
-  return { time: klogTimeAt(head, 1, near), level, from: found[0].length, words: parseKlogMessage };
+  return { time: klogTimeAt(head, 1, near), level, from: match[0].length, words: parseKlogMessage };
 }
 
 /** A structured message is `"text" key="value" …`. */
@@ -72,10 +72,10 @@ const facilities = new Set(
 );
 
 export function kernelHead(head: string): Head | null {
-  const found = header.exec(head);
-  if (found === null || !facilities.has(found[1] ?? '')) return null;
-  const level = levelOf(found[2] ?? '');
-  const time = isoTimeAt(head, found[0].length);
+  const match = header.exec(head);
+  if (match === null || !facilities.has(match[1] ?? '')) return null;
+  const level = levelOf(match[2] ?? '');
+  const time = isoTimeAt(head, match[0].length);
   if (level === noLevel || time === null || !head.startsWith(']:', time.end)) return null;
   const from = time.end + (head[time.end + 2] === ' ' ? 3 : 2);
   return { time: time.time, level, from, words: parseKernelMessage };

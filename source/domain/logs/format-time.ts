@@ -101,8 +101,8 @@ function withZone(text: string, { time, end: at }: TimeAt): TimeAt | null {
 export function isoTimeAt(text: string, at: number): TimeAt | null {
   const between = text.charCodeAt(at + 10);
   if (between !== 0x54 && between !== 0x20 && between !== 0x74) return null;
-  const found = dayAndTime(text, at, 0x2d);
-  const zoned = found === null ? null : withZone(text, found);
+  const parsed = dayAndTime(text, at, 0x2d);
+  const zoned = parsed === null ? null : withZone(text, parsed);
   if (zoned === null || isAlphanumericAt(text, zoned.end)) return null;
   return zoned.time >= 0 && zoned.time < latest ? zoned : null;
 }
@@ -110,8 +110,8 @@ export function isoTimeAt(text: string, at: number): TimeAt | null {
 /** Parses `2026/11/23 04:57:51.362653`, as written by Go's log package. The fraction is optional. */
 export function goTimeAt(text: string, at: number): TimeAt | null {
   if (text.charCodeAt(at + 10) !== 0x20) return null;
-  const found = dayAndTime(text, at, 0x2f);
-  return found === null || isAlphanumericAt(text, found.end) ? null : found;
+  const parsed = dayAndTime(text, at, 0x2f);
+  return parsed === null || isAlphanumericAt(text, parsed.end) ? null : parsed;
 }
 
 const numberPattern = /^\d{1,16}(?:\.\d{1,12})?(?:e\+?\d{1,2})?$/i;

@@ -8,12 +8,12 @@ export function scanLines(
   chunk: LogChunk,
   from: number,
   to: number,
-  found: (line: number) => void,
+  onMatch: (line: number) => void,
 ): void {
   const passes = (line: number): boolean => isSevere(test, chunk.levels[line] as number);
   const isPlain = test.scan === null && test.exclude.length === 0;
   if (isPlain) {
-    for (let line = from; line < to; line++) if (passes(line)) found(line);
+    for (let line = from; line < to; line++) if (passes(line)) onMatch(line);
     return;
   }
   let first = from;
@@ -28,7 +28,7 @@ export function scanLines(
       if (!test.include.every((pattern) => matches(pattern, line))) return;
       if (test.exclude.some((pattern) => matches(pattern, line))) return;
     }
-    found(first + index);
+    onMatch(first + index);
   };
   if (test.scan === null) {
     for (let index = 0; index < to - first; index++) check(index);
@@ -70,7 +70,7 @@ function lineAt(text: string, ends: LineEnds, index: number): string {
 }
 
 /** Reports the lines that match the pattern, with a single run over the whole text. */
-function scanText({ regex }: Pattern, text: string, ends: LineEnds, found: (index: number) => void): void {
+function scanText({ regex }: Pattern, text: string, ends: LineEnds, onMatch: (index: number) => void): void {
   let line = 0;
   let at = 0;
   while (line < ends.count) {
@@ -80,7 +80,7 @@ function scanText({ regex }: Pattern, text: string, ends: LineEnds, found: (inde
     line = lineOf(ends, match.index, line);
     const end = ends.at(line);
     // A match that runs into the next line proves only that none starts earlier, so the line is tested alone.
-    if (match.index + match[0].length <= end || hasMatch(regex, lineAt(text, ends, line))) found(line);
+    if (match.index + match[0].length <= end || hasMatch(regex, lineAt(text, ends, line))) onMatch(line);
     line++;
     at = end + 1;
   }

@@ -140,11 +140,11 @@ function namesSecret(text: string, match: RegExpExecArray): boolean {
   const isClosingQuote = isQuoted && /^[\s,)}\]]/.test(value);
   if (isClosingQuote || noValue.test(value) || (!isPassword && pathOrObject.test(value))) return false;
   const before = text.slice(Math.max(0, match.index - judged / 3), match.index);
-  const found = { name, isPassword, separator, isQuoted, value, before, after };
-  if (vague !== undefined) return isSecretAfterVagueName(found);
+  const candidate = { name, isPassword, separator, isQuoted, value, before, after };
+  if (vague !== undefined) return isSecretAfterVagueName(candidate);
   if (/=|%3D/i.test(separator)) return true;
   if (separator === '>') return before.endsWith('<');
-  return separator.includes(':') ? isSecretAfterColon(found) : isSecretNextWord(found);
+  return separator.includes(':') ? isSecretAfterColon(candidate) : isSecretNextWord(candidate);
 }
 
 function hideNamedValues(text: string): string {

@@ -96,9 +96,9 @@ function offsetOf(zone: string): number {
 }
 
 function readClock(text: string, now: number): number | null {
-  const found = clock.exec(text);
-  if (found === null) return null;
-  const [, hours, minutes, seconds, fraction, zone = ''] = found;
+  const match = clock.exec(text);
+  if (match === null) return null;
+  const [, hours, minutes, seconds, fraction, zone = ''] = match;
   const onDay = (date: Date) => {
     const days: readonly [number, number, number] =
       zone === ''
@@ -116,9 +116,9 @@ function readClock(text: string, now: number): number | null {
 }
 
 function readMoment(text: string): number | null {
-  const found = moment.exec(text);
-  if (found === null) return null;
-  const [, year, month, date, hours, minutes, seconds, fraction, zone = ''] = found;
+  const match = moment.exec(text);
+  if (match === null) return null;
+  const [, year, month, date, hours, minutes, seconds, fraction, zone = ''] = match;
   const [h, m, s] = [hours, minutes, seconds].map((part) => Number(part ?? 0));
   const shown: Shown = [Number(year), Number(month), Number(date), h ?? 0, m ?? 0, s ?? 0];
   const time = timeOf(shown, fraction, zone);

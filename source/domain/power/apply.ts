@@ -132,10 +132,10 @@ const howToRemove = (): string =>
 /** Nodes with the same reason share one finding, because there may be hundreds. */
 function sharedFindings(
   { nodes }: PlanInput,
-  found: readonly { readonly address: string; readonly reason: string }[],
+  reasons: readonly { readonly address: string; readonly reason: string }[],
   remedy: string | null = null,
 ): readonly Finding[] {
-  return [...Map.groupBy(found, ({ reason }) => reason)].map(([reason, of]) => {
+  return [...Map.groupBy(reasons, ({ reason }) => reason)].map(([reason, of]) => {
     const names = of.map(({ address }) => {
       const node = nodes.find((one) => one.address === address);
       return node ? nodeName(node) : address;

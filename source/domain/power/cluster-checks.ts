@@ -5,7 +5,7 @@ import type { StoppingServer } from '../preflight/api-servers.ts';
 import { findEtcdBlockers } from '../preflight/etcd.ts';
 import { heldEvictions } from '../preflight/evictions.ts';
 import { finding } from '../preflight/finding.ts';
-import { foundOn, kubernetesName, stuckFindings } from '../preflight/kubernetes-state.ts';
+import { filterNodesWithFinding, kubernetesName, stuckFindings } from '../preflight/kubernetes-state.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import type { Finding, KubernetesReport } from '../preflight/survey.ts';
 import { findPermissionBlocker } from '../roles.ts';
@@ -132,7 +132,7 @@ export function readyFindings(input: PlanInput, going: readonly Going[]): readon
   const others = input.nodes
     .filter((node) => !going.some(({ record }) => record === node))
     .map((node) => ({ address: node.address, name: nodeName(node) }));
-  const unready = foundOn(others, 'kubernetes', input);
+  const unready = filterNodesWithFinding(others, 'kubernetes', input);
   if (unready.length === 0) return [];
   const names = listed(unready.map(({ name }) => name));
   return [finding('warning', `not ready in Kubernetes: ${names}`, 'check them first')];

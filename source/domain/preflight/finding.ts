@@ -42,11 +42,11 @@ function withOverrides<Id extends string>(
   overrides: readonly OverrideOf<Id, string | null>[],
 ): readonly Finding[] {
   const own = overrides.filter((one) => one.check === check);
-  return findings.map((found) => ({
-    ...found,
+  return findings.map((source) => ({
+    ...source,
     isOverridden:
-      found.canOverride &&
-      own.some(({ address, key }) => address === found.address && (key === undefined || key === found.key)),
+      source.canOverride &&
+      own.some(({ address, key }) => address === source.address && (key === undefined || key === source.key)),
   }));
 }
 
@@ -73,11 +73,11 @@ function statusOf(findings: readonly Finding[], isReading: boolean, isNeeded: bo
 
 /** A check can block before everything has been read, but it can pass only afterwards. */
 export function checkFrom<Id extends string>(
-  found: CheckFindings<Id>,
+  source: CheckFindings<Id>,
   overrides: readonly OverrideOf<Id, string | null>[],
 ): Omit<Check, 'id'> & { readonly id: Id } {
-  const { id, title, passed, reading = null, isNeeded = true, skipped = 'no node to upgrade' } = found;
-  const findings = withOverrides(id, found.findings, overrides);
+  const { id, title, passed, reading = null, isNeeded = true, skipped = 'no node to upgrade' } = source;
+  const findings = withOverrides(id, source.findings, overrides);
   const status = statusOf(findings, reading !== null, isNeeded);
   const [first] = findings.filter((one) => one.status === 'blocked' && !one.isOverridden);
   const named = first ?? findings[0];

@@ -21,7 +21,7 @@ export function kubernetesName(input: PlanInput, node: { readonly address: strin
 }
 
 /** Uses both the doctor's findings and the Kubernetes API, which may report the condition earlier. */
-export function foundOn<T extends Pick<NodePlan, 'address' | 'name'>>(
+export function filterNodesWithFinding<T extends Pick<NodePlan, 'address' | 'name'>>(
   nodes: readonly T[],
   what: 'kubernetes' | 'cordon',
   input: PlanInput,

@@ -62,7 +62,7 @@ function findingsFrom<T extends Concern>(
 }
 
 /** The first node's name overrides the finding, but the finding is not about that node. */
-const ofCluster = (found: Finding): Finding => ({ ...found, concerns: [] });
+const ofCluster = (item: Finding): Finding => ({ ...item, concerns: [] });
 
 function ofState(state: StorageState, outages: readonly Outage[], first: Outage, mayBlock: boolean) {
   const isBlocking = ({ status }: Hazard): boolean => mayBlock && status === 'blocked';

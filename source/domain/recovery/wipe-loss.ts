@@ -59,7 +59,7 @@ export function lossWarnings(
       : [`Only the ETCD partition is wiped on ${nodeNames(apart)}. Local volumes and images stay.`];
   const ofBoot = bootWarnings(observation, planes);
   if (shared.length === 0) return [...ofApart, ...ofBoot];
-  const found = shared.flatMap((node) => {
+  const losses = shared.flatMap((node) => {
     const others = measured.get(node.address);
     if (!others) return [`What else ${nodeName(node)} loses is unknown, because its disk usage could not be read.`];
     return others.length === 0 ? [] : [`${nodeName(node)} also loses ${others.join(', ')}.`];
@@ -67,7 +67,7 @@ export function lossWarnings(
   return [
     ...ofApart,
     `The restore wipes all of EPHEMERAL on ${nodeNames(shared)}: not only etcd, but also local volumes, images and logs. A volume whose replicas are all on wiped control planes (e.g. Longhorn or Rook) loses every replica. The snapshot does not contain volumes.`,
-    ...found,
+    ...losses,
     ...imageWarning(observation, shared),
     ...ofBoot,
   ];

@@ -49,25 +49,25 @@ function failedDrainWarning({ action }: Command, reason: string): string {
 export function withDrainFirst(
   run: RunState,
   action: Action,
-  found: PendingConfirmation,
+  pending: PendingConfirmation,
   report: KubernetesReport | null,
   node: string | null,
 ): PendingConfirmation {
-  const step = { action, command: found.command };
+  const step = { action, command: pending.command };
   if (run.failedDrain?.isOverridden && isDrainedByTalos(step)) {
-    return { ...found, warnings: [failedDrainWarning(step, run.failedDrain.reason), ...found.warnings] };
+    return { ...pending, warnings: [failedDrainWarning(step, run.failedDrain.reason), ...pending.warnings] };
   }
-  if (!report) return found;
+  if (!report) return pending;
   const ofStorage = drainWaits(report, node);
   const waits = ofStorage.length > 0 ? ofStorage : budgetWaits(step, report, node);
-  if (waits.length === 0) return found;
+  if (waits.length === 0) return pending;
   // On a retry, the original cordon state counts, because the earlier attempt may have left a cordon.
   const { starts = 0, before } = run.nodes[run.at] ?? {};
-  const { cordoned } = starts > 0 && before ? before : found.before;
+  const { cordoned } = starts > 0 && before ? before : pending.before;
   // Talos drains a cordoned node too, so its budgets need the same protection.
   const isDrained = cordoned === false || (cordoned === true && isDrainedByTalos(step));
-  if (!isDrained || !isWorthDraining(run, step, report)) return found;
+  if (!isDrained || !isWorthDraining(run, step, report)) return pending;
   // The plan of a reboot already includes these sentences, so duplicates are removed.
-  const does = [...new Set([...waits, ...found.does])];
-  return { ...found, before: { ...found.before, isDrainedFirst: true }, does };
+  const does = [...new Set([...waits, ...pending.does])];
+  return { ...pending, before: { ...pending.before, isDrainedFirst: true }, does };
 }

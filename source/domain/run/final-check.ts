@@ -73,11 +73,13 @@ export function newProblems(run: RunState, input: PlanInput): readonly string[] 
   const known = new Set(run.plan.baseline);
   const explained = new Set<string | null>(explainedAddresses(run));
   const servers = known.has(unreadServersKey) ? [] : serverProblems(input);
-  const found = [...nodeProblems(input), ...etcdProblems(input), ...servers].filter(
+  const problems = [...nodeProblems(input), ...etcdProblems(input), ...servers].filter(
     ({ key, address }) => !known.has(key) && !explained.has(address),
   );
   // A node that is down takes its etcd member and API server with it, so only its first problem is reported.
-  return [...Map.groupBy(found, ({ address, key }) => address ?? key).values()].flatMap(([first]) => first?.text ?? []);
+  return [...Map.groupBy(problems, ({ address, key }) => address ?? key).values()].flatMap(
+    ([first]) => first?.text ?? [],
+  );
 }
 
 /** If problems last this long, the run ends and reports them. */

@@ -141,7 +141,7 @@ export function recheckRestart(question: RecheckQuestion, action: Restart): Rech
   ];
   return {
     blocked,
-    found: foundFor(restarted, action, [...etcd.warnings, ...etcd.ill.map((one) => one.sentence)]),
+    found: buildRestartConfirmation(restarted, action, [...etcd.warnings, ...etcd.ill.map((one) => one.sentence)]),
     checks: [],
   };
 }
@@ -230,7 +230,11 @@ function findKubeDowngradeBlockers(restarted: Restarted): readonly string[] {
     .map(({ message }) => `${node.name}: ${message}; ${pinImages()}`);
 }
 
-function foundFor(restarted: Restarted, action: Restart, ofEtcd: readonly string[]): Rechecked['found'] {
+function buildRestartConfirmation(
+  restarted: Restarted,
+  action: Restart,
+  ofEtcd: readonly string[],
+): Rechecked['found'] {
   const { input, record, role, node, bootId } = restarted;
   const before = beforeOf(input, record, bootId);
   const command = commandOn(input, record, commandFor(restarted, action));

@@ -22,7 +22,7 @@ const leading = /^(?=[-+=])|^\d+(?=[.)](?: |$))/;
 function text(value: string): string {
   return oneLine(value)
     .replace(special, '\\$&')
-    .replace(/www\./gi, (found) => found.replace('.', '\\.'))
+    .replace(/www\./gi, (match) => match.replace('.', '\\.'))
     .replace(leading, '$&\\');
 }
 

@@ -169,9 +169,9 @@ export function findFinalStorageBlockers(run: RunState, result: StorageReadResul
     return { obstacles: unavailable, marks: before, isUnavailable: unavailable.length > 0 };
   }
   const outdated = outdatedStatuses('readings' in result ? result.readings : [], before);
-  const found = findBlockersInScope(run, result, { ...nothing, damages: true, absentNodes: true });
+  const blockers = findBlockersInScope(run, result, { ...nothing, damages: true, absentNodes: true });
   return {
-    obstacles: [...found, ...outdated.obstacles],
+    obstacles: [...blockers, ...outdated.obstacles],
     marks: outdated.marks,
     // An outdated status may still describe the time when the node was down.
     isUnavailable: unavailable.length > 0 && outdated.obstacles.length === 0,

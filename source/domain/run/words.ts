@@ -139,7 +139,7 @@ export function describeVerifiedFacts(node: RunNode, seen: Observation | null, b
   if (seen === null) return 'verified';
   const isBootIdKnown = seen.bootId !== null && before?.bootId !== null;
   const isConfigured = before?.configuration !== undefined;
-  const found = [
+  const verified = [
     ...(isConfigured ? ['configuration'] : []),
     ...(seen.version === node.toVersion && !isConfigured ? ['version'] : []),
     ...(isConfigured ? [] : [isBootIdKnown ? 'boot id' : 'new boot']),
@@ -147,7 +147,7 @@ export function describeVerifiedFacts(node: RunNode, seen: Observation | null, b
     ...(node.extensions.length > 0 && seen.extensions !== null ? ['extensions'] : []),
     ...wellParts(seen, before),
   ];
-  return `verified: ${found.join(', ')}`;
+  return `verified: ${verified.join(', ')}`;
 }
 
 function describeDoneStep(

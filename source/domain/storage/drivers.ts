@@ -50,12 +50,12 @@ export function uncheckedStorage(
   drivers: readonly CsiDriver[],
   checkedSystems: readonly string[],
 ): readonly UncheckedStorage[] {
-  const found = drivers.flatMap(({ name, volumes }): UncheckedStorage[] => {
+  const unchecked = drivers.flatMap(({ name, volumes }): UncheckedStorage[] => {
     const [, title] = replicated.find(([driver]) => driver.test(name)) ?? [];
     if (title !== undefined) return [{ title, isReplicated: true }];
     const isChecked = name === 'driver.longhorn.io' && checkedSystems.includes('longhorn');
     const isHarmless = volumes === 0 || withoutReplicas.some((driver) => driver.test(name));
     return isChecked || isHarmless ? [] : [{ title: name, isReplicated: false }];
   });
-  return [...new Map(found.map((one) => [one.title, one])).values()];
+  return [...new Map(unchecked.map((one) => [one.title, one])).values()];
 }

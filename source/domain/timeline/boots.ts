@@ -72,8 +72,8 @@ function findShutdownReason({ lines }: BootLog, nextStart: number | null): Reaso
 
 function versionOf({ lines }: BootLog): string | null {
   for (const { writer, message } of lines) {
-    const found = writer === 'talos' ? /booting Talos (v\d[\w.+-]{1,40})/.exec(message) : null;
-    if (found) return found[1] ?? null;
+    const match = writer === 'talos' ? /booting Talos (v\d[\w.+-]{1,40})/.exec(message) : null;
+    if (match) return match[1] ?? null;
   }
   return null;
 }

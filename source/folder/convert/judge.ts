@@ -112,13 +112,13 @@ export function createJudge({ talosctlFor, run, signal, isQuick }: JudgeTools): 
     const tools = { talosctl: talosctlFor(machine.version), run, signal };
     // If no stand-in values can be generated, talosctl also refuses the old configuration, and the verdict says so.
     bases ??= generatedBases(lastOldContract, null, tools).catch(() => null);
-    const found = await bases;
+    const baseConfigs = await bases;
     const mainOf = (documents: Documents = []) => documents.find(({ kind }) => kind === 'v1alpha1');
     const before = one.before.map((own) => {
       if (own !== mainOf(one.before)) return own;
-      const value = withStandIns(own.value, mainOf(found?.[machine.role ?? 'controlplane'])?.value, unread);
+      const value = withStandIns(own.value, mainOf(baseConfigs?.[machine.role ?? 'controlplane'])?.value, unread);
       // Some folders also give control plane secrets to workers.
-      return { ...own, value: withStandIns(value, mainOf(found?.controlplane)?.value, []) as Fields };
+      return { ...own, value: withStandIns(value, mainOf(baseConfigs?.controlplane)?.value, []) as Fields };
     });
     const afterOnly = (only: readonly string[]): Documents => convertedWhole(machine, before, only);
     return { ...one, before, after: afterOnly(moved), afterOnly };

@@ -13,11 +13,11 @@ export interface Masked {
 export function mask(text: string): Masked | null {
   const plain = text.replace(/^[ \t]*\{(?:#[\s\S]*?#|%-?\s*set\b[^\n]*?%)\}[ \t]*$/gm, '');
   if (/\{[%#]|\{\{-?\s*(?:if|else|end|range|with|define|block|template|include)\b/.test(plain)) return null;
-  const found: string[] = [];
-  const masked = plain.replace(/\{\{[\s\S]*?\}\}/g, (expression) => `${mark}${found.push(expression) - 1}X`);
+  const expressions: string[] = [];
+  const masked = plain.replace(/\{\{[\s\S]*?\}\}/g, (expression) => `${mark}${expressions.push(expression) - 1}X`);
   return {
     text: masked,
     unmask: (result) =>
-      result.replace(new RegExp(`${mark}(\\d+)X`, 'g'), (_, index: string) => found[Number(index)] ?? ''),
+      result.replace(new RegExp(`${mark}(\\d+)X`, 'g'), (_, index: string) => expressions[Number(index)] ?? ''),
   };
 }

@@ -34,7 +34,7 @@ async function filesAt(place: string): Promise<readonly string[]> {
 
 /** Finds the lines in the repository that pin a talosctl too old for the new documents. */
 export async function olderTalosctl(folder: string, minor: string): Promise<readonly OtherUser[]> {
-  const found: OtherUser[] = [];
+  const pins: OtherUser[] = [];
   for (const level of await upwards(folder)) {
     const files = await Promise.all(places.map((place) => filesAt(path.join(level, place))));
     for (const file of files.flat()) {
@@ -44,9 +44,9 @@ export async function olderTalosctl(folder: string, minor: string): Promise<read
         const [, own = ''] = match;
         if (compareMinors(own, minor) >= 0) continue;
         const line = read.text.slice(0, match.index).split('\n').length;
-        found.push({ file: path.relative(folder, file), line, minor: own });
+        pins.push({ file: path.relative(folder, file), line, minor: own });
       }
     }
   }
-  return found;
+  return pins;
 }

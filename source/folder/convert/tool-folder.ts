@@ -146,9 +146,9 @@ export async function readTool(
   async function baseOf({ role, wanted }: FormNode): Promise<SourceFile> {
     // If the folder names no version, use the base that rules out the most documents.
     const contract = wanted.talos ?? lastOldContract;
-    const found = bases.get(contract) ?? basesFor(contract, null, tools);
-    bases.set(contract, found);
-    return (await found)[role ?? 'controlplane'];
+    const base = bases.get(contract) ?? basesFor(contract, null, tools);
+    bases.set(contract, base);
+    return (await base)[role ?? 'controlplane'];
   }
 
   const machines: ConvertedMachine[] = [];

@@ -161,10 +161,10 @@ export function fillTemplate(original: string, known: Names): Filled | null {
 
 /** Parses the "NAME=value" and "NAME: value" lines of a file, and records the line number of each. */
 export function variablesOf(text: string): ReadonlyMap<string, { readonly value: string; readonly line: number }> {
-  const found = text.split(/\r?\n/).flatMap((line, index) => {
+  const entries = text.split(/\r?\n/).flatMap((line, index) => {
     const [, name, written = ''] = /^(?:export\s+)?([A-Za-z_]\w*)\s*[=:]\s*(.*?)\s*$/.exec(line) ?? [];
     const value = /^(["'])(.*)\1/.exec(written)?.[2] ?? written.replace(/\s+#.*$/, '');
     return name === undefined ? [] : ([[name, { value, line: index + 1 }]] as const);
   });
-  return new Map(found);
+  return new Map(entries);
 }

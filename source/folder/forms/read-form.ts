@@ -246,10 +246,10 @@ export async function readFormFolder(
   options: FormOptions,
   signal: AbortSignal,
 ): Promise<ReadFormFolder | null> {
-  const found = await readFormFiles(folder, signal);
-  const form = found && readForm(found.files);
+  const folderFiles = await readFormFiles(folder, signal);
+  const form = folderFiles && readForm(folderFiles.files);
   if (!form) return null;
-  const job = { folder, form, ...found };
+  const job = { folder, form, ...folderFiles };
   const blocker = await findRenderBlocker(job, options);
   const { outputs, mistakes } = blocker ? nothing : await renderForm(job, options, signal);
   const missing = blocker?.missing ?? explainMissingOutput(form, mistakes);
@@ -270,13 +270,13 @@ export async function readFormFolder(
 }
 
 export const isFormFolder = async (folder: string, signal: AbortSignal): Promise<boolean> => {
-  const found = await readFormFiles(folder, signal);
-  return found !== null && readForm(found.files) !== null;
+  const folderFiles = await readFormFiles(folder, signal);
+  return folderFiles !== null && readForm(folderFiles.files) !== null;
 };
 
 /** Returns the command that generates the folder's configurations, if it has a tool. File system errors are thrown. */
 export async function commandOfForm(folder: string): Promise<readonly string[] | null> {
-  const found = await readFormFiles(folder, new AbortController().signal);
-  const command = found && readForm(found.files)?.program.command;
+  const folderFiles = await readFormFiles(folder, new AbortController().signal);
+  const command = folderFiles && readForm(folderFiles.files)?.program.command;
   return command?.length ? command : null;
 }

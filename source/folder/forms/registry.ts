@@ -21,7 +21,7 @@ const hasFormMarks = (names: readonly string[]): boolean =>
 
 /** Parses the folder with the first format that fits. Returns null if none does. */
 export const readForm = (files: FormFiles): FolderForm | null =>
-  forms.reduce<FolderForm | null>((found, { read }) => found ?? read(files), null);
+  forms.reduce<FolderForm | null>((result, { read }) => result ?? read(files), null);
 
 /** Matches the YAML files and the other files that the tools read. */
 const wanted = /\.(?:ya?ml|j2|tpl|just|bak|orig)$|\.ya?ml[~.]|^(?:justfile|Makefile)$/i;
@@ -42,9 +42,9 @@ export async function readFormFiles(folder: string, signal: AbortSignal): Promis
   const listed = [...hiddenFiles.map((file) => ({ file, path: path.join(folder, file) })), ...list.files];
   for (const one of listed) {
     if (signal.aborted) return null;
-    const found = await readTextFile(one.path);
-    if (found === null) continue;
-    files.set(one.file.replaceAll(path.sep, '/'), 'text' in found ? withPlainLines(found.text) : '');
+    const result = await readTextFile(one.path);
+    if (result === null) continue;
+    files.set(one.file.replaceAll(path.sep, '/'), 'text' in result ? withPlainLines(result.text) : '');
     state.update(`${one.path} ${await fileStampOf(one.path)}\n`);
   }
   return { files, state: state.digest('hex') };

@@ -12,7 +12,7 @@ import { withoutSignature } from '../sops.ts';
 import type { PatchCall } from './recipes.ts';
 
 type Patch = Pick<GoodFile, 'file' | 'path' | 'documents'>;
-type Found = Omit<Assignment, 'file'>;
+type PatchMatch = Omit<Assignment, 'file'>;
 type Role = 'controlplane' | 'worker';
 
 export interface Evidence {
@@ -23,7 +23,7 @@ export interface Evidence {
   readonly running: ReadonlyMap<string, readonly ConfigurationDocument[]>;
 }
 
-const found = (nodes: PatchNodes, kind: Exclude<AssignedBy['kind'], 'recipe'>): Found => ({
+const createMatch = (nodes: PatchNodes, kind: Exclude<AssignedBy['kind'], 'recipe'>): PatchMatch => ({
   nodes,
   by: { kind },
 });
@@ -46,16 +46,16 @@ const withAddress = (nodes: readonly RunningNode[], wanted: readonly string[]): 
   nodes.filter(({ address, addresses = [] }) => [address, ...addresses].some((one) => wanted.includes(one)));
 
 /** Matches a patch to one node if it sets that node's host name or address, or is named after it. */
-function ownNode({ file, documents }: Patch, nodes: readonly RunningNode[]): Found | null {
+function ownNode({ file, documents }: Patch, nodes: readonly RunningNode[]): PatchMatch | null {
   const { hostname, addresses } = factsOf(documents);
   const name = hostname !== null && /^[\w.-]+$/.test(hostname) ? firstLabel(hostname) : null;
-  if (name !== null && nodes.some((node) => isRunningNodeCalled(node, name))) return found([name], 'hostname');
+  if (name !== null && nodes.some((node) => isRunningNodeCalled(node, name))) return createMatch([name], 'hostname');
   const steps = stepsOf(file).filter((step) => groupCalled(step) === null);
   const called = nodes.filter((node) => steps.some((step) => isRunningNodeCalled(node, step)));
-  if (called.length === 1) return found(called.map(shortNameOf), 'name');
+  if (called.length === 1) return createMatch(called.map(shortNameOf), 'name');
   const owners = withAddress(nodes, addresses);
-  if (owners.length === 1) return found(owners.map(shortNameOf), 'address');
-  return name === null ? null : found([name], 'hostname');
+  if (owners.length === 1) return createMatch(owners.map(shortNameOf), 'address');
+  return name === null ? null : createMatch([name], 'hostname');
 }
 
 function together(parts: readonly PatchNodes[], nodes: readonly RunningNode[]): PatchNodes {
@@ -104,7 +104,7 @@ function usesIn(call: PatchCall, patches: readonly Patch[], nodes: readonly Runn
   });
 }
 
-function byRecipe(uses: readonly Use[], nodes: readonly RunningNode[]): Found | null {
+function byRecipe(uses: readonly Use[], nodes: readonly RunningNode[]): PatchMatch | null {
   const clear = uses.filter((use) => use.nodes !== null);
   const inScripts = clear.filter(({ call }) => !/\.md$/i.test(call.file));
   const used = inScripts.length > 0 ? inScripts : clear;
@@ -117,11 +117,11 @@ function byRecipe(uses: readonly Use[], nodes: readonly RunningNode[]): Found | 
   };
 }
 
-function byLayout(file: string): Found | null {
+function byLayout(file: string): PatchMatch | null {
   const target = patchTargetOf(file);
   if (!target) return null;
-  if (typeof target === 'string') return found(target, 'layout');
-  return groupCalled(target.node) ? null : found([target.node], 'layout');
+  if (typeof target === 'string') return createMatch(target, 'layout');
+  return groupCalled(target.node) ? null : createMatch([target.node], 'layout');
 }
 
 /** A name such as cp1.yaml or hosts/attic.yaml indicates a single machine. */
@@ -139,16 +139,16 @@ export const roleInPath = (file: string): Role | null =>
     .map((step) => groupCalled(step.replace(/[-_]?\d+$/, '')))
     .findLast((group) => group === 'controlplane' || group === 'worker') ?? null;
 
-function byRole(patch: Patch): Found | null {
+function byRole(patch: Patch): PatchMatch | null {
   const { role } = factsOf(patch.documents);
-  if (role) return found(role, 'type');
+  if (role) return createMatch(role, 'type');
   const named = stepsOf(patch.file).flatMap((step) => groupCalled(step) ?? []);
   const group = named.find((one) => one !== 'all') ?? named[0];
-  return group ? found(group, 'name') : null;
+  return group ? createMatch(group, 'name') : null;
 }
 
 /** Matches the nodes that already have everything that the patch sets. */
-function byNodes({ documents }: Patch, { nodes, running }: Evidence): Found | null {
+function byNodes({ documents }: Patch, { nodes, running }: Evidence): PatchMatch | null {
   const having = nodes.filter(({ address }) => {
     const own = running.get(address);
     const patched = own && withLayers(own, [withoutSignature(documents)]);
@@ -156,31 +156,32 @@ function byNodes({ documents }: Patch, { nodes, running }: Evidence): Found | nu
   });
   const [first] = having;
   if (!first || documents.length === 0) return null;
-  if (having.length === nodes.length) return found('all', 'nodes');
+  if (having.length === nodes.length) return createMatch('all', 'nodes');
   const isRole = nodes.every((node) => having.includes(node) === (node.role === first.role));
-  return found(isRole && first.role ? first.role : having.map(shortNameOf), 'nodes');
+  return createMatch(isRole && first.role ? first.role : having.map(shortNameOf), 'nodes');
 }
 
-function bySimilarName({ file }: Patch, nodes: readonly RunningNode[]): Found | null {
+function bySimilarName({ file }: Patch, nodes: readonly RunningNode[]): PatchMatch | null {
   const name = `-${stepsOf(file).join('-').replaceAll('_', '-')}-`;
   const called = nodes.map(shortNameOf).filter((one) => name.includes(`-${one}-`) || name.endsWith(`.${one}-`));
-  return called.length > 0 ? found(called, 'similar name') : null;
+  return called.length > 0 ? createMatch(called, 'similar name') : null;
 }
 
-function matchByRoleWord({ file }: Patch): Found {
+function matchByRoleWord({ file }: Patch): PatchMatch {
   const words = stepsOf(file.replace(/control[-_]plane/gi, 'cp')).flatMap((step) => step.split(/[-_.]/));
   const group = words.map(groupCalled).find((one) => one !== null);
-  return group ? found(group, 'similar name') : found('all', 'nothing');
+  return group ? createMatch(group, 'similar name') : createMatch('all', 'nothing');
 }
 
-function assign(patch: Patch, uses: readonly Use[], evidence: Evidence): Found {
+function assign(patch: Patch, uses: readonly Use[], evidence: Evidence): PatchMatch {
   const { answers, nodes } = evidence;
   const answer = Object.hasOwn(answers, patch.file) ? answers[patch.file] : undefined;
-  if (answer) return found(answer, 'config');
+  if (answer) return createMatch(answer, 'config');
   const explicit = ownNode(patch, nodes) ?? byRecipe(uses, nodes) ?? byLayout(patch.file);
   if (explicit) return explicit;
   // Matching by role would be wrong here, because all nodes of that role would get one machine's settings.
-  if (isOfOneMachine(patch)) return bySimilarName(patch, nodes) ?? byNodes(patch, evidence) ?? found([], 'nothing');
+  if (isOfOneMachine(patch))
+    return bySimilarName(patch, nodes) ?? byNodes(patch, evidence) ?? createMatch([], 'nothing');
   return byRole(patch) ?? bySimilarName(patch, nodes) ?? byNodes(patch, evidence) ?? matchByRoleWord(patch);
 }
 

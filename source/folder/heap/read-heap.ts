@@ -103,12 +103,12 @@ export async function readPatchFolder(
   const plain = plainFolder(folder, files, unlisted);
   const { entries } = wholeConfigurations(files);
   if (!plain?.patches.length && entries.some(({ problem }) => problem === undefined)) return null;
-  const found = [...patchesAmong(files), ...(await otherPatches(folder, signal))];
-  const isStandard = found.every(({ file }) => patchTargetOf(file) && /\.ya?ml$/i.test(file));
-  if (!found.some(isGood)) return plain && (plain.patches.length > 0 || entries.length === 0) ? plain : null;
+  const patchFiles = [...patchesAmong(files), ...(await otherPatches(folder, signal))];
+  const isStandard = patchFiles.every(({ file }) => patchTargetOf(file) && /\.ya?ml$/i.test(file));
+  if (!patchFiles.some(isGood)) return plain && (plain.patches.length > 0 || entries.length === 0) ? plain : null;
   if (plain && isStandard && Object.keys(options.answers).length === 0) return plain;
 
-  const read = found.map(withProblem);
+  const read = patchFiles.map(withProblem);
   const assigned = await assignAll(folder, read, options, signal);
   const patches = assigned.flatMap((assignment, rank): readonly PatchFile[] => {
     const { file } = assignment;
@@ -118,12 +118,12 @@ export async function readPatchFolder(
       .filter((one) => one.file === file)
       .flatMap((one) => targets.map((target) => ({ ...one, target, rank })));
   });
-  const { file: valuesFile, values: written, mistakes } = readValues(files.filter((one) => !found.includes(one)));
+  const { file: valuesFile, values: written, mistakes } = readValues(files.filter((one) => !patchFiles.includes(one)));
   const isUsed = ({ file }: ReadFile): boolean => patches.some((one) => one.file === file);
   return {
     ...{ path: folder, secrets: secretsAmong(folder, files), patches, written, valuesFile },
     lost: unlisted.find(mayHavePatches) ?? null,
-    mistakes: [...mistakes, ...found.filter(isUsed).flatMap((one) => (isGood(one) ? [] : one.mistake))],
+    mistakes: [...mistakes, ...patchFiles.filter(isUsed).flatMap((one) => (isGood(one) ? [] : one.mistake))],
     assignments: { patches: assigned, isConfirmed: assigned.every(({ by }) => by.kind === 'config') },
   };
 }

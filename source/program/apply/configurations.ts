@@ -68,9 +68,9 @@ export function openConfigurations(
   async function makeFor(task: ApplyTask, addresses: readonly string[], signal: AbortSignal): Promise<void> {
     updateSurvey(surveyStore, (survey) => ({ ...survey, changes: {} }));
     // The findings are read first, because the plan counts as complete once the last configuration exists.
-    const found = task.upgrade ? await findAgainst(task.upgrade, signal) : { upgradeFindings: [], repairs: [] };
+    const findings = task.upgrade ? await findAgainst(task.upgrade, signal) : { upgradeFindings: [], repairs: [] };
     if (signal.aborted) return;
-    updateSurvey(surveyStore, (survey) => ({ ...survey, ...found }));
+    updateSurvey(surveyStore, (survey) => ({ ...survey, ...findings }));
     await all.make(task, addresses, signal);
   }
   const applied = new Set<string>();

@@ -79,13 +79,13 @@ export async function configurationFromEdit(
 
 export interface EditorOptions {
   readonly engine: Pick<Engine, 'store' | 'feed' | 'client' | 'beforeStop'>;
-  readonly found: Pick<ClusterSetup, 'stateFolder' | 'program'>;
+  readonly setup: Pick<ClusterSetup, 'stateFolder' | 'program'>;
   readonly run: RunProgram;
   readonly now: () => number;
 }
 
 /** Lets the user edit a node's configuration until it is valid. Nothing is changed on the node. */
-export function createConfigurationEditor({ engine, found, run, now }: EditorOptions): ConfigurationEditor {
+export function createConfigurationEditor({ engine, setup, run, now }: EditorOptions): ConfigurationEditor {
   const { store, feed, client, beforeStop } = engine;
   const ending = new AbortController();
   const { signal } = ending;
@@ -109,7 +109,7 @@ export function createConfigurationEditor({ engine, found, run, now }: EditorOpt
 
   /** Errors that the node's own configuration also has are ignored, because this talosctl may be older than the node. */
   async function validate(whole: string, { whole: before, platform }: Start): Promise<Mistakes> {
-    const tools = { talosctl: found.program, run, signal };
+    const tools = { talosctl: setup.program, run, signal };
     const mistakes = await validateConfiguration(whole, platform, tools);
     // If talosctl cannot be run, the node will still validate the configuration.
     if ('problem' in mistakes || mistakes.length === 0) return [];
@@ -130,7 +130,7 @@ export function createConfigurationEditor({ engine, found, run, now }: EditorOpt
   async function edit(address: string, name: string, open: OpenEditor): Promise<EditResult> {
     const start = await readNode(address);
     if ('problem' in start) return ended(`cannot edit the configuration of ${name}: ${start.problem}`);
-    const file = editFileFor(found.stateFolder, store.getState(), name);
+    const file = editFileFor(setup.stateFolder, store.getState(), name);
     const { homeDirectory } = userPlaces();
     const checkText = (text: string): Promise<Mistakes> => check(text, start);
     return runEditSession({ file, name, start: start.text, open, now, check: checkText, homeDirectory });
@@ -143,7 +143,7 @@ export function createConfigurationEditor({ engine, found, run, now }: EditorOpt
       try {
         return await edit(...wanted);
       } catch (error) {
-        return ended(`cannot write to ${sanitizeLine(found.stateFolder)}: ${describeFileError(error).why}`);
+        return ended(`cannot write to ${sanitizeLine(setup.stateFolder)}: ${describeFileError(error).why}`);
       } finally {
         isBusy = false;
       }

@@ -69,10 +69,10 @@ async function writeEdit(file: string, edit: Edit, heading: Heading): Promise<nu
 
 /** Reads what the editor saved, in any encoding that it may use. Returns null if there is no file. */
 export async function readEdit(file: string): Promise<Edit | { readonly problem: string } | null> {
-  const found = await readTextFile(file, maxFileSizeMiB);
-  if (found === null || 'problem' in found) return found && { problem: `${found.problem}. ${found.hint}` };
+  const content = await readTextFile(file, maxFileSizeMiB);
+  if (content === null || 'problem' in content) return content && { problem: `${content.problem}. ${content.hint}` };
   // Header lines are recognised anywhere, because the user may have typed something above them.
-  const lines = withPlainLines(found.text).split('\n');
+  const lines = withPlainLines(content.text).split('\n');
   const [, begun, base] = origin.exec(lines.filter((line) => line.startsWith(mark)).join('\n')) ?? [];
   return {
     text: lines.filter((line) => !line.startsWith(mark)).join('\n'),

@@ -18,9 +18,9 @@ function findRenewalBlocker({ settings }: Pick<ClusterSetup, 'settings'>): strin
 /** Provides the client certificate of the talosconfig in use, and its renewal. */
 export function openCertificate(
   { store: cluster, feed: channel, client, beforeStop }: Engine,
-  found: ClusterSetup,
+  setup: ClusterSetup,
 ): CertificateSource {
-  const { settings, practiceConfiguration } = found;
+  const { settings, practiceConfiguration } = setup;
   const { talosconfig, context } = settings;
   if (!talosconfig || context === null) throw new Error('no talosconfig');
   const renewal = createRenewal({
@@ -40,7 +40,7 @@ export function openCertificate(
     getState: renewal.getState,
     subscribe: renewal.subscribe,
     file: shownPath(talosconfig.path, userPlaces().homeDirectory),
-    blocker: () => findRenewalBlocker(found),
+    blocker: () => findRenewalBlocker(setup),
     regainCommand() {
       const folder = practiceConfiguration ?? settings.configDirectory;
       const given = ['--talosconfig', talosconfig.path, '--context', context];

@@ -1,7 +1,7 @@
 import type { Settings } from '../../config/settings.ts';
 import { hostOf } from '../../domain/address.ts';
 import type { ContextCheck, ContextEntry } from '../../domain/contexts/types.ts';
-import { checkContext, createContextList, type FoundContext } from '../../state/contexts/context-list.ts';
+import { checkContext, createContextList, type ResolvedContext } from '../../state/contexts/context-list.ts';
 import { createClient } from '../../talosctl/client.ts';
 import { AppError } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
@@ -55,7 +55,7 @@ const factsOf = ({ endpoints, nodes, certificateNotAfter, production, readOnly }
   readOnly,
 });
 
-async function findContext(entry: ContextEntry, others: OtherContexts): Promise<FoundContext> {
+async function findContext(entry: ContextEntry, others: OtherContexts): Promise<ResolvedContext> {
   try {
     const access = await others.look(entry.name);
     const reason = findCheckBlocker(access);

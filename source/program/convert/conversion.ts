@@ -65,13 +65,13 @@ function openProofs(engine: Engine, stateFolder: string, store: DriftReader['sto
 /** Lets the comparison page convert the folder to the documents of Talos 1.14. */
 export function openConversions(
   engine: Engine,
-  found: ClusterSetup,
+  setup: ClusterSetup,
   { store, read }: Pick<DriftReader, 'store' | 'read'>,
 ): ConversionSource {
   let isOpen = false;
   /** This is the folder state that was checked last. Each read of the folder creates a new object. */
   let lastFolder: DriftState['folder'] | null = null;
-  const proofs = openProofs(engine, found.stateFolder, store);
+  const proofs = openProofs(engine, setup.stateFolder, store);
   let waiting: { readonly plan: OpenConversion; readonly copied: readonly string[] } | null = null;
 
   const hasNewTalos = (): boolean =>
@@ -82,7 +82,7 @@ export function openConversions(
   async function plan(isQuick: boolean): Promise<OpenConversion> {
     const { folder } = store.getState();
     const { openConversion } = await import('./convert.ts');
-    return openConversion(found, engine, { isQuick, ...('path' in folder && { folder: folder.path }) });
+    return openConversion(setup, engine, { isQuick, ...('path' in folder && { folder: folder.path }) });
   }
 
   async function check(): Promise<void> {

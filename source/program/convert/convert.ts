@@ -21,9 +21,9 @@ import { keepDerived } from './derived.ts';
 const nobody = { problem: 'no machine was contacted' };
 
 /** Finds the user's folder without running any of its programs. Throws an AppError if there is none. */
-async function placeOf(found: ClusterSetup, signal: AbortSignal): Promise<string> {
+async function placeOf(setup: ClusterSetup, signal: AbortSignal): Promise<string> {
   const trust = { isTrusted: async () => false, add: async () => {} };
-  const folder = openFolder({ ...folderOptions(found, false), trust });
+  const folder = openFolder({ ...folderOptions(setup, false), trust });
   const reading = await folder.read({ nodes: [], refreshed: 0, ask: async () => nobody }, signal);
   if (reading.kind !== 'none') {
     if (statSync(reading.path, { throwIfNoEntry: false })?.isDirectory()) return reading.path;
@@ -121,13 +121,13 @@ interface Wanted {
  * @throws AppError if there is no folder or it has nothing to convert
  */
 export async function openConversion(
-  found: ClusterSetup,
+  setup: ClusterSetup,
   machines: Engine | { readonly version: string },
   { only = null, folder: known, isQuick = false }: Wanted = {},
 ): Promise<OpenConversion> {
   const { signal } = new AbortController();
-  const tools = toolsFor(found, signal);
-  const folder = known ?? (await placeOf(found, signal));
+  const tools = toolsFor(setup, signal);
+  const folder = known ?? (await placeOf(setup, signal));
   const users: Machines =
     'version' in machines
       ? { nodes: machines, ask: async () => nobody, unread: [] }
@@ -136,7 +136,7 @@ export async function openConversion(
   const version = 'version' in nodes ? nodes.version : (nodes[0]?.version ?? null);
   const source = await readSourceFolder(folder, {
     ...users,
-    answers: await folderOptions(found, false).answers?.read(folder),
+    answers: await folderOptions(setup, false).answers?.read(folder),
     tools: { talosctl: tools.talosctlFor(version), run: tools.run, signal },
   });
   const conversion = await convertFolder(source, only, { ...tools, isQuick });
@@ -147,7 +147,7 @@ export async function openConversion(
     uncommitted: () => uncommitted(changes, runProgram, signal),
     async write(copied) {
       const copies = await writeChanges(changes, copied);
-      if ('store' in machines) await keepBefore(machines, found, conversion);
+      if ('store' in machines) await keepBefore(machines, setup, conversion);
       return copies;
     },
   };

@@ -67,7 +67,7 @@ export async function readDerived(
   nodes: readonly NodeRecord[],
 ): Promise<ReadonlyMap<string, Now>> {
   const { signal } = new AbortController();
-  const found = new Map<string, Now>();
+  const results = new Map<string, Now>();
   const digests = new Map(nodes.map((node) => [node.address, digestFor(node)]));
   let good = nodes.map(({ address }) => address);
   /** A node that fails one request is left out of the following ones. */
@@ -76,8 +76,8 @@ export async function readDerived(
       const value = reading.values.get(address);
       // Older Talos versions do not know all resource types.
       const isUnknown = failureOf(reading, address)?.kind === 'unimplemented';
-      const now = isUnknown ? found.get(address) : value === undefined ? null : change(address, value);
-      found.set(address, now ?? { problem: failureOf(reading, address)?.message ?? 'not responding' });
+      const now = isUnknown ? results.get(address) : value === undefined ? null : change(address, value);
+      results.set(address, now ?? { problem: failureOf(reading, address)?.message ?? 'not responding' });
       return now != null && !('problem' in now);
     });
   }
@@ -98,14 +98,14 @@ export async function readDerived(
     keep(
       await feed.readFromNodes(good, (some, via) => client.readPart(wanted, some, via), { signal }),
       (address, value) => {
-        const [before, digest] = [found.get(address), digests.get(address)];
+        const [before, digest] = [results.get(address), digests.get(address)];
         if (!before || !('derived' in before) || !digest) return null;
         const own = derivedFrom(type, (value ?? []) as readonly DerivedResource[], digest);
         return { ...before, derived: { ...before.derived, ...own } };
       },
     );
   }
-  return found;
+  return results;
 }
 
 /**

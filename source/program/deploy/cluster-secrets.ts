@@ -7,31 +7,34 @@ import { isOnJumpHost } from '../contexts/other-contexts.ts';
 import type { ClusterSetup } from '../find.ts';
 
 /** A restore needs these secrets in addition to a snapshot. */
-export interface FoundSecrets {
+export interface ClusterSecretsInfo {
   readonly path: string;
   /** This is true if the secrets belong to the talosconfig's cluster, and null if unknown, e.g. when encrypted. */
   readonly isOfCluster: boolean | null;
 }
 
 /** Finds the secrets in the user's folder of machine configurations. Returns null if there are none. */
-export async function findSecretsOf({ settings, practiceConfiguration }: ClusterSetup): Promise<FoundSecrets | null> {
+export async function findSecretsOf({
+  settings,
+  practiceConfiguration,
+}: ClusterSetup): Promise<ClusterSecretsInfo | null> {
   const folder = practiceConfiguration ?? settings.configDirectory;
-  const found = await (folder === null ? findSecretsFrom(userPlaces().workingDirectory) : findSecrets(folder));
-  if (found === null) return null;
+  const secrets = await (folder === null ? findSecretsFrom(userPlaces().workingDirectory) : findSecrets(folder));
+  if (secrets === null) return null;
   const { talosconfig } = settings;
   const file = talosconfig && !isOnJumpHost(settings) ? await readTextFile(talosconfig.path) : null;
   const authority = file && 'text' in file && talosconfig ? authorityOf(file.text, talosconfig.contextName) : null;
-  const isKnown = authority !== null && found.authority !== null;
-  return { path: found.path, isOfCluster: isKnown ? authority === found.authority : null };
+  const isKnown = authority !== null && secrets.authority !== null;
+  return { path: secrets.path, isOfCluster: isKnown ? authority === secrets.authority : null };
 }
 
 /** Returns the reminder about secrets that is shown after a snapshot is saved. */
-export function secretsSentence(found: FoundSecrets | null): string {
+export function secretsSentence(secrets: ClusterSecretsInfo | null): string {
   const need = 'A restore also needs the secrets of the cluster';
-  if (found === null) {
+  if (secrets === null) {
     return `${need}, and none were found: keep secrets.yaml, or a control plane’s configuration, in a safe place.`;
   }
-  const file = sanitizeLine(found.path);
-  if (found.isOfCluster === false) return `${need}, and those in ${file} belong to another cluster.`;
+  const file = sanitizeLine(secrets.path);
+  if (secrets.isOfCluster === false) return `${need}, and those in ${file} belong to another cluster.`;
   return `${need}: ${file}. Keep a copy in another place, too.`;
 }

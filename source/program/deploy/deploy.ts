@@ -2,7 +2,7 @@ import { existsSync, readdirSync } from 'node:fs';
 import path from 'node:path';
 import { userPlaces } from '../../config/paths.ts';
 import { machineImages, nodePatches, planFiles } from '../../folder/deploy-files.ts';
-import { type FoundCluster, findCluster } from '../../folder/find-cluster.ts';
+import { type DiscoveredCluster, findCluster } from '../../folder/find-cluster.ts';
 import { findUsualFolder } from '../../folder/find-folder.ts';
 import { openFolder } from '../../folder/open-folder.ts';
 import { openPreparedFolder, type PreparedFolder } from '../../folder/prepared-folder.ts';
@@ -86,11 +86,11 @@ async function folderOf({ settings, practiceConfiguration }: ClusterSetup): Prom
 }
 
 /** Reads from configured machines, using the deployment's talosconfig or else the current one. */
-function memberSource(found: ClusterSetup, program: Program, note: Parameters<typeof auditedRunner>[1]) {
+function memberSource(setup: ClusterSetup, program: Program, note: Parameters<typeof auditedRunner>[1]) {
   let opened: { readonly identity: Identity; readonly runner: Runner; readonly members: Members } | null = null;
   return {
     get(record: DeployRecord | null): Members | null {
-      const { talosconfig, context } = found.settings;
+      const { talosconfig, context } = setup.settings;
       const known = talosconfig && context !== null ? { talosconfig: talosconfig.path, context } : null;
       const identity = record ? { talosconfig: record.talosconfig, context: record.name } : known;
       if (!identity) return null;
@@ -116,19 +116,23 @@ export const isNewFolder = (names: readonly string[]): boolean =>
  * @param joining - the cluster that provides the secrets if the folder lacks them
  */
 async function preparedIn(
-  found: ClusterSetup,
+  setup: ClusterSetup,
   folder: string,
-  joining: Promise<FoundCluster | null>,
+  joining: Promise<DiscoveredCluster | null>,
 ): Promise<PreparedFolder | null> {
   const names = existsSync(folder) ? readdirSync(folder) : [];
   const isOwn = names.includes('cluster.yaml') && (names.includes('secrets.yaml') || (await joining) !== null);
   if (isOwn || isNewFolder(names)) return null;
-  const opened = openFolder({ ...folderOptions(found, true), named: folder });
+  const opened = openFolder({ ...folderOptions(setup, true), named: folder });
   return openPreparedFolder(opened, new AbortController().signal);
 }
 
 /** Returns the talosconfig's cluster if machines can be added to it. */
-async function joinable({ settings }: ClusterSetup, program: Program, folder: string): Promise<FoundCluster | null> {
+async function joinable(
+  { settings }: ClusterSetup,
+  program: Program,
+  folder: string,
+): Promise<DiscoveredCluster | null> {
   const { talosconfig, context, certificateNotAfter } = settings;
   const isExpired = certificateNotAfter !== null && certificateNotAfter < Date.now();
   if (!talosconfig || context === null || isExpired) return null;
@@ -141,11 +145,11 @@ async function joinable({ settings }: ClusterSetup, program: Program, folder: st
 }
 
 /** @throws AppError in read-only mode, or if talosctl is missing */
-function checkCanDeploy(found: ClusterSetup): void {
-  if (found.settings.readOnly) {
+function checkCanDeploy(setup: ClusterSetup): void {
+  if (setup.settings.readOnly) {
     throw new AppError('configuration', 'readOnly is set: nothing can be deployed', 'Remove it from config.json.');
   }
-  const missing = missingProgram(found.program.file);
+  const missing = missingProgram(setup.program.file);
   if (missing) throw new AppError('talosctl-missing', missing.message, missing.hint);
 }
 
@@ -154,29 +158,29 @@ function checkCanDeploy(found: ClusterSetup): void {
  * @throws AppError in read-only mode, or if talosctl is missing
  */
 export async function openDeployment(
-  found: ClusterSetup,
+  setup: ClusterSetup,
   { deploy: addresses, replacesControlPlane = false }: WantedDeployment,
 ): Promise<DeploySource> {
-  checkCanDeploy(found);
-  const { settings, stateFolder } = found;
-  const reach = await reachMachines(found);
+  checkCanDeploy(setup);
+  const { settings, stateFolder } = setup;
+  const reach = await reachMachines(setup);
   const { program } = reach;
-  const isPractice = found.faults !== null;
-  const folder = await folderOf(found);
+  const isPractice = setup.faults !== null;
+  const folder = await folderOf(setup);
   const records = openDeployRecords(stateFolder, folder);
   const audit = openAudit(stateFolder);
   const factoryUrl = settings.upgrade.imageFactory;
   const factory = new URL(factoryUrl).host;
   const toolsOf = (signal: AbortSignal): RenderTools => ({ talosctl: program, run: runProgram, signal });
   // This is not awaited, because requests to a cluster that is gone take a while to fail and the screen would be empty.
-  let running: FoundCluster | null | undefined;
-  const joining = joinable(found, program, folder).catch(() => null);
+  let running: DiscoveredCluster | null | undefined;
+  const joining = joinable(setup, program, folder).catch(() => null);
   void joining.then((cluster) => {
     running = cluster && { ...cluster, replacesControlPlane };
   });
-  const prepared = await explainingFiles(folder, () => preparedIn(found, folder, joining));
+  const prepared = await explainingFiles(folder, () => preparedIn(setup, folder, joining));
   const cluster = (): string => deployment.store.getState().record?.name ?? '';
-  const members = memberSource(found, program, (call) => audit.note({ cluster: cluster(), ...call }));
+  const members = memberSource(setup, program, (call) => audit.note({ cluster: cluster(), ...call }));
 
   /** This says whether the machines join the running cluster. It is undefined until the user has chosen. */
   let joins: boolean | undefined;
@@ -197,7 +201,7 @@ export async function openDeployment(
         await registerImages({ url: factoryUrl, download }, choices.cluster.talos, machineImages(choices, machines));
       }
       const options = {
-        found,
+        setup,
         folder,
         running: running ?? null,
         choices,
@@ -237,7 +241,7 @@ export async function openDeployment(
     prepared: prepared?.machines ?? [],
     patches: nodePatches(folder),
     isPractice,
-    releases: openReleases(found).table,
+    releases: openReleases(setup).table,
     stop() {
       deployment.stop();
       members.stop();

@@ -6,7 +6,7 @@ import { controlPlanes, type DeployChoices } from '../../domain/deploy/choices.t
 import { type BareMachine, dataOn, diskText, markOf } from '../../domain/deploy/machine.ts';
 import type { DeployFile } from '../../domain/deploy/patches.ts';
 import { nodePatches, writeFiles } from '../../folder/deploy-files.ts';
-import type { FoundCluster } from '../../folder/find-cluster.ts';
+import type { DiscoveredCluster } from '../../folder/find-cluster.ts';
 import type { PreparedFolder } from '../../folder/prepared-folder.ts';
 import { generateSecrets, type RenderTools, renderTalosconfig } from '../../folder/render-machine.ts';
 import { encryptIfSetUp } from '../../folder/sops.ts';
@@ -43,9 +43,9 @@ function recordedMachines(choices: DeployChoices, machines: readonly BareMachine
 }
 
 export interface PrepareOptions {
-  readonly found: ClusterSetup;
+  readonly setup: ClusterSetup;
   readonly folder: string;
-  readonly running: FoundCluster | null;
+  readonly running: DiscoveredCluster | null;
   readonly choices: DeployChoices;
   readonly machines: readonly BareMachine[];
   readonly files: readonly DeployFile[];
@@ -79,15 +79,15 @@ interface Prepared extends Pick<DeployRecord, 'hasNewSecrets' | 'isPrepared'> {
 
 /** Creates the record of a deployment that has not sent anything to a machine yet. */
 function newRecord(
-  { found, folder, choices, machines }: PrepareOptions,
+  { setup, folder, choices, machines }: PrepareOptions,
   { name, inFolder, ...known }: Prepared,
 ): DeployRecord {
   const isChosen = (one: string): boolean => choices.machines.some(({ hostname }) => hostname === one);
   return {
     version: 1,
     folder,
-    name: name ?? found.settings.context ?? '',
-    talosconfig: found.ownTalosconfig,
+    name: name ?? setup.settings.context ?? '',
+    talosconfig: setup.ownTalosconfig,
     ...known,
     isAddition: choices.cluster.joins,
     machines: recordedMachines(choices, machines),

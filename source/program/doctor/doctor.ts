@@ -26,8 +26,8 @@ const kubernetesMs = 10_000;
 const directMs = 5000;
 
 /** Sets up the doctor's reads that go beyond the live view. The doctor stops with the engine at the latest. */
-export function openDoctor(engine: Engine, found: ClusterSetup, timeline = openTimeline(engine, found)): Doctor {
-  const { program, transport, settings, stateFolder } = found;
+export function openDoctor(engine: Engine, setup: ClusterSetup, timeline = openTimeline(engine, setup)): Doctor {
+  const { program, transport, settings, stateFolder } = setup;
   const { store: cluster, client, feed, surveyStore, storage, beforeStop } = engine;
   const maintenance = createMaintenanceClient(program, runProgram);
 
@@ -73,7 +73,7 @@ export function openDoctor(engine: Engine, found: ClusterSetup, timeline = openT
     readFromNodes: feed.readFromNodes,
     look: transport.link === null ? maintenance.look : probeDirectly,
     readWarnings,
-    readChanges: () => readHistory(found, cluster.getState()),
+    readChanges: () => readHistory(setup, cluster.getState()),
     readWayBack: readRollback,
     readStops: timeline.readStops,
     checkApiServers: engine.apiServers.read,
@@ -81,7 +81,7 @@ export function openDoctor(engine: Engine, found: ClusterSetup, timeline = openT
       if (error instanceof AppError) return error.toFailure();
       throw error;
     },
-    muted: readMuted(found, cluster.getState()),
+    muted: readMuted(setup, cluster.getState()),
     now: Date.now,
   });
   beforeStop(async () => doctor.stop());
@@ -92,13 +92,13 @@ export function openDoctor(engine: Engine, found: ClusterSetup, timeline = openT
 export async function changeMuted(
   doctor: Doctor,
   { store }: Engine,
-  found: ClusterSetup,
+  setup: ClusterSetup,
   id: string | null,
 ): Promise<void> {
   const cluster = store.getState();
   // Another talos-tui may have muted something since this one started.
-  await writeMutedIds(found, cluster, id === null ? [] : [...new Set([...readMutedIds(found, cluster), id])]);
-  const muted = readMuted(found, cluster);
+  await writeMutedIds(setup, cluster, id === null ? [] : [...new Set([...readMutedIds(setup, cluster), id])]);
+  const muted = readMuted(setup, cluster);
   update(store, (state) => ({ ...state, muted }));
   doctor.store.setState({ muted });
 }

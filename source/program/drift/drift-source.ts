@@ -79,8 +79,8 @@ export async function findVersions(
   const waiting = lines.filter((line) => isShared(line, folder.path, machines, written));
   const ready = lines.filter((line) => !waiting.includes(line));
   const { findEdits } = await import('../../folder/version-edits.ts');
-  const found = await findEdits(folder.path, ready);
-  if (found.edits.length > 0) return found;
+  const result = await findEdits(folder.path, ready);
+  if (result.edits.length > 0) return result;
   const [first] = waiting;
   if (first) return `not all nodes run ${first.to} yet (${placeText(first.difference)}): upgrade them first`;
   return 'no line can be changed safely: open the file and change it by hand';
@@ -173,9 +173,9 @@ export function driftSource(reader: DriftReader, open: () => Promise<OpenFolder>
       return place && { file: `${view.path}/${place.file}`, line: place.line };
     },
     async findVersions() {
-      const found = await findVersions(store.getState(), (await open()).written());
-      if (typeof found === 'string') return found;
-      store.setState({ edits: found });
+      const result = await findVersions(store.getState(), (await open()).written());
+      if (typeof result === 'string') return result;
+      store.setState({ edits: result });
       return null;
     },
     writeVersions,

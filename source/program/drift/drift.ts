@@ -103,10 +103,10 @@ export function runningCluster(state: ClusterState, { feed, client }: Pick<Engin
 }
 
 /** Returns the patches whose nodes the user has yet to confirm, or null. None of the folder's programs is run. */
-export async function unconfirmedPatches(engine: Engine, found: ClusterSetup) {
+export async function unconfirmedPatches(engine: Engine, setup: ClusterSetup) {
   const { openFolder } = await import('../../folder/open-folder.ts');
   const trust = { isTrusted: async () => false, add: async () => {} };
-  const folder = openFolder({ ...folderOptions(found, false), trust });
+  const folder = openFolder({ ...folderOptions(setup, false), trust });
   const cluster = runningCluster(engine.store.getState(), engine);
   const reading = await folder.read(cluster, new AbortController().signal);
   if (reading.kind !== 'read' || reading.assignments?.isConfirmed !== false) return null;
@@ -121,12 +121,12 @@ export async function unconfirmedPatches(engine: Engine, found: ClusterSetup) {
 export type FolderOpener = () => Promise<OpenFolder>;
 
 /** @param isInteractive - the user is waiting, so a program that generates configurations may ask for a password */
-export function folderOpener(found: ClusterSetup, isWanted: boolean): FolderOpener {
+export function folderOpener(setup: ClusterSetup, isWanted: boolean): FolderOpener {
   let opened: Promise<OpenFolder> | null = null;
   // The module is imported lazily, because the first frame does not need it.
   return () => {
     opened ??= import('../../folder/open-folder.ts').then(({ openFolder }) =>
-      openFolder(folderOptions(found, isWanted)),
+      openFolder(folderOptions(setup, isWanted)),
     );
     return opened;
   };

@@ -46,7 +46,7 @@ async function checkRemoteTalosctl(link: SshLink, program: string): Promise<'fou
   return response === 'found' || response === 'missing' ? response : 'no shell';
 }
 
-export interface FoundByJump {
+export interface JumpSetup {
   readonly settings: Settings;
   /** This is null if there is no jump host. */
   readonly transport: Transport | null;
@@ -63,7 +63,7 @@ export async function findByJump(
   input: ResolveInput,
   handOver: HandOver,
   isInstalled: (program: string) => boolean,
-): Promise<FoundByJump> {
+): Promise<JumpSetup> {
   let link: SshLink | null = null;
   const readThere = async (jumpHost: JumpSettings) => {
     link ??= await connect(jumpHost, handOver);

@@ -27,8 +27,8 @@ const encoded = (series: Series): string => Buffer.from(series).toString('base64
 
 async function load(file: string): Promise<Meters | null> {
   try {
-    const found = await stat(file);
-    if (!found.isFile() || found.size > maxFileBytes) return null;
+    const stats = await stat(file);
+    if (!stats.isFile() || stats.size > maxFileBytes) return null;
     const { minute, watched, nodes } = fileSchema.parse(JSON.parse(await readFile(file, 'utf8')));
     const entries = nodes.map(([address, cpu, memory]) => [address, { ...noGauges, cpu, memory }]);
     return { minute, watched, byAddress: Object.fromEntries(entries) };

@@ -15,14 +15,14 @@ const afterFirstScreenMs = 100;
 /** Feeds the graphs and gauges of the first screen until the engine stops. */
 export function openMeters(
   { store, client, feed, beforeStop }: Pick<Engine, 'store' | 'client' | 'feed' | 'beforeStop'>,
-  found: Pick<ClusterSetup, 'stateFolder' | 'settings'>,
+  setup: Pick<ClusterSetup, 'stateFolder' | 'settings'>,
 ): MetersSource {
-  const file = meterFile(found.stateFolder, store.getState());
+  const file = meterFile(setup.stateFolder, store.getState());
   async function load(): Promise<Meters | null> {
     await delay(afterFirstScreenMs);
     return file.load();
   }
-  const recorder = startMeterRecorder(store, { ...file, load }, found.settings.poll.resources);
+  const recorder = startMeterRecorder(store, { ...file, load }, setup.settings.poll.resources);
   const attention = startAttention((isWatched) => {
     feed.setWatched(isWatched);
     if (!isWatched) return;

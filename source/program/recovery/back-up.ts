@@ -64,15 +64,15 @@ type SavedBackup = TakenFrom & { readonly secrets: Awaited<ReturnType<typeof fin
 /** Saves a snapshot from the healthiest control plane. Returns null, after warnings, if none was saved. */
 export async function backUp(
   engine: Engine,
-  found: ClusterSetup,
+  setup: ClusterSetup,
   { path, ...wishes }: BackupWanted,
   warn: Warn,
 ): Promise<SavedBackup | null> {
-  const { nodes, endpoints } = found.settings;
+  const { nodes, endpoints } = setup.settings;
   const members = selectMembers(engine.store.getState());
   const sources = snapshotSources(members, nodes.length > 0 ? nodes : endpoints.map(hostOf));
-  warnOfCertificate(found, sources[0] ?? 'CONTROL-PLANE', warn);
-  const taken = await takeFrom(sources, openSnapshots(engine, found), warn, path, wishes);
+  warnOfCertificate(setup, sources[0] ?? 'CONTROL-PLANE', warn);
+  const taken = await takeFrom(sources, openSnapshots(engine, setup), warn, path, wishes);
   if (!('snapshot' in taken)) return null;
   const { node, earlier, unproven, notDeleted } = taken;
   if (members.some(({ address, standing }) => address === node && standing === 'unhealthy')) {
@@ -89,7 +89,7 @@ export async function backUp(
       `--keep leaves ${counted(unproven.length, 'snapshot')} without this cluster's CA fingerprint alone, e.g. ${sanitizeLine(unproven[0] ?? '')}: another cluster may have the same name. Delete what you no longer need.`,
     );
   }
-  return { ...taken, secrets: await findSecretsOf(found) };
+  return { ...taken, secrets: await findSecretsOf(setup) };
 }
 
 export const backupSentences = (saved: SavedBackup): readonly string[] => [

@@ -21,7 +21,7 @@ const maxAttempts = 60;
 const againMs = 2000;
 
 /** Shows a step's command and risks, and asks for the typed confirmation. Returns false if it is blocked. */
-async function agree({ found, guide, warnings }: RecoveryWork, pending: ActionState): Promise<boolean> {
+async function agree({ setup, guide, warnings }: RecoveryWork, pending: ActionState): Promise<boolean> {
   const [step] = pending.plan.steps;
   if (!step || phaseOf(pending) === 'failed') {
     const text = pending.progress[0]?.words ?? null;
@@ -32,7 +32,7 @@ async function agree({ found, guide, warnings }: RecoveryWork, pending: ActionSt
     title: pending.plan.title,
     word: step.word,
     does: step.does,
-    command: step.command ? shownCommand(step.command, found.transport.identity) : step.instead,
+    command: step.command ? shownCommand(step.command, setup.transport.identity) : step.instead,
     warnings: [...step.warnings, ...warnings],
   });
   return true;

@@ -37,14 +37,14 @@ async function secretsOf(places: Places, flags: Flags, config: Config, from: str
   const { workingDirectory, homeDirectory } = places;
   const absolute = (typed: string): string => expandPath(typed, workingDirectory, homeDirectory);
   if (from !== null) {
-    const found = await secretsIn(absolute(from));
-    if (found) return found;
+    const secrets = await secretsIn(absolute(from));
+    if (secrets) return secrets;
     const hint = 'Use what `talosctl gen secrets` wrote, or the complete configuration of a control plane.';
     throw new AppError('configuration', `${absolute(from)} has no secrets of a cluster`, hint);
   }
   const folder = flags.folder ? absolute(flags.folder) : config.configDirectory;
-  const found = await (folder ? findSecrets(folder) : findSecretsFrom(workingDirectory));
-  if (found) return found;
+  const secrets = await (folder ? findSecrets(folder) : findSecretsFrom(workingDirectory));
+  if (secrets) return secrets;
   throw new AppError(
     'configuration',
     `no secrets of a cluster were found in ${folder ?? `${workingDirectory} and the directories above it`}`,

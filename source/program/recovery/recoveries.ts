@@ -11,7 +11,7 @@ import type { ClusterSetup } from '../find.ts';
  */
 export function openRecoveries(
   engine: Engine,
-  found: ClusterSetup,
+  setup: ClusterSetup,
   getBusyReason: (address: string) => string | null,
   onEnd: () => void,
 ): Recoveries {
@@ -40,7 +40,7 @@ export function openRecoveries(
         else cleanUps.push(run);
       };
       const { doRecovery } = await import('./tasks.ts');
-      return doRecovery(request, { engine: { ...engine, beforeStop }, found, guide, getBusyReason, signal });
+      return doRecovery(request, { engine: { ...engine, beforeStop }, setup, guide, getBusyReason, signal });
     },
   });
 }

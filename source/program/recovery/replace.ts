@@ -17,13 +17,13 @@ import { openSnapshots, savingBefore, snapshotSentences } from './snapshots.ts';
 import { type RecoveryWork, stoppedWith } from './work.ts';
 
 /** Saves an etcd snapshot before etcd is changed, and returns whether that succeeded. */
-async function save({ engine, found, guide }: RecoveryWork): Promise<boolean> {
+async function save({ engine, setup, guide }: RecoveryWork): Promise<boolean> {
   const sources = snapshotSources(selectMembers(engine.store.getState()), []);
-  const snapshots = openSnapshots(engine, found);
+  const snapshots = openSnapshots(engine, setup);
   guide.phase('snapshot');
   await guide.announce('saving an etcd snapshot first');
   const warn = (message: string): void => void guide.notify('warning', message);
-  const taken = await takeFrom(sources, snapshots, warn, ...savingBefore('replace', found));
+  const taken = await takeFrom(sources, snapshots, warn, ...savingBefore('replace', setup));
   if ('snapshot' in taken) await guide.notify('done', ...snapshotSentences(taken));
   else await guide.notify('blocked', 'no etcd snapshot could be saved');
   return 'snapshot' in taken;

@@ -74,11 +74,11 @@ async function newestSaved(
 
 export function openRestoreReader(
   { feed, client, store }: Pick<Engine, 'feed' | 'client' | 'store'>,
-  found: Pick<ClusterSetup, 'stateFolder' | 'settings'>,
+  setup: Pick<ClusterSetup, 'stateFolder' | 'settings'>,
   snapshot: OpenedSnapshot,
   signal: AbortSignal,
 ): RestoreReader {
-  const savedIn = path.join(found.stateFolder, 'snapshots');
+  const savedIn = path.join(setup.stateFolder, 'snapshots');
   /** These details do not change until the machine restarts. */
   const ofBoot = new Map<string, Pick<PlaneDetails, 'isInit' | 'volumes' | 'etcdImage'>>();
 
@@ -135,10 +135,10 @@ export function openRestoreReader(
     return [node.address, { ...fixed, hasImage, crashLine, configuration }];
   }
 
-  const { settings } = found;
+  const { settings } = setup;
   return {
     answers: openAnswers(
-      found.stateFolder,
+      setup.stateFolder,
       fileNamePart(settings.talosconfig?.clusterKey ?? settings.context ?? 'cluster'),
       `${snapshot.encrypted ?? snapshot.file} ${snapshot.revision}`,
     ),
@@ -146,7 +146,7 @@ export function openRestoreReader(
       await feed.readNow(signal);
       const state = store.getState();
       const nodes = selectNodes(state.nodes);
-      const orders = restoreOrders(readHistory(found, state), nodes);
+      const orders = restoreOrders(readHistory(setup, state), nodes);
       const etcd = selectEtcd(state);
       const isLost = !isEtcdAlive(nodes, etcd) || corruptionOf(nodes) !== 'none';
       const details = new Map(await Promise.all(planesOf(nodes).responding.map((node) => readDetails(node, isLost))));

@@ -55,7 +55,7 @@ async function choose(tools: RestoreTools, question: Of<'choose'>): Outcome {
 
 /** An automatically saved snapshot gets the same checks as the one that the user named. */
 async function openSaved({ work, signal }: RestoreTools, file: string): Promise<OpenedSnapshot | null> {
-  const opened = await openSnapshot(work.engine, work.found, { typed: file, ageIdentity: null }, signal);
+  const opened = await openSnapshot(work.engine, work.setup, { typed: file, ageIdentity: null }, signal);
   if (!('problem' in opened)) return opened;
   await work.guide.notify('failed', opened.problem);
   return null;
@@ -81,9 +81,9 @@ async function save(tools: RestoreTools, { plane, canAsk }: Of<'save'>): Outcome
   await work.guide.announce(`saving what etcd has on ${name}`);
   const taken = await takeFrom(
     [plane.address],
-    openSnapshots(work.engine, work.found),
+    openSnapshots(work.engine, work.setup),
     (message) => void work.guide.notify('warning', message),
-    ...savingBefore('wipe', work.found),
+    ...savingBefore('wipe', work.setup),
   );
   if ('problem' in taken) return noted(false, unsavedLines(plane));
   if ('snapshot' in taken) {

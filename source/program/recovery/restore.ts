@@ -67,24 +67,24 @@ function introduction(
 
 const isQuestion = ({ kind }: RestoreStep): boolean => ['give up', 'accept', 'choose'].includes(kind);
 
-async function tidy({ engine, found, guide }: RecoveryWork, { file }: OpenedSnapshot): Promise<void> {
-  const removed = await removeEarlierSaves(engine, found, file);
+async function tidy({ engine, setup, guide }: RecoveryWork, { file }: OpenedSnapshot): Promise<void> {
+  const removed = await removeEarlierSaves(engine, setup, file);
   if (removed > 0) await guide.notify('info', `Deleted ${counted(removed, 'snapshot')} of earlier restores.`);
 }
 
 /** Decrypts and verifies the snapshot. Returns null if etcd cannot be restored from it. */
 export async function checkSnapshot(
-  { engine, found, guide }: RecoveryWork,
+  { engine, setup, guide }: RecoveryWork,
   named: NamedSnapshot,
   signal: AbortSignal,
 ): Promise<OpenedSnapshot | null> {
-  if (found.settings.jumpHost?.mode === 'remote') {
+  if (setup.settings.jumpHost?.mode === 'remote') {
     const reason = 'the snapshot is on this machine, but talosctl runs on the jump host; use --jump-mode forward';
     await guide.notify('refused', reason);
     return null;
   }
   await guide.announce('checking the snapshot');
-  const opened = await openSnapshot(engine, found, named, signal);
+  const opened = await openSnapshot(engine, setup, named, signal);
   if ('problem' in opened) {
     await guide.notify('refused', opened.problem);
     return null;
@@ -100,7 +100,7 @@ export async function restoreFrom(
   signal: AbortSignal,
 ): Promise<RecoveryResult> {
   const { guide } = work;
-  const reader = openRestoreReader(work.engine, work.found, snapshot, signal);
+  const reader = openRestoreReader(work.engine, work.setup, snapshot, signal);
 
   async function observe(): Promise<RestoreObservation> {
     const latest = await reader.look();

@@ -13,19 +13,19 @@ import { replaceMachine } from './replace.ts';
 import { checkSnapshot, restoreFrom } from './restore.ts';
 import { type RecoveryWork, readForRecovery, stoppedWith } from './work.ts';
 
-interface TaskTools extends Pick<RecoveryWork, 'engine' | 'found' | 'guide'> {
+interface TaskTools extends Pick<RecoveryWork, 'engine' | 'setup' | 'guide'> {
   readonly getBusyReason: (address: string) => string | null;
   readonly signal: AbortSignal;
 }
 
-async function doBackup(wanted: BackupWanted, { engine, found, guide }: TaskTools): Promise<RecoveryResult> {
+async function doBackup(wanted: BackupWanted, { engine, setup, guide }: TaskTools): Promise<RecoveryResult> {
   await whenSettled(engine.store, readDeadlineMs, (state) => canSave(state) || isSettled(state));
   if (wanted.keep !== null) {
     await guide.confirm('delete', `keep only the newest ${counted(wanted.keep, 'snapshot')}`);
   }
   guide.phase('snapshot');
   await guide.announce('saving an etcd snapshot');
-  const saved = await backUp(engine, found, wanted, (message) => void guide.notify('warning', message));
+  const saved = await backUp(engine, setup, wanted, (message) => void guide.notify('warning', message));
   if (!saved) return stoppedWith('No snapshot was saved.');
   if (!areSecretsUsable(saved.secrets)) await guide.notify('warning', secretsSentence(saved.secrets));
   const source = engine.store.getState().nodes.byId[saved.node];
@@ -33,9 +33,9 @@ async function doBackup(wanted: BackupWanted, { engine, found, guide }: TaskTool
 }
 
 /** A view limited to some nodes would hide control planes, so a second engine then reads the whole cluster. */
-function wholeEngine({ engine, found }: TaskTools): Engine {
-  if (found.settings.nodesFrom !== 'configuration') return engine;
-  const own = startEngine({ ...withAllNodes(found), keepUp: true });
+function wholeEngine({ engine, setup }: TaskTools): Engine {
+  if (setup.settings.nodesFrom !== 'configuration') return engine;
+  const own = startEngine({ ...withAllNodes(setup), keepUp: true });
   engine.beforeStop(own.stop);
   return own;
 }
@@ -47,11 +47,11 @@ const logHint = (_service: string, node: string): string =>
 /** Handles a request from the screen with the same steps that the commands use. */
 export async function doRecovery(request: RecoveryRequest, tools: TaskTools): Promise<RecoveryResult> {
   if (request.task === 'backup') return doBackup(request, tools);
-  const { found, guide, getBusyReason, signal } = tools;
+  const { setup, guide, getBusyReason, signal } = tools;
   const engine = wholeEngine(tools);
-  const warnings = await readForRecovery(engine, found, request.task);
-  const actions = openActions(engine, found, getBusyReason, logHint);
-  const work = { engine, found, guide, actions, warnings, left: 'Completed steps are not undone.' };
+  const warnings = await readForRecovery(engine, setup, request.task);
+  const actions = openActions(engine, setup, getBusyReason, logHint);
+  const work = { engine, setup, guide, actions, warnings, left: 'Completed steps are not undone.' };
   if (request.task === 'replace') {
     const node = engine.store.getState().nodes.byId[request.address];
     await guide.announce(`checking that ${request.name} is dead`);

@@ -12,7 +12,7 @@ import { readDeadlineMs } from '../whole-cluster.ts';
 /** A restore or replacement uses this context both as a command and on the screen. */
 export interface RecoveryWork {
   readonly engine: Engine;
-  readonly found: ClusterSetup;
+  readonly setup: ClusterSetup;
   readonly guide: RecoveryGuide;
   readonly actions: ActionsSource;
   /** These warn of what an unfinished talos-tui run may still do to the nodes. */
@@ -29,12 +29,12 @@ export const isNamed = (state: ClusterState): boolean => isSettled(state) || sta
 /** Waits until enough of the cluster is known, and returns the warnings to show with every change. */
 export async function readForRecovery(
   engine: Engine,
-  found: ClusterSetup,
+  setup: ClusterSetup,
   task: Exclude<RecoveryTask, 'backup'>,
 ): Promise<readonly string[]> {
   if (task === 'restore') await whenSettled(engine.store, readDeadlineMs, isNamed);
   else await whenWhole(engine, readDeadlineMs);
   const { clusterName, context } = engine.store.getState();
-  const run = unfinishedRun(found.stateFolder, lastValue(clusterName) ?? context, await findClusterId(engine));
+  const run = unfinishedRun(setup.stateFolder, lastValue(clusterName) ?? context, await findClusterId(engine));
   return run === null ? [] : [run];
 }

@@ -57,17 +57,17 @@ function create({ settings: { upgrade }, stateFolder, faults }: Setup): OpenRele
 const opened = new WeakMap<Setup, OpenReleases>();
 
 /** Merges the built-in, configured and last downloaded releases, once per setup. It makes no request. */
-export function openReleases(found: Setup): OpenReleases {
-  const releases = opened.get(found) ?? create(found);
-  opened.set(found, releases);
+export function openReleases(setup: Setup): OpenReleases {
+  const releases = opened.get(setup) ?? create(setup);
+  opened.set(setup, releases);
   return releases;
 }
 
 const checkEveryMs = 15 * 60_000;
 
 /** Refreshes the lists when allowed and due; a failure shows only in their date. Returns a stop function. */
-export function keepUpReleases(found: Setup): () => void {
-  const refresh = (): void => void openReleases(found).list?.refresh();
+export function keepUpReleases(setup: Setup): () => void {
+  const refresh = (): void => void openReleases(setup).list?.refresh();
   const timers = [setTimeout(refresh, 0).unref(), setInterval(refresh, checkEveryMs).unref()];
   return () => timers.forEach(clearTimeout);
 }

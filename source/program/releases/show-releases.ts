@@ -4,9 +4,9 @@ import { readMuted } from '../muted.ts';
 import { openReleases } from './releases.ts';
 
 /** Also loads the muted findings into the store. It makes no request, and returns a stop function. */
-export function showReleases(store: ClusterStore, found: ClusterSetup): () => void {
-  const { getState, subscribe } = openReleases(found);
-  update(store, (state) => ({ ...state, muted: readMuted(found, state) }));
+export function showReleases(store: ClusterStore, setup: ClusterSetup): () => void {
+  const { getState, subscribe } = openReleases(setup);
+  update(store, (state) => ({ ...state, muted: readMuted(setup, state) }));
   const show = (): void => update(store, (state) => ({ ...state, releases: getState() }));
   show();
   return subscribe(show);

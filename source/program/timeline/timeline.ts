@@ -7,15 +7,15 @@ import type { ClusterSetup } from '../find.ts';
 import { readHistory } from '../history.ts';
 
 /** The recorder stops when the engine does. */
-export function openTimeline({ store: cluster, client, feed, beforeStop }: Engine, found: ClusterSetup): Recorder {
+export function openTimeline({ store: cluster, client, feed, beforeStop }: Engine, setup: ClusterSetup): Recorder {
   const recorder = createRecorder({
     cluster,
     client,
     readFromNodes: feed.readFromNodes,
     readBoots: (address, options) => readBoots(feed.follow, address, options),
-    folder: timelineFolder(found.stateFolder, cluster.getState()),
-    ...(found.settings.nodesFrom === 'configuration' && { only: found.settings.nodes }),
-    readChanges: () => readHistory(found, cluster.getState()),
+    folder: timelineFolder(setup.stateFolder, cluster.getState()),
+    ...(setup.settings.nodesFrom === 'configuration' && { only: setup.settings.nodes }),
+    readChanges: () => readHistory(setup, cluster.getState()),
     now: Date.now,
   });
   beforeStop(async () => recorder.stop());
@@ -23,5 +23,5 @@ export function openTimeline({ store: cluster, client, feed, beforeStop }: Engin
 }
 
 /** Commands call this after the cluster has been read. It does not mark the timeline as viewed. */
-export const readTimeline = (engine: Engine, found: ClusterSetup, signal: AbortSignal): Promise<Timeline> =>
-  openTimeline(engine, found).read(signal);
+export const readTimeline = (engine: Engine, setup: ClusterSetup, signal: AbortSignal): Promise<Timeline> =>
+  openTimeline(engine, setup).read(signal);

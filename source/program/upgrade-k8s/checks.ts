@@ -112,7 +112,7 @@ async function ofControlPlanes(
 /** Finds the blockers and warnings that concern the whole cluster or the user's folder, not a single node. */
 export async function surveyKubernetesUpgrade(
   engine: Engine,
-  found: ClusterSetup,
+  setup: ClusterSetup,
   upgrade: KubernetesUpgrade,
   signal: AbortSignal,
 ): Promise<UpgradeSurvey> {
@@ -120,13 +120,13 @@ export async function surveyKubernetesUpgrade(
   const to = minorOf(upgrade.to) ?? '';
   const running = selectNodes(state.nodes).flatMap((node) => minorOf(kubernetesVersionOf(node) ?? '') ?? []);
   const [from = to] = running.sort(compareMinors);
-  const pods = ofControlPlanes(engine, found, upgrade.to, signal);
+  const pods = ofControlPlanes(engine, setup, upgrade.to, signal);
   if (compareMinors(from, to) >= 0) return pods;
   // The folder is read in the background, so its program must not prompt for a password now.
-  const folder = folderOpener(found, false)().then((one) => one.read(runningCluster(state, engine), signal));
+  const folder = folderOpener(setup, false)().then((one) => one.read(runningCluster(state, engine), signal));
   const [{ upgradeFindings, repairs }, ...others] = await Promise.all([
     pods,
-    inCluster(engine, found, [from, to], signal),
+    inCluster(engine, setup, [from, to], signal),
     folder.then((one) => inFolder(one, [from, to])),
   ]);
   return { upgradeFindings: [...upgradeFindings, ...others.flat()], repairs };

@@ -32,7 +32,7 @@ import { updateManifests } from './update-manifests.ts';
 
 interface ManifestsJob {
   readonly engine: Engine;
-  readonly found: ClusterSetup;
+  readonly setup: ClusterSetup;
   readonly upgrade: UpgradeSource;
   readonly guide: ManifestsGuide;
 }
@@ -77,14 +77,14 @@ async function readControlPlanes(engine: Engine) {
 }
 
 /** Only updates made from this machine are known. An interrupted update counts as failed. */
-function hasFailed(found: ClusterSetup, state: ClusterState): boolean {
-  const changes = placeChanges(readHistory(found, state), selectNodes(state.nodes));
+function hasFailed(setup: ClusterSetup, state: ClusterState): boolean {
+  const changes = placeChanges(readHistory(setup, state), selectNodes(state.nodes));
   const last = changes.findLast(({ kind }) => kind === 'manifests');
   return last !== undefined && last.end !== 'succeeded';
 }
 
 /** Returns null while the control plane components differ in version, since an upgrade is then unfinished. */
-async function readStanding({ engine, found, upgrade }: ManifestsJob): Promise<Standing | null> {
+async function readStanding({ engine, setup, upgrade }: ManifestsJob): Promise<Standing | null> {
   const { store, surveyStore, feed, client } = engine;
   const { read, unread, older, reporter } = await readControlPlanes(engine);
   const [version, ...others] = new Set(read.map((one) => one.version));
@@ -103,7 +103,7 @@ async function readStanding({ engine, found, upgrade }: ManifestsJob): Promise<S
     talosctl: lastValue(program.version),
     talos: selectTalosVersions(store.getState().nodes).at(-1) ?? null,
     releases: upgrade.releases,
-    hasFailed: hasFailed(found, store.getState()),
+    hasFailed: hasFailed(setup, store.getState()),
     older,
     shown: shownAt(planned),
   };
@@ -145,12 +145,12 @@ function checkedRunner(job: ManifestsJob, offered: readonly string[]) {
  * @param after - after a Talos upgrade, the offer is made only if that upgrade brought newer manifests
  */
 export async function offerManifests(job: ManifestsJob, after: 'Kubernetes' | 'Talos'): Promise<ManifestsEnd> {
-  const { engine, found, guide } = job;
+  const { engine, setup, guide } = job;
   const standing = await readStanding(job);
   if (standing === null || (after === 'Talos' && standing.input.older.length === 0)) return 'not due';
   const { input, command, target } = standing;
   if (command === null) return 'current';
-  if ('instead' in command || target?.program !== found.settings.talosctlPath) {
+  if ('instead' in command || target?.program !== setup.settings.talosctlPath) {
     await guide.say('instead' in command ? command.instead : manifestLines(input));
     return 'left';
   }

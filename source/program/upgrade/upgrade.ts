@@ -37,14 +37,14 @@ export interface OpenUpgrade {
  */
 export function openUpgrade(
   engine: Engine,
-  found: ClusterSetup,
+  setup: ClusterSetup,
   typed: WantedUpgrade | null,
-  folder: FolderOpener = folderOpener(found, false),
+  folder: FolderOpener = folderOpener(setup, false),
 ): OpenUpgrade {
   const { store, survey, surveyStore } = engine;
-  const { settings, transport, stateFolder, program } = found;
+  const { settings, transport, stateFolder, program } = setup;
   const { upgrade: configured } = settings;
-  const { table: releases, list: releaseList } = openReleases(found);
+  const { table: releases, list: releaseList } = openReleases(setup);
   const { target, note } = readTarget(typed ?? notTyped, configured, releases);
   const everyNode = { ...(typed ?? notTyped), nodes: [], leaveOut: [], canary: null };
   const { run, power, isInProgress } = openRun({
@@ -56,7 +56,7 @@ export function openUpgrade(
     program,
     folder,
     findAgainst: async (wanted, signal) =>
-      (await import('../upgrade-k8s/checks.ts')).surveyKubernetesUpgrade(engine, found, wanted, signal),
+      (await import('../upgrade-k8s/checks.ts')).surveyKubernetesUpgrade(engine, setup, wanted, signal),
   });
   const upgrade: UpgradeSource = {
     run,

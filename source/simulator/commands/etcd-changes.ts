@@ -158,17 +158,19 @@ function change({ world }: Call, { node }: NodeState, { api, failure, id }: Chan
   }
   const problem = findRemovalBlocker(world, id);
   if (problem === null) return id;
-  return problem === notFound ? rpcError('NotFound', problem) : rpcError('Unknown', `${failure}: ${problem}`);
+  return problem === memberNotFoundMessage
+    ? rpcError('NotFound', problem)
+    : rpcError('Unknown', `${failure}: ${problem}`);
 }
 
-const notFound = 'etcdserver: member not found';
+const memberNotFoundMessage = 'etcdserver: member not found';
 
 /** Returns the error of etcd's strict reconfiguration check, if any (server/etcdserver, mayRemoveMember). */
 export function findRemovalBlocker(world: World, id: string): string | null {
   if (world.etcd.leader === null) return 'etcdserver: no leader';
   const listed = listedMembers(world);
   const gone = listed.find((one) => one.id === id);
-  if (!gone) return notFound;
+  if (!gone) return memberNotFoundMessage;
   const voters = listed.filter(({ state }) => !state.learner);
   if (voters.length === 1 && voters[0] === gone) {
     return 'etcdserver: re-configuration failed due to not enough started members';

@@ -70,10 +70,12 @@ export function list(call: Call): Promise<number> {
   const hasLabels = world.scenario.talosctlVersion !== '1.6.4';
   const header = ['MODE', 'UID', 'GID', 'SIZE(B)', 'LASTMOD', ...(hasLabels ? ['LABEL'] : []), 'NAME'];
   return streamRows(call, header, (state) => {
-    const found = findFile(rootFiles(world, state), path);
-    if (!found) return { error: `rpc error: code = Unknown desc = lstat ${path}: no such file or directory` };
+    const entryAtPath = findFile(rootFiles(world, state), path);
+    if (!entryAtPath) return { error: `rpc error: code = Unknown desc = lstat ${path}: no such file or directory` };
     const row = (file: SimulatedFile, name = file.name) => listed(file, name, world, hasLabels);
-    return found.entries ? [row(found, '.'), ...found.entries.map((entry) => row(entry))] : [row(found)];
+    return entryAtPath.entries
+      ? [row(entryAtPath, '.'), ...entryAtPath.entries.map((entry) => row(entry))]
+      : [row(entryAtPath)];
   });
 }
 
@@ -102,17 +104,17 @@ export function usage(call: Call): Promise<number> {
   // Depth is counted in slashes, so the entries of / are on the same level as / itself.
   const levels = (depth ?? 1) + (path === '/' ? 1 : 0);
   return streamRows(call, ['SIZE', 'NAME'], (state) => {
-    const found = findFile(rootFiles(call.world, state), path);
-    if (!found) return { error: `lstat ${path}: no such file or directory` };
-    return [...usedBy(found, levels), [String(totalOf(found)), '.']];
+    const entryAtPath = findFile(rootFiles(call.world, state), path);
+    if (!entryAtPath) return { error: `lstat ${path}: no such file or directory` };
+    return [...usedBy(entryAtPath, levels), [String(totalOf(entryAtPath)), '.']];
   });
 }
 
 function readFile(world: World, state: NodeState, path: string): string | { readonly error: string } {
-  const found = findFile(rootFiles(world, state), path);
-  if (!found) return { error: `stat ${path}: no such file or directory` };
-  if (!found.mode.startsWith('-')) return { error: 'path must be a regular file' };
-  return found.text?.() ?? `\u007fELF\u0002\u0001\u0000\u0000${found.name}`;
+  const entryAtPath = findFile(rootFiles(world, state), path);
+  if (!entryAtPath) return { error: `stat ${path}: no such file or directory` };
+  if (!entryAtPath.mode.startsWith('-')) return { error: 'path must be a regular file' };
+  return entryAtPath.text?.() ?? `\u007fELF\u0002\u0001\u0000\u0000${entryAtPath.name}`;
 }
 
 const files: Readonly<Record<string, (world: World, state: NodeState) => string>> = {

@@ -16,7 +16,7 @@ import { waitingMachine } from '../insecure.ts';
 import { olderServers } from '../older-servers.ts';
 import type { Resource } from '../resource-specs.ts';
 import { cellOf, isSensitive, typesNamed } from '../resource-types.ts';
-import { type FoundType, findResourceType } from '../resources.ts';
+import { findResourceType, type ResolvedResourceType } from '../resources.ts';
 import { isTalosctlFrom } from '../scenario.ts';
 import { brokenStream, follow, signalNotice, subscribe } from '../stream.ts';
 import type { NodeState, World } from '../world-state.ts';
@@ -105,7 +105,7 @@ export async function get(call: Call): Promise<number> {
   return call.line.watch ? watchType(call, type) : print(call, type, nodes, call.world);
 }
 
-function typeNamed(name: string, resolver: NodeState): FoundType | { readonly error: string } {
+function typeNamed(name: string, resolver: NodeState): ResolvedResourceType | { readonly error: string } {
   const meant = typesNamed(name);
   if (meant.length > 1) {
     const message = `resource type "${name}" is ambiguous: [${meant.map(({ type }) => type.toLowerCase()).join(' ')}]`;
@@ -137,7 +137,7 @@ async function versionErrors(call: Call, problem: string | null): Promise<readon
 }
 
 /** This always prints JSON, because talos-tui requests no other format. */
-function watchType(call: Call, type: FoundType): Promise<number> | number {
+function watchType(call: Call, type: ResolvedResourceType): Promise<number> | number {
   if (isSensitive(type) && roleOf(call.world) !== 'os:admin') return fail(call, notAuthorized.error);
   const id = call.line.words[2];
   return watch(call, {
@@ -150,7 +150,7 @@ function watchType(call: Call, type: FoundType): Promise<number> | number {
 /** A table is printed at the end, for all nodes. JSON and YAML are printed as they arrive. */
 async function print(
   call: Call,
-  type: FoundType,
+  type: ResolvedResourceType,
   nodes: readonly string[],
   world: World,
   reachOne = (target: string) => reach(world, target),
@@ -161,10 +161,10 @@ async function print(
   for (const target of nodes) {
     await waitForDials(call, [target]);
     const state = reachOne(target);
-    const found = 'error' in state ? state : find(state, world, type, call.line.words[2]);
-    if ('error' in found) errors.push(listError(call, target, found.error));
-    else if (write === null) rows.push(...found.resources.map((one) => asRow(target, type, one)));
-    else for (const one of found.resources) write(target, asDocument(found.state, type, one));
+    const lookup = 'error' in state ? state : find(state, world, type, call.line.words[2]);
+    if ('error' in lookup) errors.push(listError(call, target, lookup.error));
+    else if (write === null) rows.push(...lookup.resources.map((one) => asRow(target, type, one)));
+    else for (const one of lookup.resources) write(target, asDocument(lookup.state, type, one));
   }
   const header = [
     'NODE',
@@ -204,10 +204,12 @@ async function writer({ line, stdout }: Call): Promise<Write | null> {
   };
 }
 
-type Found = { readonly state: NodeState; readonly resources: readonly Resource[] } | { readonly error: string };
+type ResourceLookup =
+  | { readonly state: NodeState; readonly resources: readonly Resource[] }
+  | { readonly error: string };
 
 /** Returns the node's resources of this type, or only the one with `id`. */
-function find(state: NodeState, world: World, type: FoundType, id: string | undefined): Found {
+function find(state: NodeState, world: World, type: ResolvedResourceType, id: string | undefined): ResourceLookup {
   if (isSensitive(type) && roleOf(world) !== 'os:admin') {
     return notAuthorized;
   }
@@ -217,13 +219,13 @@ function find(state: NodeState, world: World, type: FoundType, id: string | unde
   return { error: `rpc error: code = NotFound desc = resource ${name} doesn't exist` };
 }
 
-function asRow(target: string, type: FoundType, { id, change, spec }: Resource): string[] {
+function asRow(target: string, type: ResolvedResourceType, { id, change, spec }: Resource): string[] {
   const cells = type.columns.map((column) => cellOf(spec, column));
   return [target, type.namespace, type.display, String(id), String(change.version), ...cells];
 }
 
 /** The fields are in the order of the YAML output. */
-function asDocument({ bootedAt }: NodeState, type: FoundType, { id, change, spec, createdAt }: Resource) {
+function asDocument({ bootedAt }: NodeState, type: ResolvedResourceType, { id, change, spec, createdAt }: Resource) {
   return {
     metadata: {
       namespace: type.namespace,

@@ -106,7 +106,7 @@ export function pidOf(world: World, state: NodeState, name: string): number | nu
 /** Returns the part of /proc/PID/stat that talos-tui reads, or null if there is no such process. */
 export function statOf(world: World, state: NodeState, path: string): string | null {
   const pid = /^\/proc\/(\d+)\/stat$/.exec(path)?.[1];
-  const found = running(world, state).find((one) => String(one.pid) === pid);
-  if (!found) return null;
-  return `${found.pid} (${nameOf(found)}) S ${found.parent} ${found.pid} ${found.pid} 0 -1 4194560`;
+  const match = running(world, state).find((one) => String(one.pid) === pid);
+  if (!match) return null;
+  return `${match.pid} (${nameOf(match)}) S ${match.parent} ${match.pid} ${match.pid} 0 -1 4194560`;
 }

@@ -102,15 +102,15 @@ function list(answers: readonly Services[], now: number): string {
 }
 
 function describe({ target, value }: Services, id: string, now: number): readonly (readonly string[])[] {
-  const found = value.find((candidate) => candidate.id === id);
-  if (!found) return [];
+  const match = value.find((candidate) => candidate.id === id);
+  if (!match) return [];
   return [
     ['NODE', target],
     ['ID', id],
-    ['STATE', found.state],
-    ['HEALTH', found.health],
-    ...(found.healthError === null ? [] : [['LAST HEALTH MESSAGE', found.healthError]]),
-    ...found.events.map(({ state, message, at }, index) => [
+    ['STATE', match.state],
+    ['HEALTH', match.health],
+    ...(match.healthError === null ? [] : [['LAST HEALTH MESSAGE', match.healthError]]),
+    ...match.events.map(({ state, message, at }, index) => [
       index === 0 ? 'EVENTS' : '',
       `[${state}]: ${message} (${duration(now - at)} ago)`,
     ]),

@@ -65,8 +65,8 @@ function noteUnread({ surveyStore, now }: ActionOptions, message: string): void 
 
 /** Lets the plan list the replicas on a removed machine. A failure does not block, as the machine is gone anyway. */
 async function readReplicas(options: ActionOptions, signal: AbortSignal): Promise<void> {
-  const found = await nodeObjects(options, signal, readForPlan(options));
-  if ('problem' in found && !signal.aborted) noteUnread(options, found.problem);
+  const result = await nodeObjects(options, signal, readForPlan(options));
+  if ('problem' in result && !signal.aborted) noteUnread(options, result.problem);
 }
 
 /** Reads the Node objects and returns the reasons why Kubernetes would refuse the change. */
@@ -77,14 +77,14 @@ async function checkNodeObjectChange(
   signal: AbortSignal,
 ): Promise<readonly string[]> {
   const read = request.kind === 'drain' ? readForPlan(options) : options.listNodes;
-  const found = await nodeObjects(options, signal, read);
+  const result = await nodeObjects(options, signal, read);
   const { instead } = step;
-  if (!('problem' in found)) {
+  if (!('problem' in result)) {
     if (request.kind === 'delete node') await readReplicas(options, signal);
-    return judgeNodes(request, step, found.nodes);
+    return judgeNodes(request, step, result.nodes);
   }
   const elsewhere = `if kubectl reaches the cluster: ${instead}`;
-  return [`its Node object cannot be read: ${found.problem}; ${elsewhere}`];
+  return [`its Node object cannot be read: ${result.problem}; ${elsewhere}`];
 }
 
 /** The machine may have a new address that the live view lacks, so the addresses listed by etcd are probed. */
@@ -118,17 +118,17 @@ async function findingsOfKubernetes(options: ActionOptions, memberId: string, si
   const member = selectMembers(state).find(({ id }) => id === memberId);
   const node = member?.address ? state.nodes.byId[member.address] : undefined;
   if (!member || node?.contact.state === 'answering') return blocking([]);
-  const found = await nodeObjects(options, signal);
-  if ('problem' in found) {
-    noteUnread(options, found.problem);
-    return { blocked: [], warnings: [deathUnconfirmed(member.name, found.problem)] };
+  const result = await nodeObjects(options, signal);
+  if ('problem' in result) {
+    noteUnread(options, result.problem);
+    return { blocked: [], warnings: [deathUnconfirmed(member.name, result.problem)] };
   }
   await readReplicas(options, signal);
-  const own = nodeObjectsOf(silentMachineOf(node ?? null, member), found.nodes, selectNodes(state.nodes));
+  const own = nodeObjectsOf(silentMachineOf(node ?? null, member), result.nodes, selectNodes(state.nodes));
   return blocking(own.some(({ ready }) => ready) ? [stillReady(member.name)] : []);
 }
 
-async function foundAnew(options: ActionOptions, { request, step, signal, notify }: StepCheck): Promise<Findings> {
+async function runLiveChecks(options: ActionOptions, { request, step, signal, notify }: StepCheck): Promise<Findings> {
   notify('reading all nodes again');
   const unread = await readLive(options, signal);
   if (unread !== null) return blocking([unread]);
@@ -152,15 +152,15 @@ async function foundAnew(options: ActionOptions, { request, step, signal, notify
 /** Plans the step again, using only values that were read after this call started. */
 export async function checkStep(options: ActionOptions, check: StepCheck): Promise<CheckedStep> {
   const { request, step, planAnew, signal } = check;
-  const found = await foundAnew(options, check);
+  const result = await runLiveChecks(options, check);
   const planned = planAnew().steps.find(({ key }) => key === step.key);
   if (!planned) {
     const blocked = ['no longer needed, because its target is gone'];
     return { step: { ...step, blocked }, before: null };
   }
-  const blocked = [...new Set([...planned.blocked, ...found.blocked])];
+  const blocked = [...new Set([...planned.blocked, ...result.blocked])];
   if (blocked.length > 0) return { step: { ...planned, blocked }, before: null };
-  const warnings = [...found.warnings, ...planned.warnings];
+  const warnings = [...result.warnings, ...planned.warnings];
   const checked = await withMachine(options, { ...planned, warnings }, step, signal);
   if (checked.blocked.length > 0) return { step: checked, before: null };
   return { step: checked, before: await observeActionTarget(options, request, checked, signal) };

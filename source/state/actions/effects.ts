@@ -83,10 +83,10 @@ export function createActionEffects(given: ActionEffectsOptions): ActionEffects 
     checking = { ticket, abort: () => abort.abort() };
     const signal = AbortSignal.any([abort.signal, ended]);
     try {
-      const found = await checkStep(options, { request, step, planAnew, notify: createReporter(ticket), signal });
+      const result = await checkStep(options, { request, step, planAnew, notify: createReporter(ticket), signal });
       if (signal.aborted) return;
-      before = found.before;
-      answer({ type: 'checked', ticket, step: found.step });
+      before = result.before;
+      answer({ type: 'checked', ticket, step: result.step });
     } catch (error) {
       // An internal error must block the step.
       answer({ type: 'checked', ticket, step: { ...step, blocked: [messageOf(error)] } });
@@ -103,8 +103,8 @@ export function createActionEffects(given: ActionEffectsOptions): ActionEffects 
   /** A virtual IP may have moved since the check. */
   async function findMachineMismatch({ command, machine }: ActionStep): Promise<string | null> {
     if (command === null || machine === null) return null;
-    const found = await findMachine(options, command, machine, ended);
-    return 'problem' in found ? found.problem : null;
+    const result = await findMachine(options, command, machine, ended);
+    return 'problem' in result ? result.problem : null;
   }
 
   async function run(effect: Of<'start'>, plan: ActionPlan): Promise<CommandEnd> {

@@ -70,13 +70,13 @@ async function observeEtcd(options: ActionOptions, address: string, signal: Abor
 }
 
 async function observeNodeObjects(options: ActionOptions, signal: AbortSignal): Promise<StepObservation> {
-  const found = await nodeObjects(options, signal);
+  const result = await nodeObjects(options, signal);
   const blind = createEmptyObservation(options.now());
-  if (!('nodes' in found)) return blind;
+  if (!('nodes' in result)) return blind;
   return {
     ...blind,
-    nodeNames: found.nodes.map(({ name }) => name),
-    cordoned: found.nodes.filter(({ cordoned }) => cordoned).map(({ name }) => name),
+    nodeNames: result.nodes.map(({ name }) => name),
+    cordoned: result.nodes.filter(({ cordoned }) => cordoned).map(({ name }) => name),
   };
 }
 

@@ -197,8 +197,8 @@ export function makeChange(input: ChangeInput): MadeChange | Exclude<ChangeStand
   const wrong = findConfigBlocker(read.documents, kept, talosVersion);
   if (wrong) return { kind: 'blocked', ...wrong };
   const all = compareConfigurations(read.documents, kept, publicKeyOf);
-  const found = inForm === kept ? all : compareConfigurations(read.documents, inForm, publicKeyOf);
-  const [gone, others] = [true, false].map((is) => found.filter((one) => takesAway(one) === is));
+  const valueDifferences = inForm === kept ? all : compareConfigurations(read.documents, inForm, publicKeyOf);
+  const [gone, others] = [true, false].map((is) => valueDifferences.filter((one) => takesAway(one) === is));
   const differences = [...(gone ?? []), ...(others ?? [])];
   if (all.length === 0) {
     return {
@@ -221,7 +221,7 @@ export function makeChange(input: ChangeInput): MadeChange | Exclude<ChangeStand
         stays,
         method,
         upgrade,
-        ...(found !== all && { withMoves: all }),
+        ...(valueDifferences !== all && { withMoves: all }),
       },
     },
     text,

@@ -206,9 +206,9 @@ export function createNewConfigurations(options: NewConfigurationsOptions): NewC
     },
     async prepare(task, address, signal) {
       texts.delete(address);
-      const found: (MadeChange | NotReady)[] = [];
-      await makeEach(options, task, [address], signal, (_, made) => found.push(made));
-      const [made] = found;
+      const results: (MadeChange | NotReady)[] = [];
+      await makeEach(options, task, [address], signal, (_, made) => results.push(made));
+      const [made] = results;
       if (!made) return { kind: 'blocked', reason: 'it is no longer a node of this cluster', remedy: null };
       put(address, made);
       if ('text' in made) texts.set(address, made.text);

@@ -17,7 +17,7 @@ export async function readKept(
   signal: AbortSignal,
 ): Promise<ReadonlyMap<string, Kept | NotReady>> {
   const reading = await channel.readFromNodes(addresses, client.readConfigurations, { signal });
-  const found = addresses.map((address): readonly [string, Kept | NotReady] => {
+  const entries = addresses.map((address): readonly [string, Kept | NotReady] => {
     const there = reading.values.get(address);
     const kept = there?.disk?.text ?? there?.active?.text;
     if (there && kept !== undefined) return [address, { ...there, kept }];
@@ -25,7 +25,7 @@ export async function readKept(
     const reason = `its configuration cannot be read: ${failure?.message ?? 'no response'}`;
     return [address, { kind: 'blocked', reason, remedy: failure?.hint ?? null, isUnread: true }];
   });
-  return new Map(found);
+  return new Map(entries);
 }
 
 /** `replacement` holds the digests as a journal recorded them. */

@@ -51,7 +51,7 @@ const atOnce = 3;
 const againMs = 60_000;
 
 /** A context, with the function that checks its cluster. */
-export interface FoundContext {
+export interface ResolvedContext {
   readonly entry: ContextEntry;
   /** This is null if nothing can be learnt beyond the check that the entry already has. */
   readonly ask: ((signal: AbortSignal) => Promise<ContextCheck>) | null;
@@ -61,7 +61,7 @@ export interface FoundContext {
 export interface ContextFinder {
   /** Lists all contexts. Use `find` for the details of each. */
   list(): Promise<readonly ContextEntry[]>;
-  find(entry: ContextEntry): Promise<FoundContext>;
+  find(entry: ContextEntry): Promise<ResolvedContext>;
 }
 
 export interface ContextsState {
@@ -99,15 +99,15 @@ export function createContextList(finder: ContextFinder): ContextList {
     // Earlier results stay visible until new ones arrive.
     const entries = listed.map((entry) => (entry.isCurrent ? entry : (before(entry.name) ?? entry)));
     store.setState({ entries, failure: null });
-    const found: FoundContext[] = [];
+    const resolved: ResolvedContext[] = [];
     for (const one of listed) {
       const { entry, ask } = await finder.find(one);
       if (signal.aborted) return;
-      found.push({ entry, ask });
+      resolved.push({ entry, ask });
       put(entry.name, ask === null ? entry : { ...entry, check: before(entry.name)?.check ?? entry.check });
     }
     const limit = pLimit(atOnce);
-    const checks = found.map(({ entry, ask }) =>
+    const checks = resolved.map(({ entry, ask }) =>
       limit(async () => {
         if (ask === null || signal.aborted) return;
         const check = await ask(signal);

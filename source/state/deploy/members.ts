@@ -164,8 +164,8 @@ export function watchMachines(options: WatchOptions): () => void {
     const { record, machines, seen: before } = store.getState();
     const configuredAt = record?.machines.find((one) => one.address === address)?.configuredAt ?? null;
     const since = configuredAt === null ? null : now() - configuredAt;
-    const found = situationOf(member?.response ?? 'unknown', without, since, member?.stage);
-    const situation = situationAfter(before[address]?.situation, found, without);
+    const observed = situationOf(member?.response ?? 'unknown', without, since, member?.stage);
+    const situation = situationAfter(before[address]?.situation, observed, without);
     store.setState(({ seen }) => ({ seen: { ...seen, [address]: { situation, member } } }));
     const hasStarted = !machines[address] || !isWithoutConfiguration(before[address]?.situation);
     if (isWithoutConfiguration(situation) && hasStarted) await inspect(address);

@@ -140,9 +140,9 @@ function inForm(
   formOf: FormOf | null,
 ): { readonly there: NodeConfigurations; readonly oldForm: readonly string[] | null } {
   const { hostname, role, address } = matchedNode(node);
-  const found = (one: NodeConfigurations['disk']) =>
+  const convert = (one: NodeConfigurations['disk']) =>
     one?.documents && formOf?.(getEntryDocuments(entry), one.documents, { name: hostname ?? address, role });
-  const [active, disk] = [found(there.active), found(there.disk)];
+  const [active, disk] = [convert(there.active), convert(there.disk)];
   if (!active && !disk) return { there, oldForm: null };
   const own = disk ?? (there.disk?.documents ? null : active);
   return {

@@ -38,8 +38,8 @@ export function createServerAsker(options: ServerAskerOptions): ApiServerProber 
 
   async function readPorts(addresses: readonly string[], signal: AbortSignal): Promise<void> {
     if (addresses.length === 0) return;
-    const found = await readApiPorts(addresses, options, { signal, timeoutMs });
-    for (const [address, port] of found) ports.set(address, port);
+    const portsByAddress = await readApiPorts(addresses, options, { signal, timeoutMs });
+    for (const [address, port] of portsByAddress) ports.set(address, port);
   }
 
   return async (addresses, isRoutine, signal) => {

@@ -34,8 +34,8 @@ function refused(what: string, hint: string = other): AppError {
 /** Returns null if nothing exists at the path. */
 async function placeOf(named: string): Promise<string | null> {
   try {
-    const found = await lstat(named);
-    if (!found.isSymbolicLink()) return named;
+    const stats = await lstat(named);
+    if (!stats.isSymbolicLink()) return named;
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return null;
     throw error;
@@ -63,10 +63,10 @@ export async function readKubeconfigTarget(named: string): Promise<KubeconfigTar
   // O_NONBLOCK is needed because opening a pipe would otherwise wait for its other end.
   const file = await open(place, constants.O_RDONLY | constants.O_NONBLOCK | constants.O_NOFOLLOW);
   try {
-    const found = await file.stat();
-    const { uid, gid, size } = found;
-    if (found.isDirectory()) throw refused('the path is a directory', 'choose a file in it');
-    if (!found.isFile()) throw refused('the path is not a regular file');
+    const stats = await file.stat();
+    const { uid, gid, size } = stats;
+    if (stats.isDirectory()) throw refused('the path is a directory', 'choose a file in it');
+    if (!stats.isFile()) throw refused('the path is not a regular file');
     if (size > maxKubeconfigBytes) throw refused('the existing file is larger than 4 MiB');
     const bytes = await file.readFile();
     return { path: place, text: textOf(bytes), bytes, owner: { uid, gid } };

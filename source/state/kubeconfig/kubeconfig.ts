@@ -173,7 +173,7 @@ export function createKubeconfigFiles(options: KubeconfigOptions): KubeconfigFil
     const own = previewCount;
     checked = null;
     store.setState({ look: null });
-    let found: KubeconfigPreview;
+    let result: KubeconfigPreview;
     try {
       const target = await readKubeconfigTarget(request.path);
       if (own !== previewCount || !offer) return;
@@ -183,11 +183,11 @@ export function createKubeconfigFiles(options: KubeconfigOptions): KubeconfigFil
       const plan = planKubeconfig(offer.offered, there, request, await readListed(target, listed, offer));
       if (own !== previewCount) return;
       checked = { target, plan };
-      found = { request, path: target.path, plan, problem: null };
+      result = { request, path: target.path, plan, problem: null };
     } catch (error) {
-      found = { request, path: request.path, plan: null, problem: problemOf(error) };
+      result = { request, path: request.path, plan: null, problem: problemOf(error) };
     }
-    if (own === previewCount) store.setState({ look: found });
+    if (own === previewCount) store.setState({ look: result });
   }
 
   async function write(): Promise<KubeconfigWritten> {

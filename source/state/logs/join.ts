@@ -103,9 +103,9 @@ function createBefore({ known, tolerance }: JoinOptions, same: Same) {
   return {
     push(line: JoinLine): void {
       count++;
-      begun = [...begun, 0].flatMap((found) => {
-        const next = pattern[found];
-        return next && same(next, line) ? [found + 1] : [];
+      begun = [...begun, 0].flatMap((matched) => {
+        const next = pattern[matched];
+        return next && same(next, line) ? [matched + 1] : [];
       });
       if (begun[0] !== pattern.length || !last) return;
       begun.shift();

@@ -188,15 +188,15 @@ function readNote(job: NotePlace): NewestBackup | null {
  */
 export async function findNewest(job: NotePlace, now: number): Promise<NewestBackup | null> {
   const noted = readNote(job);
-  const found: NewestBackup[] = [];
+  const candidates: NewestBackup[] = [];
   for (const folder of new Set([job.privateFolder, ...(noted ? [path.dirname(noted.path)] : [])])) {
     const files = await readdir(folder).catch(() => []);
-    if (noted && files.some((file) => path.join(folder, file) === noted.path)) found.push(noted);
-    found.push(...backupsOf(files, job.cluster).map(({ file, at }) => ({ path: path.join(folder, file), at })));
+    if (noted && files.some((file) => path.join(folder, file) === noted.path)) candidates.push(noted);
+    candidates.push(...backupsOf(files, job.cluster).map(({ file, at }) => ({ path: path.join(folder, file), at })));
   }
   // A date in the future would hide a job that has stopped.
   return (
-    found
+    candidates
       .filter((one) => !isInFuture(one, now))
       .toSorted((a, b) => a.at - b.at)
       .at(-1) ?? null

@@ -4,7 +4,7 @@ import { turnOf } from '../../domain/run/turn.ts';
 import type { RunPlan } from '../../domain/run/types.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { formatErrorWithHint } from './dispatcher.ts';
-import { endedRuns, type FoundRun, findRun } from './find-run.ts';
+import { endedRuns, type FindRunResult, findRun } from './find-run.ts';
 import { stepFolder } from './followed-step.ts';
 import { createJournal, type Journal, type RunRecord, reopenJournal } from './journal.ts';
 import { type ClusterLock, lockCluster } from './lock.ts';
@@ -99,7 +99,7 @@ export function resumeOrWatchRun(place: RunPlace, clusterId: string): void {
 /** The run is read again, because it may have changed before the lock was taken. Throws file system errors. */
 function takeUp(place: RunPlace, clusterId: string, lock: OurLock): void {
   const { stateFolder, hold } = place;
-  let found: FoundRun;
+  let found: FindRunResult;
   let opened: ReturnType<typeof reopenJournal> = null;
   try {
     found = findRun(stateFolder, clusterId);

@@ -14,7 +14,7 @@ const maxJournalsToRead = 50;
 /** The first line of a journal holds the plan. This limit exceeds the size of any real plan. */
 const maxHeaderBytes = 4 * 1024 * 1024;
 
-export type FoundRun =
+export type FindRunResult =
   | { readonly kind: 'none' }
   /** The run should be resumed, because it has not ended or its report is missing. */
   | { readonly kind: 'run'; readonly file: string; readonly state: RunState }
@@ -67,7 +67,7 @@ function read(file: string): Read {
  * Finds this cluster's run to resume. An unreadable journal blocks only if the cluster has no newer journal and nothing
  * shows that its run has ended.
  */
-export function findRun(stateFolder: string, clusterId: string): FoundRun {
+export function findRun(stateFolder: string, clusterId: string): FindRunResult {
   let isNewest = true;
   for (const file of journalFiles(stateFolder).slice(0, maxJournalsToRead)) {
     const result = read(file);

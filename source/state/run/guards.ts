@@ -183,10 +183,10 @@ export function createOutageGuard(context: EffectContext): OutageGuard {
     async watchDrain(signal) {
       for (let losses = 0; needsWholeData(state()); ) {
         await pause(limits.members, signal);
-        const found = signal.aborted ? null : await dataObjection(context, true, signal);
+        const blocker = signal.aborted ? null : await dataObjection(context, true, signal);
         if (signal.aborted) break;
-        losses = found?.certainty === 'certain' ? losses + 1 : 0;
-        if (found && losses >= lossesNeeded) return found.reason;
+        losses = blocker?.certainty === 'certain' ? losses + 1 : 0;
+        if (blocker && losses >= lossesNeeded) return blocker.reason;
       }
       return null;
     },
@@ -194,9 +194,10 @@ export function createOutageGuard(context: EffectContext): OutageGuard {
       const isStoppable = (): boolean => !isOver(of, signal) && standOf(of) !== 'no';
       for (let losses = 0; isStoppable(); ) {
         await pause(limits.members, signal);
-        const found = isStoppable() ? strongest(await objectionsTo(context, of, isDrained, signal)) : null;
-        losses = found ? losses + 1 : 0;
-        if (found && (found.certainty === 'certain' || losses >= lossesNeeded)) return stop(of, found.reason, signal);
+        const blocker = isStoppable() ? strongest(await objectionsTo(context, of, isDrained, signal)) : null;
+        losses = blocker ? losses + 1 : 0;
+        if (blocker && (blocker.certainty === 'certain' || losses >= lossesNeeded))
+          return stop(of, blocker.reason, signal);
       }
     },
   };

@@ -81,8 +81,8 @@ interface BundleOptions {
 
 /** Turns a talosctl progress bar into "100 % · intel: collect dmesg.log". Returns null for other lines. */
 function parseProgressLine(line: string): string | null {
-  const found = /(\d{1,3})% +(\S+): *(.*)$/.exec(sanitizeLine(line));
-  return found ? `${found[1]} % · ${found[2]}: ${found[3]}` : null;
+  const match = /(\d{1,3})% +(\S+): *(.*)$/.exec(sanitizeLine(line));
+  return match ? `${match[1]} % · ${match[2]}: ${match[3]}` : null;
 }
 
 /** Reports talosctl's progress bars, where each update replaces the last. */

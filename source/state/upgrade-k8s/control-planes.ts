@@ -61,12 +61,12 @@ export function createControlPlanes(options: ControlPlanesOptions): ControlPlane
   }
 
   async function readPort(address: string, signal: AbortSignal): Promise<number> {
-    const found = await readApiPorts(
+    const portsByAddress = await readApiPorts(
       [address],
       { client, readFromNodes: feed.readFromNodes },
       { signal, timeoutMs: readMs },
     );
-    const port = found.get(address);
+    const port = portsByAddress.get(address);
     if (port !== undefined) ports.set(address, port);
     return ports.get(address) ?? defaultApiPort;
   }

@@ -178,8 +178,8 @@ export function readDiskRow(row: Row): DiskRow | null {
 const gigabyte = 1e9;
 
 function number(cell: string | undefined, pattern: RegExp): number | null {
-  const found = pattern.exec(cell ?? '')?.[1];
-  return found === undefined ? null : Number(found);
+  const digits = pattern.exec(cell ?? '')?.[1];
+  return digits === undefined ? null : Number(digits);
 }
 
 function bytes(cell: string | undefined): number | null {

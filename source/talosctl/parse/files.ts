@@ -99,9 +99,9 @@ function readTail(line: string, rest: string, header: string): readonly [string,
 }
 
 function readEntry(line: string, header: string, now: number): Piece<FileEntry> | null {
-  const found = entryRow.exec(line);
-  if (!found) return null;
-  const [, node = '', mode = '', userId, groupId, bytes, moment = '', rest = ''] = found;
+  const match = entryRow.exec(line);
+  if (!match) return null;
+  const [, node = '', mode = '', userId, groupId, bytes, moment = '', rest = ''] = match;
   const [label, display] = readTail(line, rest, header);
   const kind = kindOf(mode);
   const whole = unescapedCell(display);

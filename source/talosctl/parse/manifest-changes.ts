@@ -44,7 +44,7 @@ export function readManifestChanges(stdout: string): ManifestChanges | null {
   const lines = stdout.split(/\r?\n/);
   const start = lines.findIndex((line) => heading.test(line));
   if (start === -1) return null;
-  const found: Record<keyof ManifestChanges, string[]> = {
+  const changes: Record<keyof ManifestChanges, string[]> = {
     created: [],
     changed: [],
     deleted: [],
@@ -56,9 +56,9 @@ export function readManifestChanges(stdout: string): ManifestChanges | null {
     const action = actions.get(word);
     const [, processed] = /^ > processing manifest (\S+)$/.exec(line) ?? [];
     if (processed !== undefined) manifest = processed;
-    else if (oldChange.test(line)) found.changed.push(sanitizeLine(manifest));
-    else if (action === undefined) found.unknown.push(sanitizeMessage(line));
-    else if (action !== null) found[action].push(sanitizeLine(subject));
+    else if (oldChange.test(line)) changes.changed.push(sanitizeLine(manifest));
+    else if (action === undefined) changes.unknown.push(sanitizeMessage(line));
+    else if (action !== null) changes[action].push(sanitizeLine(subject));
   }
-  return found;
+  return changes;
 }

@@ -39,8 +39,8 @@ export const isInstallerFailure = (text: string): boolean => failedInstaller.tes
 
 export function problemKindOf(text: string): ReportedProblemKind {
   if (isInstallerFailure(text)) return 'install';
-  const found = kinds.find(([pattern]) => pattern.test(text));
-  if (found) return found[1];
+  const matched = kinds.find(([pattern]) => pattern.test(text));
+  if (matched) return matched[1];
   return classify(text).connection ? 'connection' : 'other';
 }
 
@@ -179,9 +179,9 @@ export function createEvictions(): Evictions {
     remove: (namespace, name) => pods.delete(keyOf(namespace, name)),
     refuse: (namespace, name, reason, at) => put(namespace, name, at, reason),
     readError(text, at) {
-      const found = [...text.matchAll(named)];
-      found.forEach((match, index) => {
-        const next = found[index + 1]?.index ?? text.length;
+      const matched = [...text.matchAll(named)];
+      matched.forEach((match, index) => {
+        const next = matched[index + 1]?.index ?? text.length;
         const reason = text.slice(match.index + match[0].length, next).replace(/(, |\])$/, '');
         put(match[2] ?? match[4] ?? '', match[1] ?? match[3] ?? '', at, reason);
       });

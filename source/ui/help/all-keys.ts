@@ -42,7 +42,7 @@ function groupsInOrder(
 }
 
 /** The binding must contain all the search words. A single character is matched against its keys. */
-function isFound(binding: Binding, group: KeyGroup, search: string): boolean {
+function isSearchMatch(binding: Binding, group: KeyGroup, search: string): boolean {
   const keys = binding.keys.map(keyLabel);
   if (graphemes(search).length === 1) return keys.includes(search);
   const text = [group, ...keys, binding.footer ?? '', binding.description].join(' ').toLowerCase();
@@ -68,7 +68,7 @@ export function allKeyLines(screen: Screen, columns: number): readonly Line[] {
         groupsOf(binding).includes(group) &&
         // Some keys work the same in all panes but differently on a page.
         (group !== 'everywhere' || binding.focus.includes(focus)) &&
-        (search === '' || isFound(binding, group, search)),
+        (search === '' || isSearchMatch(binding, group, search)),
     );
     if (own.length === 0) return [];
     const about = group === 'nodes' ? [lineOf(aboutMarks, 'dim')] : [];

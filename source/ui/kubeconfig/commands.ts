@@ -41,8 +41,8 @@ function findCurrentContextBlocker(screen: Screen): string | null {
 /** Returns the context name to display, and the initial text of its edit field. */
 function contextNames(screen: Screen): { readonly value: string; readonly text: string } {
   const { contextName, overwrites } = screen.view.getState().kubeconfig.wishes;
-  const { offered, look: found } = screen.everyday.files.kubeconfig.getState();
-  const free = found?.plan?.freeName ?? null;
+  const { offered, look: inspection } = screen.everyday.files.kubeconfig.getState();
+  const free = inspection?.plan?.freeName ?? null;
   const name = contextName ?? offered?.context;
   return {
     value: name === undefined ? 'the name from Talos' : `${name}${free ? ' (already exists)' : ''}`,
@@ -124,11 +124,11 @@ export function openKubeconfigPage(screen: Screen): void {
 }
 
 export function findKubeconfigWriteBlocker(screen: Screen): string | null {
-  const { isReading, failure, look: found } = screen.everyday.files.kubeconfig.getState();
+  const { isReading, failure, look: inspection } = screen.everyday.files.kubeconfig.getState();
   if (isReading) return 'still loading';
   if (failure) return failure.message;
-  if (!found) return 'still checking the file';
-  return found.problem ?? found.plan?.blocked ?? null;
+  if (!inspection) return 'still checking the file';
+  return inspection.problem ?? inspection.plan?.blocked ?? null;
 }
 
 export async function writeKubeconfigNow(screen: Screen): Promise<void> {
@@ -152,8 +152,8 @@ export async function writeKubeconfigNow(screen: Screen): Promise<void> {
 
 /** Asks for confirmation only if an entry would be replaced. */
 export function writeKubeconfig(screen: Screen): void {
-  const { look: found } = screen.everyday.files.kubeconfig.getState();
-  if (found?.plan?.replaces) openPageField(screen, 'kubeconfig', 'confirm');
+  const { look: inspection } = screen.everyday.files.kubeconfig.getState();
+  if (inspection?.plan?.replaces) openPageField(screen, 'kubeconfig', 'confirm');
   else void writeKubeconfigNow(screen);
 }
 

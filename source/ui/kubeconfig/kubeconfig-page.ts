@@ -97,11 +97,11 @@ const tryAgain = 'leave this page and try again';
 
 function detailsOf(screen: Screen, columns: number): readonly Line[] {
   const state = screen.everyday.files.kubeconfig.getState();
-  const found = state.look;
+  const inspection = state.look;
   const isWritten = screen.view.getState().kubeconfig.written !== null;
-  const real = found && found.path !== found.request.path ? found.path : null;
+  const real = inspection && inspection.path !== inspection.request.path ? inspection.path : null;
   return paragraphs([
-    [...resultLines(screen, columns), ...(found?.plan && !isWritten ? planLines(found.plan, columns) : [])],
+    [...resultLines(screen, columns), ...(inspection?.plan && !isWritten ? planLines(inspection.plan, columns) : [])],
     [
       ...(real === null ? [] : labelled('resolves to', sanitizeLine(real), columns)),
       ...offeredLines(screen, state, columns),

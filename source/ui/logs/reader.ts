@@ -25,7 +25,7 @@ function unseenOf(order: LogOrder, arrived: number, last: LinePlace | undefined)
   return Math.min(arrived, order.after(last, arrived).filter(({ ring, line }) => !ring.mark(line)).length);
 }
 
-const found = (selection: Selection | null): SearchHit | null =>
+const toScanProgress = (selection: Selection | null): SearchHit | null =>
   selection && { count: selection.count, progress: selection.progress };
 
 /** Returns undefined if the steps go past the last line. Steps up stop at the first line. */
@@ -173,8 +173,8 @@ export function createLogReader(options: LookerOptions): LogReader {
       if (!selection) return null;
       return (direction === 1 ? selection.after(from, 1) : selection.before(from, 1))[0] ?? null;
     },
-    hits: (view) => found(looker.hits(view)),
-    passed: (view) => (hasFilter(view) ? found(looker.passed(view)) : null),
+    hits: (view) => toScanProgress(looker.hits(view)),
+    passed: (view) => (hasFilter(view) ? toScanProgress(looker.passed(view)) : null),
     hidesRequests: looker.hidesRequests,
     hitsIn(view, text) {
       const pattern = patternOf(view.search);

@@ -53,7 +53,7 @@ export function silenceText(sources: readonly FollowedLog[], { byId }: Nodes): s
 const count = (value: number): string => value.toLocaleString('en-US');
 
 /** Returns e.g. "12 lines", or "12 lines, 40 % searched" during a search. */
-function foundText({ count: number, progress }: SearchHit, one: string, several: string): string {
+function describeMatchCount({ count: number, progress }: SearchHit, one: string, several: string): string {
   const label = `${count(number)} ${number === 1 ? one : several}`;
   return progress < 1 ? `${label}, ${Math.floor(progress * 100)} % searched` : label;
 }
@@ -70,11 +70,11 @@ function filterText(view: LogView, passed: SearchHit | null, typedWidth: number)
   if (!passed) return null;
   const level = view.level > 0 ? describeLevelFilter(view.level) : '';
   const label = [clip(view.filter.trim(), typedWidth), level].filter(Boolean).join(', ');
-  return `& ${label}: ${foundText(passed, 'line', 'lines')}`;
+  return `& ${label}: ${describeMatchCount(passed, 'line', 'lines')}`;
 }
 
 function searchText(view: LogView, hits: SearchHit | null, typedWidth: number): string | null {
-  return hits && `/ ${clip(view.search, typedWidth)}: ${foundText(hits, 'line', 'lines')}`;
+  return hits && `/ ${clip(view.search, typedWidth)}: ${describeMatchCount(hits, 'line', 'lines')}`;
 }
 
 const maxCountedLines = 1000;

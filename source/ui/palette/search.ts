@@ -43,11 +43,11 @@ const elsewhere = 2.5;
 export function bestFirst<Entry extends Findable>(entries: readonly Entry[], filter: string): readonly Entry[] {
   const typed = filter.trim().replaceAll(/\s+/g, ' ');
   if (typed === '') return entries;
-  const found = entries.flatMap((entry) => {
+  const matched = entries.flatMap((entry) => {
     const isItsKey = entry.isHere && entry.keys === typed;
     const fit = isItsKey ? -1 : fitOfAll(typed.toLowerCase(), entry);
     return Number.isFinite(fit) ? [{ entry, fit, rank: fit + (entry.isHere ? 0 : elsewhere) }] : [];
   });
-  const good = found.filter(({ fit }) => fit < weakest);
-  return (good.length > 0 ? good : found).sort((one, other) => one.rank - other.rank).map(({ entry }) => entry);
+  const good = matched.filter(({ fit }) => fit < weakest);
+  return (good.length > 0 ? good : matched).sort((one, other) => one.rank - other.rank).map(({ entry }) => entry);
 }

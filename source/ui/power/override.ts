@@ -71,8 +71,8 @@ export function getPowerOverridePrompt(screen: Screen): ConfirmQuestion | null {
 /** Overrides the selected check's blockers whose confirmation word matches the typed text. */
 export function overrideTyped(screen: Screen, { state }: PageField, check = checkAtCursor(screen)): void {
   if (!check) return;
-  const found = overridableFindings(check).filter((one) => getPowerOverrideWord(screen, check, one) === state.text);
-  setOverrides(screen, [...chosen(screen), ...found.map(({ address, key }) => ({ check: check.id, address, key }))]);
+  const matches = overridableFindings(check).filter((one) => getPowerOverrideWord(screen, check, one) === state.text);
+  setOverrides(screen, [...chosen(screen), ...matches.map(({ address, key }) => ({ check: check.id, address, key }))]);
 }
 
 const overridesOf = (screen: Screen, here: PowerCheck | undefined): readonly PowerOverride[] =>

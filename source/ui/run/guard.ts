@@ -90,9 +90,9 @@ export function createGuard({ view, run, actions, later, onFound, openField }: G
   function settle(now: RunView): void {
     for (const silence of silences) silence.settle();
     settleReport(now);
-    const isFound = isRunThere(now) && !wasThere;
+    const hasRunAppeared = isRunThere(now) && !wasThere;
     wasThere = isRunThere(now);
-    if (!isFound || !isWizardIdle(view.getState())) return;
+    if (!hasRunAppeared || !isWizardIdle(view.getState())) return;
     onFound();
     settle(now);
   }

@@ -121,9 +121,9 @@ export const filesBindings: readonly Binding[] = [
     footer: 'open',
     description: 'open the directory, follow the link, or open the file in $PAGER',
     ...planned((screen) => {
-      const found = entryAtCursor(screen);
-      if (found === null) return 'nothing to open';
-      return findOpenEntryBlocker(found.entry) ?? (() => open(screen, found));
+      const selected = entryAtCursor(screen);
+      if (selected === null) return 'nothing to open';
+      return findOpenEntryBlocker(selected.entry) ?? (() => open(screen, selected));
     }),
   },
   {

@@ -73,9 +73,9 @@ function commandsLines(commands: readonly string[], columns: number): readonly L
 export function plannedStepLines(steps: readonly StepText[], columns: number): readonly Line[] {
   const all = steps.flatMap(({ commands }) => commands);
   const flags = sharedFlags(all);
-  const found = [...new Set(all.flatMap((command) => command.match(hash) ?? []))];
+  const allHashes = [...new Set(all.flatMap((command) => command.match(hash) ?? []))];
   // Hashes are not shortened if two have the same prefix, because they would look identical.
-  const hashes = new Set(found.map(shortHash)).size === found.length ? found : [];
+  const hashes = new Set(allHashes.map(shortHash)).size === allHashes.length ? allHashes : [];
   const short = (command: string): string =>
     command
       .replace(connection, (flag) => (flags.includes(flag) ? '' : flag))

@@ -178,10 +178,10 @@ const rowOf = (finding: DriftFinding, addresses: readonly string[] = []): DriftR
 });
 
 function nodeRows(nodes: DriftState['nodes'], addresses: readonly string[]): readonly DriftRow[] {
-  const found = addresses.flatMap((address) =>
+  const entries = addresses.flatMap((address) =>
     findingsOf(nodes[address]).map((finding) => ({ address, ...rowOf(finding) })),
   );
-  return [...Map.groupBy(found, ({ key }) => key).values()].flatMap((same) =>
+  return [...Map.groupBy(entries, ({ key }) => key).values()].flatMap((same) =>
     same[0]
       ? rowOf(
           same[0].finding,

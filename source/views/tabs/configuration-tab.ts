@@ -27,7 +27,7 @@ function stepOf(step: KeyStep, isLast: boolean, node: unknown): string | { reado
 
 /** A setting that is missing on the node has no line, so its difference goes on its parent's line. */
 function marksOf(lines: readonly string[], differences: readonly Difference[]): Marks {
-  const found = differences.flatMap((difference) => {
+  const located = differences.flatMap((difference) => {
     const { kind, path, node } = difference;
     if (kind === 'running') return [];
     const there = node === undefined ? path.slice(0, -1) : path;
@@ -36,7 +36,10 @@ function marksOf(lines: readonly string[], differences: readonly Difference[]): 
     return line === null ? [] : [{ line, difference }];
   });
   return new Map(
-    [...Map.groupBy(found, ({ line }) => line)].map(([line, same]) => [line, same.map(({ difference }) => difference)]),
+    [...Map.groupBy(located, ({ line }) => line)].map(([line, same]) => [
+      line,
+      same.map(({ difference }) => difference),
+    ]),
   );
 }
 

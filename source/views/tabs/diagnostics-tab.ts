@@ -2,7 +2,14 @@ import { timeSince } from '../../domain/age.ts';
 import { apiServerCheck } from '../../domain/doctor/api-server.ts';
 import { checksOfNode } from '../../domain/doctor/diagnose.ts';
 import type { DoctorCheck, DoctorFinding } from '../../domain/doctor/finding.ts';
-import { byGravity, checkIfFound, commandsOf, evidenceFor, findingsOf, readerOf } from '../../domain/doctor/finding.ts';
+import {
+  buildCheckIfFound,
+  byGravity,
+  commandsOf,
+  evidenceFor,
+  findingsOf,
+  readerOf,
+} from '../../domain/doctor/finding.ts';
 import { isSilent } from '../../domain/node.ts';
 import { counted } from '../../domain/words.ts';
 import { selectProblems } from '../../state/findings.ts';
@@ -33,7 +40,7 @@ function checksOf(input: TabInput): readonly DoctorCheck[] {
   const findings = selectProblems(input.cluster).filter(
     ({ node, key, name }) => node === input.node.address && !known.has(key) && name !== 'unknown',
   );
-  return [...checks, ...checkIfFound('doctor', '', findings)];
+  return [...checks, ...buildCheckIfFound('doctor', '', findings)];
 }
 
 const commandText = (command = ''): string =>

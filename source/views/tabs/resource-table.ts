@@ -18,11 +18,11 @@ export function shownType({ read, choices }: TabInput): ResourceType | null {
   const types = lastValue(read('resourceTypes').loaded) ?? [];
   const { type } = choices.resources;
   if (type === null) return null;
-  const [found, another] = types.filter(
+  const [match, another] = types.filter(
     ({ name, aliases }) => name === type || name.startsWith(`${type}.`) || aliases.includes(type),
   );
   // Several types may share an alias, in which case the type is unknown.
-  return another === undefined ? (found ?? null) : null;
+  return another === undefined ? (match ?? null) : null;
 }
 
 /** A sensitive type's values stay hidden until the user reveals them. `reported` is the type in the YAML. */

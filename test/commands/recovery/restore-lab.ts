@@ -79,7 +79,7 @@ export async function openRestoreLab(
   });
   const { runner, store, feed } = feedLab;
   const stops: (() => Promise<void>)[] = [];
-  const found = {
+  const setup = {
     stateFolder: folder,
     settings: { context: 'homelab', talosctlPath: 'talosctl', upgrade: { drainTimeout: 60 } },
     transport: { identity: {} },
@@ -145,7 +145,7 @@ export async function openRestoreLab(
         .filter((change, at, all) => change !== all[at - 1]),
     async preview(typed) {
       let text: string | null = null;
-      void planRestore(openEngine().engine, found, typed, null, true).then((output) => {
+      void planRestore(openEngine().engine, setup, typed, null, true).then((output) => {
         text = output.text;
       });
       await pass(() => text !== null, 'previewed');
@@ -187,10 +187,10 @@ export async function openRestoreLab(
           return wants;
         },
       };
-      const snapshot = await openSnapshot(engine, found, { typed, ageIdentity: null }, ending.signal);
+      const snapshot = await openSnapshot(engine, setup, { typed, ageIdentity: null }, ending.signal);
       if ('problem' in snapshot) throw new Error(snapshot.problem);
-      const actions = openActions(engine, found, () => null, logCommandHint);
-      const job = { engine, found, prompter, actions, warnings: [], left: 'it stays', conclude: () => {} };
+      const actions = openActions(engine, setup, () => null, logCommandHint);
+      const job = { engine, setup, prompter, actions, warnings: [], left: 'it stays', conclude: () => {} };
       void restoreEtcd(job, snapshot, ending.signal).then((code) => {
         session.exitCode = code;
       });

@@ -57,7 +57,7 @@ function editor({ disk = whole, active = disk, isSilent = false, validate = () =
       client: {},
       beforeStop: () => {},
     },
-    found: { stateFolder: folder, program: { file: 'talosctl', leadingArguments: [], environment: {} } },
+    setup: { stateFolder: folder, program: { file: 'talosctl', leadingArguments: [], environment: {} } },
     run: async (program: LocalProgram) => {
       const stderr = validate(readFileSync(program.arguments.at(-1) ?? '', 'utf8'));
       return answer({ stderr, exitCode: stderr === '' ? 0 : 1 });

@@ -10,19 +10,19 @@ async function openSetup(faults: object | null) {
   const stateFolder = mkdtempSync(path.join(tmpdir(), 'talos-tui-releases-'));
   onTestFinished(() => rmSync(stateFolder, { recursive: true }));
   const upgrade = { imageFactory: served.url, updateReleases: true, releases: [] };
-  const found = { settings: { upgrade }, stateFolder, faults } as unknown as Parameters<typeof openReleases>[0];
-  return { ...served, found };
+  const setup = { settings: { upgrade }, stateFolder, faults } as unknown as Parameters<typeof openReleases>[0];
+  return { ...served, setup };
 }
 
 it('refreshes the table that everybody shares, and asks only a factory of your own', async () => {
-  const { found, host } = await openSetup(null);
-  const { table, list } = openReleases(found);
-  onTestFinished(keepUpReleases(found));
+  const { setup, host } = await openSetup(null);
+  const { table, list } = openReleases(setup);
+  onTestFinished(keepUpReleases(setup));
   await vi.waitFor(() => expect(table.withdrawn).toContain('v1.13.3'), { timeout: 20_000 });
   expect(await list?.update()).toBe(`releases updated from ${host}`);
 });
 
 it('has nobody to ask in the practice cluster', async () => {
-  const { found } = await openSetup({});
-  expect(openReleases(found).list).toBeNull();
+  const { setup } = await openSetup({});
+  expect(openReleases(setup).list).toBeNull();
 });

@@ -11,16 +11,16 @@ import { finishManifests } from '../../upgrade-k8s/manifests.ts';
 import { upgradePlainly } from './upgrade-plainly.ts';
 
 /** Lets another command change the choices before planning. If it returns a number, that is the exit code. */
-type Prepare = (found: ClusterSetup, talk: PlainSession, choices: Choices) => Promise<Choices | number>;
+type Prepare = (setup: ClusterSetup, talk: PlainSession, choices: Choices) => Promise<Choices | number>;
 
 /** Returns the exit code. @throws AppError if no upgrade can be planned */
-async function upgradeFound(
-  found: ClusterSetup,
+async function upgradeCluster(
+  setup: ClusterSetup,
   typed: WantedUpgrade,
   shutdown: Shutdown,
   prepare?: Prepare,
 ): Promise<number> {
-  const talk = openTalk(found, typed, shutdown);
+  const talk = openTalk(setup, typed, shutdown);
   const { engine, opened, dialogue } = talk;
   const { store, feed } = engine;
   void opened.upgrade.releaseList?.refresh();
@@ -31,13 +31,13 @@ async function upgradeFound(
     cluster: store,
     refresh: feed.refresh,
     now: Date.now,
-    prepare: prepare && ((choices) => prepare(found, talk, choices)),
+    prepare: prepare && ((choices) => prepare(setup, talk, choices)),
   });
   const view = opened.upgrade.run.getState();
   if (!hasUpgraded(view)) return exitCode;
-  await updateFolder(talk, found);
+  await updateFolder(talk, setup);
   const isPathDone = exitCode === exitCodes.healthy && view.kind === 'ours' && nextOf(view.run.state) === null;
-  if (isPathDone) await finishManifests(talk, found, 'Talos');
+  if (isPathDone) await finishManifests(talk, setup, 'Talos');
   return exitCode;
 }
 
@@ -51,10 +51,10 @@ export async function runPlain(
   shutdown: Shutdown,
   prepare?: Prepare,
 ): Promise<void> {
-  const { found, missing } = await findPlainly(program, shutdown);
+  const { setup, missing } = await findPlainly(program, shutdown);
   const end = (exitCode: number, message: string | null): void => shutdown.begin({ kind: 'quit', exitCode, message });
   try {
-    end(missing ? exitCodes.nothingRead : await upgradeFound(found, upgrade, shutdown, prepare), null);
+    end(missing ? exitCodes.nothingRead : await upgradeCluster(setup, upgrade, shutdown, prepare), null);
   } catch (error) {
     if (!(error instanceof AppError)) throw error;
     // The error goes through the shutdown, so that the child processes end first.

@@ -85,7 +85,7 @@ async function notify({ store }: Engine, { settings }: ClusterSetup, shutdown: S
  * @throws AppError `configuration` if there is no talosconfig
  */
 export async function watchPlainly(program: ProgramOptions, shutdown: Shutdown): Promise<void> {
-  const { found, missing } = await findPlainly(program, shutdown);
+  const { setup, missing } = await findPlainly(program, shutdown);
   const end = (exitCode: number): void => shutdown.begin({ kind: 'quit', exitCode, message: null });
   if (missing) return end(exitCodes.nothingRead);
   const print = openPrint(shutdown);
@@ -93,11 +93,11 @@ export async function watchPlainly(program: ProgramOptions, shutdown: Shutdown):
     const isRead = await print(plainText(lines));
     if (!isRead) end(exitCodes.healthy);
   };
-  const engine = startEngine({ ...found, keepUp: true, showsHealth: true });
+  const engine = startEngine({ ...setup, keepUp: true, showsHealth: true });
   shutdown.onCleanUp('processes', engine.stop);
   const { store } = engine;
-  showReleases(store, found);
-  openTimeline(engine, found).keepUp();
+  showReleases(store, setup);
+  openTimeline(engine, setup).keepUp();
   await printLines([`connecting to ${lastValue(store.getState().clusterName) ?? store.getState().context}`]);
   if (!(await whenSettled(store, readDeadlineMs, isHealthKnown))) warn('some requests timed out');
   void printLines(summaryLines(store.getState()));
@@ -116,5 +116,5 @@ export async function watchPlainly(program: ProgramOptions, shutdown: Shutdown):
     if (lines.length > 0) void printLines(lines);
   });
   shutdown.onCleanUp('screen', stopData);
-  await notify(engine, found, shutdown);
+  await notify(engine, setup, shutdown);
 }

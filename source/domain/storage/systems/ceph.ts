@@ -96,7 +96,7 @@ export const ceph: StorageSystem<typeof cephLists> = {
   group: 'ceph.rook.io',
   version: 'v1',
   lists: cephLists,
-  foundBy: ['cephclusters'],
+  detectedBy: ['cephclusters'],
   pods: 'app in (rook-ceph-osd,rook-ceph-mon)',
   judge,
 };

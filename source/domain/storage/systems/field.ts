@@ -54,9 +54,9 @@ export class ObjectField {
   /** Returns `fallback` if the value is missing or empty. */
   oneOf<const T extends string>(known: readonly T[], byDefault: T): T {
     const value = this.text() || byDefault;
-    const found = known.find((one) => one === value);
-    if (found === undefined) throw new ShapeError(`${this.#path} has the unknown value "${value}"`);
-    return found;
+    const match = known.find((one) => one === value);
+    if (match === undefined) throw new ShapeError(`${this.#path} has the unknown value "${value}"`);
+    return match;
   }
 
   items(): readonly ObjectField[] {
@@ -88,6 +88,6 @@ export function objectNames(object: ObjectField) {
 /** Returns "True", "False" or "Unknown", or an empty string if the object has no such condition. */
 export function conditionStatus(object: ObjectField, type: string, path = 'status.conditions'): string {
   const all = object.at(path).items();
-  const found = all.find((condition) => condition.at('type').text() === type);
-  return found?.at('status').text() ?? '';
+  const match = all.find((condition) => condition.at('type').text() === type);
+  return match?.at('status').text() ?? '';
 }

@@ -141,7 +141,7 @@ export const longhorn: StorageSystem<typeof longhornLists> = {
   version: 'v1beta2',
   lists: longhornLists,
   // Settings count too, because the instance managers have budgets before the first volume exists.
-  foundBy: ['volumes', 'settings'],
+  detectedBy: ['volumes', 'settings'],
   pods: null,
   judge,
 };

@@ -156,7 +156,7 @@ export const postgres: StorageSystem<typeof postgresLists> = {
   group: 'postgresql.cnpg.io',
   version: 'v1',
   lists: postgresLists,
-  foundBy: ['clusters'],
+  detectedBy: ['clusters'],
   pods: 'cnpg.io/cluster',
   judge,
 };

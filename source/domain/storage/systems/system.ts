@@ -50,7 +50,7 @@ export interface StorageSystem<L extends Lists = Lists> {
    * The system is in use if one of these lists has an object. Otherwise only its CRDs are left, and nothing more is
    * read.
    */
-  readonly foundBy: readonly string[];
+  readonly detectedBy: readonly string[];
   /** This label selector matches the pods that the rules need. It is null if they need none. */
   readonly pods: string | null;
   /** Any part of the state that the result omits counts as empty. */

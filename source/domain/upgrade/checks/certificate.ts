@@ -31,12 +31,12 @@ function expiryFindings(input: PlanInput, draft: Draft): readonly Finding[] {
   const controlPlane = draft.nodes.find(({ role }) => role === 'controlplane')?.address ?? 'CONTROL-PLANE';
   const targets = targetsOf(draft).length;
   const needed = Math.max(minValidityMs, targets * (perNode + choices.drainTimeout * 1000));
-  return talosconfigCheck(input, controlPlane).findings.map((found) => {
+  return talosconfigCheck(input, controlPlane).findings.map((diagnosis) => {
     const isTooSoon = notAfter > now && notAfter < now + needed;
     const reason = isTooSoon
       ? `the client certificate expires on ${dayAndTime(notAfter)}, too soon to upgrade ${counted(targets, 'node')}`
-      : found.text;
-    return finding(isTooSoon || found.gravity === 'bad' ? 'blocked' : 'warning', reason, remedyOf(found));
+      : diagnosis.text;
+    return finding(isTooSoon || diagnosis.gravity === 'bad' ? 'blocked' : 'warning', reason, remedyOf(diagnosis));
   });
 }
 

@@ -15,8 +15,8 @@ export interface Draft {
 /** A check must be a pure function. */
 export type CheckRule = (input: PlanInput, draft: Draft) => Check;
 
-export const conclude = (found: CheckFindings<CheckId>, input: PlanInput): Check =>
-  checkFrom(found, input.choices.overrides);
+export const conclude = (result: CheckFindings<CheckId>, input: PlanInput): Check =>
+  checkFrom(result, input.choices.overrides);
 
 /** talosctl drains a node from Talos 1.13 on. With an older Talos or talosctl, the node drains itself. */
 type DrainMode = 'talosctl' | 'node' | 'nobody';

@@ -3,7 +3,12 @@ import { errorOf, lastValue } from '../../loaded.ts';
 import { answersOf, forAll, readingText, unreadFindings } from '../../preflight/answers.ts';
 import { heldEvictions, slowPodFindings } from '../../preflight/evictions.ts';
 import { type CheckFindings, finding } from '../../preflight/finding.ts';
-import { foundOn, kubernetesName, kubernetesOf, stuckFindings } from '../../preflight/kubernetes-state.ts';
+import {
+  filterNodesWithFinding,
+  kubernetesName,
+  kubernetesOf,
+  stuckFindings,
+} from '../../preflight/kubernetes-state.ts';
 import type { NodePlan, PlanInput } from '../../preflight/plan.ts';
 import type { Finding, KubernetesReport } from '../../preflight/survey.ts';
 import { unreadMachineFindings, virtualMachineFindings } from '../../preflight/virtual-machines.ts';
@@ -46,7 +51,7 @@ function leftFinding(node: NodePlan, input: PlanInput): Finding {
 /** Checks which nodes are cordoned, and whether they will stay cordoned. */
 export const cordonsCheck: CheckRule = (input, { nodes }) => {
   const { reading, unread } = answersOf(nodes, input, (address) => kubernetesOf(input, address));
-  const cordoned = foundOn(nodes, 'cordon', input);
+  const cordoned = filterNodesWithFinding(nodes, 'cordon', input);
   const targets = cordoned.filter(({ part }) => part === 'upgrade');
   const others = cordoned.filter(({ part }) => part !== 'upgrade');
   return conclude(

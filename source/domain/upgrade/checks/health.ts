@@ -1,7 +1,7 @@
 import { talosctlSteps } from '../../health/talosctl-steps.ts';
 import { errorOf, lastValue } from '../../loaded.ts';
 import { finding } from '../../preflight/finding.ts';
-import { foundOn } from '../../preflight/kubernetes-state.ts';
+import { filterNodesWithFinding } from '../../preflight/kubernetes-state.ts';
 import { type CheckRule, conclude } from './check.ts';
 
 const remedy = 'look into what it reports; this check never blocks';
@@ -12,7 +12,7 @@ export const healthCheck: CheckRule = (input, draft) => {
   const report = lastValue(health);
   const errorMessage =
     errorOf(health)?.message ?? (health.status === 'loading' ? (input.trouble?.message ?? null) : null);
-  const cordoned = new Set(foundOn(draft.nodes, 'cordon', input).map(({ address }) => address));
+  const cordoned = new Set(filterNodesWithFinding(draft.nodes, 'cordon', input).map(({ address }) => address));
   const steps = report
     ? talosctlSteps(
         report,

@@ -7,7 +7,7 @@ import { kubernetesVersionOf } from '../../node-facts.ts';
 import { answersOf, factsAt, forAll, readingText, unreadFindings } from '../../preflight/answers.ts';
 import { stuckAt } from '../../preflight/availability.ts';
 import { finding, overridable } from '../../preflight/finding.ts';
-import { foundOn, kubernetesName, kubernetesOf } from '../../preflight/kubernetes-state.ts';
+import { filterNodesWithFinding, kubernetesName, kubernetesOf } from '../../preflight/kubernetes-state.ts';
 import type { KubernetesStep, NodePlan, PlanInput, TalosStep } from '../../preflight/plan.ts';
 import { type Finding, surveyOf } from '../../preflight/survey.ts';
 import { type MinorRange, releaseOf } from '../../releases.ts';
@@ -71,7 +71,7 @@ export const kubernetesCheck: CheckRule = (input, { nodes }) => {
       title: 'Kubernetes nodes',
       passed: absent.length === nodes.length ? `no node is registered in Kubernetes` : 'every node is Ready',
       findings: [
-        ...foundOn(nodes, 'kubernetes', input).map((node) => notReadyFinding(input, node)),
+        ...filterNodesWithFinding(nodes, 'kubernetes', input).map((node) => notReadyFinding(input, node)),
         ...absentFindings(absent, nodes),
         // While some node names are unknown, any Node object could belong to one of those nodes.
         ...(unread.length + reading.length > 0 ? [] : strangerFindings(nodes, input)),
