@@ -8,7 +8,7 @@ import { createNodeFileReader } from '../state/tabs/node-file.ts';
 import { createTabReader } from '../state/tabs/tab-reader.ts';
 import { createManifestsSource } from '../state/upgrade-k8s/manifests-source.ts';
 import { runProgram } from '../talosctl/child.ts';
-import type { EverydaySources, FilesSource, TabsSource } from '../ui/core/data-sources.ts';
+import type { FilesSource, PageSources, TabsSource } from '../ui/core/data-sources.ts';
 import type { RunSource } from '../ui/core/screen.ts';
 import { openActions } from './actions/actions.ts';
 import { createConfigurationEditor } from './apply/edit-configuration.ts';
@@ -113,11 +113,7 @@ function readNewest({ store }: Pick<Engine, 'store'>, snapshots: Pick<Snapshots,
 }
 
 /** Provides the sources that write local files, such as snapshots and support bundles, and the recovery tasks. */
-function openFiles(
-  engine: Engine,
-  setup: ClusterSetup,
-  opened: OpenUpgrade,
-): Pick<EverydaySources, 'files' | 'recovery'> {
+function openFiles(engine: Engine, setup: ClusterSetup, opened: OpenUpgrade): Pick<PageSources, 'files' | 'recovery'> {
   const snapshots = openSnapshots(engine, setup);
   const newest = readNewest(engine, snapshots);
   const files: FilesSource = {
@@ -149,12 +145,12 @@ function getNodeBusyReason({ upgrade }: OpenUpgrade, address: string): string | 
 }
 
 /** @param onContext - opens another cluster in place of this one */
-export function openEveryday(
+export function openPageSources(
   engine: Engine,
   setup: ClusterSetup,
   opened: OpenUpgrade,
   onContext: (context: string) => void,
-): EverydaySources {
+): PageSources {
   const { reader, source: drift } = openDrift(engine, opened.folder);
   reader.keepUp();
   const stop = compareAfterApply(opened.upgrade.run, reader.again);

@@ -61,7 +61,7 @@ function lastLines({ way: cause, at }: NonNullable<Boot['after']>): readonly Log
 }
 
 /** Only the last routine lines of each boot are included. */
-const everydayLines = 60;
+const maxRoutineLinesPerBoot = 60;
 
 /** Builds /var/log/kernel.log, which holds all boots of a machine in order. */
 export function keptKernelLog(world: World, state: NodeState): string {
@@ -74,13 +74,13 @@ export function keptKernelLog(world: World, state: NodeState): string {
   const lines = boots.flatMap(({ at, version }, index) => {
     const end = boots[index + 1]?.after;
     const until = end?.at ?? now;
-    const everyday = kernelLogOf(world, { ...state, bootedAt: at }).tail(everydayLines, until);
-    const earlier = kills.filter((line) => line.at > at && line.at < (everyday[0]?.at ?? until));
+    const routine = kernelLogOf(world, { ...state, bootedAt: at }).tail(maxRoutineLinesPerBoot, until);
+    const earlier = kills.filter((line) => line.at > at && line.at < (routine[0]?.at ?? until));
     return [
       dmesgLine(at, 'kern: notice', 'Linux version 6.18.29-talos (root@buildkitsandbox) #1 SMP'),
       dmesgLine(at, 'talos', `[initramfs] booting Talos ${version}`),
       ...earlier,
-      ...everyday,
+      ...routine,
       ...(end ? lastLines(end) : []),
     ];
   });

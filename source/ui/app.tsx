@@ -79,7 +79,7 @@ export function App({ screen, colours, onSuspender }: AppProps): ReactElement {
   useEffect(() => onSuspender(suspendTerminal), [onSuspender, suspendTerminal]);
   useInput((input, key) => {
     const keys = splitInput(input, key);
-    if (keys.length > 0) screen.everyday.meters.wake();
+    if (keys.length > 0) screen.sources.meters.wake();
     for (const name of keys) handleKey(name, screen, keys.length === 1);
   });
   // This hook is always mounted so that the terminal marks pasted text, which must never act as keys.

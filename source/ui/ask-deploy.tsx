@@ -4,7 +4,7 @@ import { noChoices } from '../domain/preflight/plan.ts';
 import { initialCluster } from '../state/cluster.ts';
 import { createLogStore } from '../state/logs/log-tail.ts';
 import type { Shutdown } from '../terminal/shutdown.ts';
-import type { EverydaySources } from './core/data-sources.ts';
+import type { PageSources } from './core/data-sources.ts';
 import type { DeployEnd, DeploySource, ExportSource, UpgradeSource } from './core/screen.ts';
 import { type StartOptions, startScreen } from './start.tsx';
 
@@ -38,7 +38,7 @@ function withoutCluster({ releases }: DeploySource) {
     defaults: noChoices,
     commandLine: null,
   });
-  const everyday: EverydaySources = {
+  const sources: PageSources = {
     actions: still(),
     power: still(),
     doctor: still(),
@@ -65,7 +65,7 @@ function withoutCluster({ releases }: DeploySource) {
     certificateNotAfter: null,
     now: Date.now(),
   });
-  return { cluster: still<StartOptions['cluster']>(cluster), upgrade, everyday };
+  return { cluster: still<StartOptions['cluster']>(cluster), upgrade, sources };
 }
 
 /** Shows the deployment until the user leaves it. The screen is closed by the time this resolves. */

@@ -8,7 +8,7 @@ import { tryOpenActionConfirm } from './actions/commands.ts';
 import { dropGoneMarks } from './actions/marks.ts';
 import { expiryNotice, withShortRemedy } from './certificate/certificate-page.ts';
 import { noticeLines, noticeOf } from './components/notice.tsx';
-import type { EverydaySources } from './core/data-sources.ts';
+import type { PageSources } from './core/data-sources.ts';
 import { deployPages } from './core/page-names.ts';
 import type { Deploying, ExportSource, Faults, ReadContainers, Screen, UpgradeSource } from './core/screen.ts';
 import { orderServices } from './core/services.ts';
@@ -93,7 +93,7 @@ export interface ScreenOptions {
   readonly takeAway: ExportSource;
   readonly faults: Faults | null;
   readonly upgrade: UpgradeSource;
-  readonly everyday: EverydaySources;
+  readonly sources: PageSources;
   readonly warnings: readonly string[];
   /** If this is set, the screen shows a deployment instead of a cluster. */
   readonly deploy?: Deploying | null;
@@ -166,12 +166,12 @@ function openAtStart(screen: Screen): void {
 }
 
 /** Updates the prompt guard, the marks and the followed logs after every change. */
-function followChanges(screen: Screen, { cluster, upgrade, everyday, later }: ScreenOptions): Guard {
+function followChanges(screen: Screen, { cluster, upgrade, sources, later }: ScreenOptions): Guard {
   const { view, retarget } = screen;
   const guard = createGuard({
     view,
     run: upgrade.run,
-    actions: everyday.actions,
+    actions: sources.actions,
     later,
     onFound: () => goToPage(screen, 'run'),
     openField: { run: () => openNodeConfirmIfReady(screen), action: () => tryOpenActionConfirm(screen) },
@@ -179,11 +179,11 @@ function followChanges(screen: Screen, { cluster, upgrade, everyday, later }: Sc
   const follow = () => {
     guard.sync();
     retarget();
-    everyday.tabs.want(wantedTab(screen));
+    sources.tabs.want(wantedTab(screen));
   };
   view.subscribe(follow);
   upgrade.run.subscribe(follow);
-  everyday.actions.subscribe(follow);
+  sources.actions.subscribe(follow);
   cluster.subscribe(() => {
     followMoved(screen);
     dropGoneMarks(screen);
@@ -226,7 +226,7 @@ const choicesIn = (
 
 /** The reader returns the most important notice to show above the nodes. */
 function createNoticeReader(
-  { warnings, upgrade, everyday }: ScreenOptions,
+  { warnings, upgrade, sources }: ScreenOptions,
   view: Screen['view'],
   unfinished: ReturnType<typeof createUnfinished>,
 ): LayoutSources['notice'] {
@@ -235,8 +235,7 @@ function createNoticeReader(
     const expiring = expiryNotice(state, focus);
     const all = expiring === null ? warnings : [expiring, ...warnings];
     const away =
-      getSoleControlPlaneNotice(upgrade.run.getState(), state) ??
-      getRestoreNotice(everyday.recovery.getState().session);
+      getSoleControlPlaneNotice(upgrade.run.getState(), state) ?? getRestoreNotice(sources.recovery.getState().session);
     const { sort, filter } = view.getState();
     const byOrder = sort.column === 'health' && !sort.reversed ? null : 'order';
     const hiddenBy = focus !== 'table' ? null : filter === '' ? byOrder : 'filter';
@@ -315,7 +314,7 @@ export function makeScreen(options: ScreenOptions): Screen {
     ...keysOf(keys, deploy !== null),
     cluster: cluster.getState,
     upgrade,
-    everyday: options.everyday,
+    sources: options.sources,
     plan: () => planOf(view.getState().upgrade),
     notice,
     now,

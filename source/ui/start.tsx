@@ -10,7 +10,7 @@ import { guardPaste } from '../terminal/paste-guard.ts';
 import { unmountInk } from '../terminal/restore.ts';
 import { createSuspension, type Suspension, suspensionEffects } from '../terminal/suspend.ts';
 import { App } from './app.tsx';
-import type { DataSource, EverydaySources } from './core/data-sources.ts';
+import type { DataSource, PageSources } from './core/data-sources.ts';
 import type { Deploying, ExportSource, Faults, ReadContainers, Screen, UpgradeSource } from './core/screen.ts';
 import { type ClusterSource, type LogsSource, StoresProvider } from './core/stores.tsx';
 import { createMouseHandler } from './keys/handle-mouse.ts';
@@ -51,7 +51,7 @@ export interface StartOptions {
   /** This provides the wizard's plans. Its survey has no rate limit. */
   readonly upgrade: UpgradeSource;
   /** These are the data sources of the pages, without a rate limit. */
-  readonly everyday: EverydaySources;
+  readonly sources: PageSources;
   readonly terminal: InkTerminal;
   readonly output: TerminalOutput;
   readonly warnings: readonly string[];
@@ -123,13 +123,13 @@ function openGates(options: StartOptions) {
   );
   const survey = paced(options.upgrade.survey);
   const run = paced(options.upgrade.run);
-  const actions = paced(options.everyday.actions);
-  const doctor = paced(options.everyday.doctor);
-  const timeline = paced(options.everyday.timeline);
+  const actions = paced(options.sources.actions);
+  const doctor = paced(options.sources.doctor);
+  const timeline = paced(options.sources.timeline);
   // The support bundle's progress bars change often.
-  const support = paced(options.everyday.files.support);
-  const tabs = paced(options.everyday.tabs);
-  const drift = paced(options.everyday.drift);
+  const support = paced(options.sources.files.support);
+  const tabs = paced(options.sources.tabs);
+  const drift = paced(options.sources.drift);
   const gates = { cluster, log, survey, run, actions, doctor, timeline, support, tabs, drift };
   function endRest(isFull = isLogFull): void {
     const wasResting = isLogResting();
@@ -148,18 +148,18 @@ function openGates(options: StartOptions) {
 }
 
 /** Returns the same sources, with their updates limited to the screen's render rate. */
-function gatedEveryday(
-  everyday: StartOptions['everyday'],
+function throttlePageSources(
+  sources: StartOptions['sources'],
   gates: ReturnType<typeof openGates>,
-): StartOptions['everyday'] {
-  const { files } = everyday;
+): StartOptions['sources'] {
+  const { files } = sources;
   return {
-    ...everyday,
-    actions: { ...everyday.actions, ...sourceOf(gates.actions) },
-    doctor: { ...everyday.doctor, ...sourceOf(gates.doctor) },
-    timeline: { ...everyday.timeline, ...sourceOf(gates.timeline) },
-    tabs: { ...everyday.tabs, ...sourceOf(gates.tabs) },
-    drift: { ...everyday.drift, ...sourceOf(gates.drift) },
+    ...sources,
+    actions: { ...sources.actions, ...sourceOf(gates.actions) },
+    doctor: { ...sources.doctor, ...sourceOf(gates.doctor) },
+    timeline: { ...sources.timeline, ...sourceOf(gates.timeline) },
+    tabs: { ...sources.tabs, ...sourceOf(gates.tabs) },
+    drift: { ...sources.drift, ...sourceOf(gates.drift) },
     files: {
       ...files,
       support: { ...files.support, ...sourceOf(gates.support) },
@@ -185,7 +185,7 @@ export interface StartedScreen extends Pick<Screen, 'showNote'> {
 }
 
 export function startScreen(options: StartOptions): StartedScreen {
-  const { terminal, output, warnings, colours, everyday, onRefresh, onQuit, onCrash } = options;
+  const { terminal, output, warnings, colours, sources, onRefresh, onQuit, onCrash } = options;
   const { stdin, stdout } = terminal;
   const gates = openGates(options);
   const { cluster, log } = gates;
@@ -200,7 +200,7 @@ export function startScreen(options: StartOptions): StartedScreen {
     takeAway: options.takeAway(async (callback) => suspension?.handOver(callback)),
     faults: options.faults,
     upgrade: { ...options.upgrade, survey: gates.survey, run: { ...options.upgrade.run, ...gates.run } },
-    everyday: gatedEveryday(everyday, gates),
+    sources: throttlePageSources(sources, gates),
     warnings,
     deploy: options.deploy ?? null,
     keys: options.keys,
@@ -254,7 +254,7 @@ export function startScreen(options: StartOptions): StartedScreen {
   };
   const stopMouse = followMouse(screen, terminal, options.mouse);
   terminal.listenToFocus((hasFocus) => {
-    everyday.meters.setFocus(hasFocus);
+    sources.meters.setFocus(hasFocus);
     if (hasFocus) gates.endRest();
   });
   const stopWatching = onResized(terminal.forget, repaint);
@@ -272,7 +272,7 @@ export function startScreen(options: StartOptions): StartedScreen {
       stopWatching();
       suspension?.close();
       gates.close();
-      everyday.tabs.want(null);
+      sources.tabs.want(null);
       screen.reader.stop();
       await unmountInk(instance);
     },

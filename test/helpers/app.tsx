@@ -7,7 +7,7 @@ import { createLogStore } from '../../source/state/logs/log-tail.ts';
 import type { FollowedLog } from '../../source/state/logs/track.ts';
 import { selectNodes } from '../../source/state/selectors.ts';
 import { App } from '../../source/ui/app.tsx';
-import type { EverydaySources } from '../../source/ui/core/data-sources.ts';
+import type { PageSources } from '../../source/ui/core/data-sources.ts';
 import type {
   Deploying,
   ExportSource,
@@ -54,7 +54,7 @@ export interface AppFrameOptions {
   readonly takeAway?: Partial<ExportSource>;
   readonly memoryBytes?: number;
   readonly upgrade?: UpgradeSource;
-  readonly everyday?: Partial<EverydaySources>;
+  readonly sources?: Partial<PageSources>;
   readonly deploy?: Deploying;
 }
 
@@ -146,7 +146,7 @@ export async function renderApp(state: ClusterState, options: AppFrameOptions = 
     takeAway: { ...strictTakeAway(asked), ...options.takeAway },
     faults,
     upgrade: options.upgrade ?? fakeUpgrade((chosen) => planFor(selectNodes(cluster.getState().nodes), chosen)),
-    everyday: fakeEveryday(options.everyday),
+    sources: fakeEveryday(options.sources),
     warnings,
     deploy: options.deploy ?? null,
     keys: options.keys ?? {},

@@ -4,7 +4,7 @@ import { createRecoveries } from '../../source/state/recovery/recoveries.ts';
 import { noReadings } from '../../source/state/tabs/tab-store.ts';
 import { noTimeline } from '../../source/state/timeline/recorder.ts';
 import { createManifestsSource } from '../../source/state/upgrade-k8s/manifests-source.ts';
-import type { EverydaySources } from '../../source/ui/core/data-sources.ts';
+import type { PageSources } from '../../source/ui/core/data-sources.ts';
 
 const unexpected = (what: string) => (): never => {
   throw new Error(`unexpected: ${what}`);
@@ -18,7 +18,7 @@ const noRenewal = { kind: 'idle' } as const;
 const noSupport = { version: null, parts: [], isRunning: false } as const;
 
 /** Sources of which nothing is expected: a test gives those that it is about. */
-export function fakeEveryday(given: Partial<EverydaySources> = {}): EverydaySources {
+export function fakeEveryday(given: Partial<PageSources> = {}): PageSources {
   return {
     actions: {
       getState: () => null,

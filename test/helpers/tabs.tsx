@@ -171,7 +171,7 @@ export async function renderTab(
   { state = states.healthy as ClusterState, ...options }: AppFrameOptions & { state?: ClusterState } = {},
 ): Promise<AppFrame & { readonly tabs: ReturnType<typeof fakeTabs> }> {
   const fake = fakeTabs(readings);
-  const app = await renderApp(state, { ...options, everyday: { tabs: fake.source, ...options.everyday } });
+  const app = await renderApp(state, { ...options, sources: { tabs: fake.source, ...options.sources } });
   await app.press('\r');
   for (const key of keyToTab[tab] ?? '') await app.press(key);
   return { ...app, tabs: fake };

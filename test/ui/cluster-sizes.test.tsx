@@ -25,7 +25,7 @@ it.each([
     stop: () => {},
     mute: async () => {},
   };
-  const { press, lastFrame } = await renderApp(state, { columns: 200, rows: 60, everyday: { doctor } });
+  const { press, lastFrame } = await renderApp(state, { columns: 200, rows: 60, sources: { doctor } });
   const frames = [lastFrame()];
   for (const key of ['a', 'e', 'h']) {
     await press(key);

@@ -30,8 +30,8 @@ describe('a practice cluster', () => {
     ['Z', 'Roll back ryzen'],
     ['W', 'Reset ryzen'],
   ])('is marked in the title of the page that %s opens', async (key, title) => {
-    const everyday = { power: fakePower(homelabNodes) };
-    const { press, lastFrame } = await renderApp(homelab, { columns: 80, rows: 24, faults, everyday });
+    const sources = { power: fakePower(homelabNodes) };
+    const { press, lastFrame } = await renderApp(homelab, { columns: 80, rows: 24, faults, sources });
     await press(key);
     expect(lastFrame()).toContain(`${title} · PRACTICE homelab`);
   });

@@ -156,7 +156,7 @@ async function showCluster(showing: Showing, surface: Surface, onContext: (conte
   const engine = await begin({ ...showing, asked: initialRequests }, remembered.nodes, surface);
   // Yielding between the imports lets the responses of the nodes be processed.
   await setImmediate();
-  const { openUpgrade, openEveryday, createExporter, startForeground, keepUpReleases, showReleases } = await import(
+  const { openUpgrade, openPageSources, createExporter, startForeground, keepUpReleases, showReleases } = await import(
     './sources.ts'
   );
   await setImmediate();
@@ -165,7 +165,7 @@ async function showCluster(showing: Showing, surface: Surface, onContext: (conte
   const { upgrade, warnings } = opened;
   for (const stop of [showReleases(engine.store, setup), keepUpReleases(setup)]) engine.beforeStop(async () => stop());
   isLoaded();
-  const everyday = openEveryday(engine, setup, opened, onContext);
+  const sources = openPageSources(engine, setup, opened, onContext);
   const screen = startScreen({
     ...viewTerminal,
     cluster: engine.store,
@@ -187,7 +187,7 @@ async function showCluster(showing: Showing, surface: Surface, onContext: (conte
     },
     faults: setup.faults,
     upgrade,
-    everyday,
+    sources,
     // An expired certificate needs no warning here, because the header shows it.
     warnings: [...showing.warnings, ...setup.settings.warnings, ...warnings],
     keys: setup.settings.keys,
@@ -199,7 +199,7 @@ async function showCluster(showing: Showing, surface: Surface, onContext: (conte
     },
     onQuit() {
       // A practice cluster and its run end with the program, so there is nothing to report.
-      const message = setup.faults === null ? formatExitMessage(upgrade.run, everyday.recovery) : null;
+      const message = setup.faults === null ? formatExitMessage(upgrade.run, sources.recovery) : null;
       shutdown.begin({ kind: 'quit', exitCode: exitCodes.healthy, message });
     },
     onCrash: (error) => shutdown.begin({ kind: 'bug', error }),
@@ -211,7 +211,7 @@ async function showCluster(showing: Showing, surface: Surface, onContext: (conte
     setup,
     engine,
     run,
-    actions: everyday.actions,
+    actions: sources.actions,
     shutdown,
   });
 }

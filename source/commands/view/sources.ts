@@ -4,5 +4,5 @@ export { createExporter } from '../../export/export.ts';
 export { startForeground } from '../../export/foreground-program.ts';
 export { keepUpReleases } from '../../program/releases/releases.ts';
 export { showReleases } from '../../program/releases/show-releases.ts';
-export { openEveryday } from '../../program/sources.ts';
+export { openPageSources } from '../../program/sources.ts';
 export { openUpgrade } from '../../program/upgrade/upgrade.ts';

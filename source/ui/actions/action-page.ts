@@ -188,7 +188,7 @@ function nextLine(screen: Screen, state: ActionState, columns: number): readonly
 }
 
 function content(screen: Screen, columns: number): PageContent {
-  const state = screen.everyday.actions.getState();
+  const state = screen.sources.actions.getState();
   const at = stepAtCursor(screen);
   if (!state || !at) {
     return {
@@ -215,8 +215,8 @@ function content(screen: Screen, columns: number): PageContent {
 
 const field = confirmField('action', {
   ask: (screen) => getStepQuestion(openRequest(screen)),
-  confirmed: ({ everyday }, { ticket, state }) =>
-    everyday.actions.confirm(ticket, state.text) ? null : 'something has changed; checking again',
+  confirmed: ({ sources }, { ticket, state }) =>
+    sources.actions.confirm(ticket, state.text) ? null : 'something has changed; checking again',
 });
 
 /** This page shows a running action's steps, confirmation question and results. */

@@ -27,7 +27,7 @@ export function stepAtTurn(state: ActionState): StepAt | undefined {
 }
 
 export function openRequest(screen: Screen): ActionState | null {
-  const state = screen.everyday.actions.getState();
+  const state = screen.sources.actions.getState();
   return state && stepAtTurn(state) ? state : null;
 }
 
@@ -37,7 +37,7 @@ function getQuestionTicket(state: ActionState | null): number | null {
 
 /** This is the current step until the user moves the cursor, and undefined if there is no action. */
 export function stepAtCursor(screen: Screen): StepAt | undefined {
-  const state = screen.everyday.actions.getState();
+  const state = screen.sources.actions.getState();
   if (!state) return undefined;
   const steps = stepsOf(state);
   const { cursor } = pageView(screen, 'action');
@@ -46,7 +46,7 @@ export function stepAtCursor(screen: Screen): StepAt | undefined {
 
 /** Returns the service whose log shows what the selected step did, or null if there is none. */
 export function logOfStep(screen: Screen): { readonly address: string; readonly service: string } | null {
-  const request = screen.everyday.actions.getState()?.plan.request;
+  const request = screen.sources.actions.getState()?.plan.request;
   const at = stepAtCursor(screen);
   if (!request || !at || at.step.address === null) return null;
   const { address } = at.step;

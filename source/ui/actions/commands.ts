@@ -21,7 +21,7 @@ export function findRunningActionBlocker(screen: Screen): string | null {
 
 /** Starts a request and opens its page. Nothing runs until the user confirms it. */
 export function beginAction(screen: Screen, request: ActionRequest): void {
-  const { actions } = screen.everyday;
+  const { actions } = screen.sources;
   // A finished request does not block a new one.
   if (actions.getState() !== null && openRequest(screen) === null) actions.close();
   const problem = actions.begin(request);
@@ -31,7 +31,7 @@ export function beginAction(screen: Screen, request: ActionRequest): void {
 
 /** Shows the list of actions, or the request that is still open. */
 export function openActionsPage(screen: Screen): void {
-  openPage(screen, screen.everyday.actions.getState() === null ? 'actions' : 'action');
+  openPage(screen, screen.sources.actions.getState() === null ? 'actions' : 'action');
 }
 
 const confirmBlockerByState = {
@@ -46,7 +46,7 @@ const confirmBlockerByState = {
 } as const;
 
 export function findActionConfirmBlocker(screen: Screen): string | null {
-  const state = screen.everyday.actions.getState();
+  const state = screen.sources.actions.getState();
   const turn = state && stepAtTurn(state);
   if (!turn) return 'nothing to confirm';
   const isReadOnly = readOnly(screen);
@@ -81,7 +81,7 @@ const toTurn = (act: 'retry' | 'skip', findBlocker: (screen: Screen, state: Acti
       findBlocker(screen, state) ??
       (() => {
         changePage(screen, 'action', { cursor: null });
-        screen.everyday.actions[act]();
+        screen.sources.actions[act]();
       })
     );
   });
@@ -114,7 +114,7 @@ export const showActionLog = planned((screen) => {
 
 /** Running steps continue, waiting ones are canceled, and a finished request is closed. */
 export function leaveAction(screen: Screen): void {
-  const { actions } = screen.everyday;
+  const { actions } = screen.sources;
   const state = actions.getState();
   if (!state) return;
   const turn = stepAtTurn(state);

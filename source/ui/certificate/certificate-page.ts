@@ -40,14 +40,14 @@ function isExpired(screen: Screen): boolean {
 
 /** Returns the renewal command or, after expiry, the command that creates a new talosconfig from the secrets. */
 export function commandsShown(screen: Screen): readonly string[] {
-  const { certificate } = screen.everyday;
+  const { certificate } = screen.sources;
   if (isExpired(screen)) return [certificate.regainCommand()];
   const command = certificate.command();
   return command === null ? [] : [screen.upgrade.shown(command)];
 }
 
 export function findRenewalBlocker(screen: Screen): string | null {
-  const { certificate } = screen.everyday;
+  const { certificate } = screen.sources;
   const blocker = certificate.blocker() ?? findPermissionBlocker(screen.cluster(), 'new talosconfig');
   if (blocker !== null) return blocker;
   if (isExpired(screen)) return 'the certificate has expired';
@@ -66,7 +66,7 @@ function openConfirm(screen: Screen): void {
 
 /** Opens the page, and also the confirmation field if the certificate can be renewed. */
 export function openCertificatePage(screen: Screen): void {
-  const { certificate } = screen.everyday;
+  const { certificate } = screen.sources;
   certificate.reset();
   openPage(screen, 'certificate');
   if (findRenewalBlocker(screen) === null) openConfirm(screen);
@@ -95,7 +95,7 @@ const expiredLines = (screen: Screen, columns: number): readonly Line[] => [
 ];
 
 function questionLines(screen: Screen, columns: number): readonly Line[] {
-  const { certificate } = screen.everyday;
+  const { certificate } = screen.sources;
   const blocker = findRenewalBlocker(screen);
   const commands = shownLines(screen, columns);
   return [
@@ -111,7 +111,7 @@ function questionLines(screen: Screen, columns: number): readonly Line[] {
 }
 
 function detailsOf(screen: Screen, columns: number): readonly Line[] {
-  const { certificate } = screen.everyday;
+  const { certificate } = screen.sources;
   const state = certificate.getState();
   if (state.kind === 'running') return [lineOf(` ${statusGlyphs.reading} renewing it`, 'reading')];
   if (state.kind === 'done') {
@@ -147,7 +147,7 @@ export const certificatePage: PageDefinition = {
   content,
   field: confirmField('certificate', {
     ask: (screen) => ({ word: confirmationOf(screen), purpose: 'renew the certificate' }),
-    confirmed: (screen) => findRenewalBlocker(screen) ?? screen.everyday.certificate.renew(),
+    confirmed: (screen) => findRenewalBlocker(screen) ?? screen.sources.certificate.renew(),
   }),
 };
 

@@ -26,7 +26,7 @@ function switchContext(screen: Screen): void {
   const entry = contextAtCursor(screen);
   if (!entry) return;
   closeAllPages(screen);
-  if (!entry.isCurrent) screen.everyday.contexts.open(entry.name);
+  if (!entry.isCurrent) screen.sources.contexts.open(entry.name);
 }
 
 /** Explains what switching does to a run in progress, so that the user need not worry about it. */

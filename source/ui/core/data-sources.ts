@@ -216,7 +216,7 @@ export interface ExtensionsSource extends DataSource<ExtensionsDraft> {
   close(): void;
 }
 
-export interface EverydaySources {
+export interface PageSources {
   readonly actions: ActionsSource;
   readonly power: PowerSource;
   readonly doctor: DoctorSource;

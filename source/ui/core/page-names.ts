@@ -14,7 +14,7 @@ export const tabPages: readonly TabPage[] = tabNames.map((name): TabPage => `nod
 
 export const pageOfTab = (tab: TabName): TabPage => `node-${tab}`;
 
-const everydayPages = [
+const generalPages = [
   'actions',
   'action',
   'power',
@@ -37,7 +37,7 @@ const ofWizard = [...stepPages, 'sheet', 'pull'] as const;
 export const isWizardPage = (page: PageName): boolean => ofWizard.some((one) => one === page);
 
 /** Pages open as a stack, and the top page receives the key presses. */
-export const pageNames = [...everydayPages, ...ofWizard, ...tabPages, ...deployPages] as const;
+export const pageNames = [...generalPages, ...ofWizard, ...tabPages, ...deployPages] as const;
 
 export type PageName = (typeof pageNames)[number];
 

@@ -13,7 +13,7 @@ import type { RunView } from '../../state/run/run-view.ts';
 import { productionMark } from '../format/header.ts';
 import type { MeasuredLayout } from '../format/layout.ts';
 import type { Key } from '../input/keys.ts';
-import type { EverydaySources } from './data-sources.ts';
+import type { PageSources } from './data-sources.ts';
 import type { ContainerChoice, LogChoice, LogReader, WindowSize } from './log-view.ts';
 import type { PageName } from './page-names.ts';
 import type { FaultLine } from './page-states.ts';
@@ -240,7 +240,7 @@ export interface Screen {
   showNote(note: string): void;
   cluster(): ClusterState;
   readonly upgrade: UpgradeSource;
-  readonly everyday: EverydaySources;
+  readonly sources: PageSources;
   /** Returns the plan for the current choices in the wizard. */
   plan(): Plan;
   layout(): MeasuredLayout;

@@ -54,7 +54,7 @@ export function evidenceLogLines(screen: Screen, columns: number, rows: number):
   const { finding } = row;
   const address = finding.node ?? nodeAtCursor(screen, 'doctor');
   if (address === null) return [];
-  const logs = listLogs(finding, examOf(screen.everyday.doctor.getState().nodes.get(address))).map((log) => ({
+  const logs = listLogs(finding, examOf(screen.sources.doctor.getState().nodes.get(address))).map((log) => ({
     ...log,
     quoted: findQuotedLine(finding, log.lines),
   }));

@@ -52,7 +52,7 @@ export function patchAtCursor(screen: Screen): RowPatch | { readonly problem: st
   const row = rowOf(screen);
   const address = nodeAtCursor(screen, 'drift');
   if (row?.finding.kind !== 'difference' || address === null) return { problem: 'no difference is selected' };
-  const { drift, tabs } = screen.everyday;
+  const { drift, tabs } = screen.sources;
   const { difference } = row.finding;
   const { nodes } = drift.getState();
   // The patch must be allowed on every node of the row.
@@ -80,7 +80,7 @@ export const copyPatch = planned((screen) => {
 });
 
 async function copyOf(screen: Screen, addresses: readonly string[], one: Difference): Promise<void> {
-  const patch = await screen.everyday.drift.forFolder(addresses, one);
+  const patch = await screen.sources.drift.forFolder(addresses, one);
   if ('problem' in patch) {
     screen.showNote(patch.problem);
     return;
@@ -119,7 +119,7 @@ interface Place {
 
 /** Returns null if the row refers to no file, or to several. */
 async function placeOfRow(screen: Screen): Promise<Place | null> {
-  const { folder } = screen.everyday.drift.getState();
+  const { folder } = screen.sources.drift.getState();
   const finding = rowOf(screen)?.finding;
   if (!finding || folder.kind !== 'read') return null;
   const inFolder = (file: string, line: number | null): Place => ({
@@ -133,7 +133,7 @@ async function placeOfRow(screen: Screen): Promise<Place | null> {
     return inFolder(place?.file ?? finding.file, place?.line ?? null);
   }
   if (finding.kind !== 'difference') return null;
-  return screen.everyday.drift.place(nodeAtCursor(screen, 'drift') ?? '', finding.difference);
+  return screen.sources.drift.place(nodeAtCursor(screen, 'drift') ?? '', finding.difference);
 }
 
 /** This opens the file in the user's editor, and compares again after the editor exits. */
@@ -150,12 +150,12 @@ async function editFile(screen: Screen): Promise<void> {
     return;
   }
   const problem = await screen.takeAway.edit(place.file, place.line);
-  if (problem === null) screen.everyday.drift.refresh();
+  if (problem === null) screen.sources.drift.refresh();
   else screen.showNote(problem);
 }
 
 /** Installer images and disks differ per node, so no shared value can be written for them. */
 export function findWriteValuesBlocker(screen: Screen): string | null {
-  const { folder } = screen.everyday.drift.getState();
+  const { folder } = screen.sources.drift.getState();
   return folder.kind === 'read' && folder.lacksValues ? null : 'the folder lacks no values';
 }

@@ -21,7 +21,7 @@ import { viewPage } from '../views/view-page.ts';
 import { patchAtCursor } from './commands.ts';
 
 /** Returns the folder's program that still needs the user's permission, or null. */
-export const programOf = (screen: Screen): string | null => untrustedCommand(screen.everyday.drift.getState().folder);
+export const programOf = (screen: Screen): string | null => untrustedCommand(screen.sources.drift.getState().folder);
 
 /** Asks the user whether the folder's program may run. */
 export function openTrustField(screen: Screen): void {
@@ -41,22 +41,22 @@ const question = (word: string, purpose: string, does: (screen: Screen, kind: st
   });
 
 const trustField = question('allow', 'run it', async (screen, command) =>
-  programOf(screen) === command ? screen.everyday.drift.trust() : 'not allowed: the command has changed; read it again',
+  programOf(screen) === command ? screen.sources.drift.trust() : 'not allowed: the command has changed; read it again',
 );
 
 const versionsField = question(
   'yes',
   'write them',
-  async ({ everyday }) => (await everyday.drift.writeVersions()).message,
+  async ({ sources }) => (await sources.drift.writeVersions()).message,
 );
 
-const conversionField = question('convert', 'write the files', ({ everyday }) => everyday.conversion.write());
+const conversionField = question('convert', 'write the files', ({ sources }) => sources.conversion.write());
 
 const patchesField: FieldDefinition = {
   label: () => ' Type yes to save, or a change:',
   hint: () => 'Esc cancels',
   submit(screen, field) {
-    const { drift } = screen.everyday;
+    const { drift } = screen.sources;
     if (field.state.text === 'yes') {
       closePageField(screen, 'drift');
       void drift.patches.save().then(screen.showNote);
@@ -74,13 +74,13 @@ const patchesField: FieldDefinition = {
 };
 
 export function assignmentsOf(screen: Screen) {
-  const { folder } = screen.everyday.drift.getState();
+  const { folder } = screen.sources.drift.getState();
   return folder.kind === 'read' ? folder.assignments : undefined;
 }
 
 /** Asks which nodes get which patch. */
 export function openPatchesField(screen: Screen): void {
-  screen.everyday.drift.patches.propose();
+  screen.sources.drift.patches.propose();
   openPageField(screen, 'drift', 'patches', '', scrolls);
 }
 
@@ -93,14 +93,14 @@ const patchDetails = ({ proposal }: DriftState): readonly Detail[] =>
   ].map((text) => ({ label: null, text: sanitizeLine(text), tone: 'plain' }));
 
 export const findConversionBlocker = (screen: Screen): string | null =>
-  screen.everyday.drift.getState().oldForm?.files
+  screen.sources.drift.getState().oldForm?.files
     ? null
     : 'no file of the folder can get the documents of Talos 1.14 now';
 
 /** Plans the conversion, and asks whether to write the files. */
 export async function openConversionPage(screen: Screen): Promise<void> {
   screen.showNote('checking what can move to the documents of Talos 1.14 …');
-  const blocker = await screen.everyday.conversion.find();
+  const blocker = await screen.sources.conversion.find();
   screen.showNote(blocker ?? '');
   if (blocker === null) openPageField(screen, 'drift', 'conversion', '', scrolls);
 }
@@ -112,11 +112,11 @@ const isBehind = memoize(({ nodes }: DriftState): boolean =>
 );
 
 export const findWriteVersionsBlocker = (screen: Screen): string | null =>
-  isBehind(screen.everyday.drift.getState()) ? null : 'the folder has no older version than the nodes';
+  isBehind(screen.sources.drift.getState()) ? null : 'the folder has no older version than the nodes';
 
 /** Finds the outdated version lines, and asks whether to update them. */
 export async function openVersions(screen: Screen): Promise<void> {
-  const blocker = await screen.everyday.drift.findVersions();
+  const blocker = await screen.sources.drift.findVersions();
   if (blocker === null) openPageField(screen, 'drift', 'versions', '', scrolls);
   else screen.showNote(blocker);
 }
@@ -138,7 +138,7 @@ function versionDetails({ edits }: DriftState): readonly Detail[] {
 /** Returns the details that the open question refers to, or null if none is open. */
 function questionDetails(screen: Screen): readonly Detail[] | null {
   const kind = pageView(screen, 'drift').field?.kind;
-  const state = screen.everyday.drift.getState();
+  const state = screen.sources.drift.getState();
   if (kind === 'versions') return versionDetails(state);
   if (kind === 'patches') return patchDetails(state);
   if (kind === 'conversion') {

@@ -25,7 +25,7 @@ const page = 'extensions';
 /** If a field has a ticket, keys that type nothing scroll the question's text. */
 const scrolls = 1;
 
-const draftOf = (screen: Screen) => screen.everyday.extensions.getState();
+const draftOf = (screen: Screen) => screen.sources.extensions.getState();
 const nodesOf = (screen: Screen) => nodesInView(viewInputOf(screen, page));
 const rowAtCursor = (screen: Screen) => viewRowAtCursor(screen, page) as ExtensionRow | undefined;
 
@@ -33,7 +33,7 @@ const rowAtCursor = (screen: Screen) => viewRowAtCursor(screen, page) as Extensi
 function mark(screen: Screen, { kind, name }: Pick<SchematicEdit, 'kind' | 'name'>, isAdded: boolean | null): void {
   const cursor = extensionKey({ kind, name });
   const others = draftOf(screen).edits.filter((one) => extensionKey(one) !== cursor);
-  screen.everyday.extensions.mark(isAdded === null ? others : [...others, { kind, name, isAdded }]);
+  screen.sources.extensions.mark(isAdded === null ? others : [...others, { kind, name, isAdded }]);
   changePage(screen, page, { cursor, filter: '', field: null });
 }
 
@@ -44,7 +44,7 @@ function toggle(screen: Screen, row: ExtensionRow): void {
 }
 
 function addTyped(screen: Screen, field: PageField, kind: SchematicEdit['kind']): void {
-  const edit = screen.everyday.extensions.typed({ kind, name: field.state.text.trim(), isAdded: true });
+  const edit = screen.sources.extensions.typed({ kind, name: field.state.text.trim(), isAdded: true });
   if (typeof edit === 'string') keepField(screen, page, field, edit);
   else mark(screen, edit, true);
 }
@@ -87,7 +87,7 @@ function openWizardFor(screen: Screen, proposal: Proposal): void {
 }
 
 async function send(screen: Screen, proposal: Proposal): Promise<void> {
-  const sent = await screen.everyday.extensions.send(proposal);
+  const sent = await screen.sources.extensions.send(proposal);
   if (sent) openWizardFor(screen, sent);
   else if (draftOf(screen).problem !== null) openPageField(screen, page, 'offline', '', scrolls);
 }
@@ -107,7 +107,7 @@ const questionField = confirmField(page, {
 });
 
 async function review(screen: Screen): Promise<void> {
-  const proposal = await screen.everyday.extensions.propose(nodesOf(screen));
+  const proposal = await screen.sources.extensions.propose(nodesOf(screen));
   if (proposal === null) return;
   if (changedSchematics(proposal).length > 0) openPageField(screen, page, 'send', '', scrolls);
   else screen.showNote(proposal.problems[0] ?? 'the nodes already have this; nothing to change');
@@ -156,7 +156,7 @@ export const extensionsBindings: readonly Binding[] = [
     description: 'add an extension; searches the list of the Image Factory',
     unavailable: findMarkBlocker,
     run(screen) {
-      if (draftOf(screen).official === null) void screen.everyday.extensions.list(nodesOf(screen));
+      if (draftOf(screen).official === null) void screen.sources.extensions.list(nodesOf(screen));
       openPageField(screen, page, 'search');
     },
   },

@@ -67,7 +67,7 @@ const onNodes: readonly Binding[] = [
     focus: ['table', 'services', ...tabPages],
     footer: 'actions',
     description: 'list all actions, or show the one in progress',
-    urgent: (screen) => screen.everyday.actions.getState() !== null,
+    urgent: (screen) => screen.sources.actions.getState() !== null,
     unavailable: (screen) => (screen.cluster().nodes.ids.length === 0 ? 'no nodes found yet' : null),
     run: openActionsPage,
   },

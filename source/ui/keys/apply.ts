@@ -27,7 +27,7 @@ const reportEditProblem = (screen: Screen, reason: string, keptIn: string | unde
 async function editOf(screen: Screen, address: string): Promise<void> {
   const name = screen.nodeName(address);
   screen.showNote(`reading the configuration of ${name} …`);
-  const result = await screen.everyday.editConfiguration.edit(address, name, screen.takeAway.edit);
+  const result = await screen.sources.editConfiguration.edit(address, name, screen.takeAway.edit);
   if (result.kind === 'changed') afterEdit(screen, address, result.file);
   else reportEditProblem(screen, result.sentence, result.keptIn);
 }

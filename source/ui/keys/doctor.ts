@@ -90,7 +90,7 @@ const fixAtCursor = planned((screen) => {
 
 async function saveMuted(screen: Screen, id: string | null, done: string): Promise<void> {
   try {
-    await screen.everyday.doctor.mute(id);
+    await screen.sources.doctor.mute(id);
     screen.showNote(done);
   } catch (error) {
     screen.showNote(`not saved: ${sanitizeLine(error instanceof Error ? error.message : String(error))}`);
@@ -110,7 +110,7 @@ const muteAtCursor = planned((screen) => {
 });
 
 const unmuteAll = planned((screen) =>
-  screen.everyday.doctor.getState().muted.every((one) => findingNames.some((name) => name === one))
+  screen.sources.doctor.getState().muted.every((one) => findingNames.some((name) => name === one))
     ? 'nothing was muted on this page'
     : () => saveMuted(screen, null, 'unmuted all but the names in config.json'),
 );

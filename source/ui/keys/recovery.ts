@@ -51,7 +51,7 @@ function planReplacement(screen: Screen, node: NodeRecord | string): string | ((
   if (reason !== null) return reason;
   if (typeof node === 'string') return node;
   const name = nodeName(node);
-  const step = nextReplacement(remainsIn(cluster, node, screen.everyday.actions.plan), nothingReplaced, cluster.clock);
+  const step = nextReplacement(remainsIn(cluster, node, screen.sources.actions.plan), nothingReplaced, cluster.clock);
   if (step.kind === 'blocked') return step.message;
   if (step.kind === 'join') {
     return `nothing is left of ${name}; to add the new machine, run: ${talosTuiLine('deploy', 'ADDRESS')}`;
@@ -121,7 +121,7 @@ const onPlan: readonly Binding[] = [
     description: 'edit this row',
     run(screen) {
       const row = draftRowAt(screen);
-      if (row) changeChoice(screen, 'recovery-plan', row, screen.everyday.recovery.setDraft);
+      if (row) changeChoice(screen, 'recovery-plan', row, screen.sources.recovery.setDraft);
     },
   },
 ];
@@ -160,7 +160,7 @@ const onSession: readonly Binding[] = [
       if (request.task === 'replace') return () => beginRecovery(screen, request);
       return () => {
         closePage(screen);
-        screen.everyday.recovery.setDraft(request);
+        screen.sources.recovery.setDraft(request);
         openDraft(screen, request.task);
       };
     }),

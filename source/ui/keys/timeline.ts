@@ -8,7 +8,7 @@ const entryAtCursor = (screen: Screen) => viewRowAtCursor(screen, 'timeline') as
 
 /** A narrow footer shows the key only if something went wrong since the user last opened the timeline. */
 export function isTimelineOffered(screen: Screen): boolean {
-  const { entries, lastLookedAt } = screen.everyday.timeline.getState();
+  const { entries, lastLookedAt } = screen.sources.timeline.getState();
   const isNews = (entry: TimelineEntry) => entry.gravity !== 'calm' && reachesInto(entry, lastLookedAt ?? 0);
   return screen.layout().side > 0 || entries.some(isNews);
 }

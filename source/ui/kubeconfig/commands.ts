@@ -18,12 +18,12 @@ const wantedOf = ({ paths, wishes }: KubeconfigView): KubeconfigWanted => ({
 export function changeKubeconfigView(screen: Screen, change: Partial<KubeconfigView>): void {
   const view = { ...screen.view.getState().kubeconfig, written: null, problem: null, ...change };
   screen.view.setState({ kubeconfig: view });
-  screen.everyday.files.kubeconfig.look(wantedOf(view));
+  screen.sources.files.kubeconfig.look(wantedOf(view));
 }
 
 function currentText(screen: Screen): string {
   const { makesCurrent } = screen.view.getState().kubeconfig.wishes;
-  const plan = screen.everyday.files.kubeconfig.getState().look?.plan;
+  const plan = screen.sources.files.kubeconfig.getState().look?.plan;
   if (!plan) return makesCurrent ? 'changes to this one' : 'unchanged';
   const { currentBefore, currentAfter } = plan;
   if (currentAfter === null) return 'none, and none is set';
@@ -32,7 +32,7 @@ function currentText(screen: Screen): string {
 
 /** Returns the reason why this context must be the current one, or null if the user can choose. */
 function findCurrentContextBlocker(screen: Screen): string | null {
-  const plan = screen.everyday.files.kubeconfig.getState().look?.plan;
+  const plan = screen.sources.files.kubeconfig.getState().look?.plan;
   const isForced = plan?.currentBefore === null && plan.currentAfter !== null;
   const { makesCurrent } = screen.view.getState().kubeconfig.wishes;
   return isForced && !makesCurrent ? 'the only context in a file is always the current one' : null;
@@ -41,7 +41,7 @@ function findCurrentContextBlocker(screen: Screen): string | null {
 /** Returns the context name to display, and the initial text of its edit field. */
 function contextNames(screen: Screen): { readonly value: string; readonly text: string } {
   const { contextName, overwrites } = screen.view.getState().kubeconfig.wishes;
-  const { offered, look: inspection } = screen.everyday.files.kubeconfig.getState();
+  const { offered, look: inspection } = screen.sources.files.kubeconfig.getState();
   const free = inspection?.plan?.freeName ?? null;
   const name = contextName ?? offered?.context;
   return {
@@ -116,7 +116,7 @@ export function findKubeconfigBlocker(screen: Screen): string | null {
 }
 
 export function openKubeconfigPage(screen: Screen): void {
-  const { kubeconfig } = screen.everyday.files;
+  const { kubeconfig } = screen.sources.files;
   const view: KubeconfigView = { ...initialKubeconfig, paths: kubeconfig.paths() };
   screen.view.setState({ kubeconfig: view });
   openPage(screen, 'kubeconfig');
@@ -124,7 +124,7 @@ export function openKubeconfigPage(screen: Screen): void {
 }
 
 export function findKubeconfigWriteBlocker(screen: Screen): string | null {
-  const { isReading, failure, look: inspection } = screen.everyday.files.kubeconfig.getState();
+  const { isReading, failure, look: inspection } = screen.sources.files.kubeconfig.getState();
   if (isReading) return 'still loading';
   if (failure) return failure.message;
   if (!inspection) return 'still checking the file';
@@ -132,7 +132,7 @@ export function findKubeconfigWriteBlocker(screen: Screen): string | null {
 }
 
 export async function writeKubeconfigNow(screen: Screen): Promise<void> {
-  const { kubeconfig } = screen.everyday.files;
+  const { kubeconfig } = screen.sources.files;
   const { offered } = kubeconfig.getState();
   const result = await kubeconfig.write();
   // The result is reported even if the page was closed in the meantime.
@@ -152,7 +152,7 @@ export async function writeKubeconfigNow(screen: Screen): Promise<void> {
 
 /** Asks for confirmation only if an entry would be replaced. */
 export function writeKubeconfig(screen: Screen): void {
-  const { look: inspection } = screen.everyday.files.kubeconfig.getState();
+  const { look: inspection } = screen.sources.files.kubeconfig.getState();
   if (inspection?.plan?.replaces) openPageField(screen, 'kubeconfig', 'confirm');
   else void writeKubeconfigNow(screen);
 }

@@ -81,7 +81,7 @@ function offeredLines(screen: Screen, { offered }: KubeconfigState, columns: num
 
 function resultLines(screen: Screen, columns: number): readonly Line[] {
   const { written, problem } = screen.view.getState().kubeconfig;
-  const { failure, look } = screen.everyday.files.kubeconfig.getState();
+  const { failure, look } = screen.sources.files.kubeconfig.getState();
   return [
     ...(problem === null ? [] : blockedLines(problem, columns)),
     ...(failure === null ? [] : blockedLines(failure.message, columns)),
@@ -96,7 +96,7 @@ function resultLines(screen: Screen, columns: number): readonly Line[] {
 const tryAgain = 'leave this page and try again';
 
 function detailsOf(screen: Screen, columns: number): readonly Line[] {
-  const state = screen.everyday.files.kubeconfig.getState();
+  const state = screen.sources.files.kubeconfig.getState();
   const inspection = state.look;
   const isWritten = screen.view.getState().kubeconfig.written !== null;
   const real = inspection && inspection.path !== inspection.request.path ? inspection.path : null;
@@ -112,7 +112,7 @@ function detailsOf(screen: Screen, columns: number): readonly Line[] {
 
 function content(screen: Screen, columns: number): PageContent {
   const settings = settingsOf(screen);
-  const files = screen.everyday.files.kubeconfig.getState();
+  const files = screen.sources.files.kubeconfig.getState();
   const { written, problem } = screen.view.getState().kubeconfig;
   const [message, tone] =
     problem === null
@@ -130,7 +130,7 @@ function content(screen: Screen, columns: number): PageContent {
 
 const replaceField = confirmField('kubeconfig', {
   ask(screen) {
-    const path = screen.everyday.files.kubeconfig.getState().look?.path ?? '';
+    const path = screen.sources.files.kubeconfig.getState().look?.path ?? '';
     return { word: 'y', purpose: `replace the entries in ${sanitizeLine(path)}` };
   },
   confirmed: (screen) => void writeKubeconfigNow(screen),
@@ -148,7 +148,7 @@ export const kubeconfigPage: PageDefinition = {
       confirms: () => false,
     },
   ),
-  onClose: (screen) => screen.everyday.files.kubeconfig.close(),
+  onClose: (screen) => screen.sources.files.kubeconfig.close(),
 };
 
 export const kubeconfigBindings: readonly Binding[] = [

@@ -7,7 +7,7 @@ import { clip, displayWidth, toWidth } from '../../text/width.ts';
 import { Pieces } from '../components/lines.tsx';
 import { MouseRows } from '../components/mouse-areas.tsx';
 import { Notice } from '../components/notice.tsx';
-import type { EverydaySources } from '../core/data-sources.ts';
+import type { PageSources } from '../core/data-sources.ts';
 import { useCluster, useView } from '../core/stores.tsx';
 import { selectedRow, selectedTint, stylesByTone } from '../core/theme.ts';
 import { cursorIndex } from '../core/view-state.ts';
@@ -59,7 +59,7 @@ interface NodeTableProps {
   readonly rows: number;
   readonly notice: { readonly lines: readonly string[]; readonly rows: number };
   readonly planned: PlannedOutage | null;
-  readonly everyday: Pick<EverydaySources, 'drift' | 'meters'>;
+  readonly sources: Pick<PageSources, 'drift' | 'meters'>;
   /** Whether the card of the selected node is on the screen. */
   readonly hasCard: boolean;
   /** Whether the selected node's card lists the busiest pods. */
@@ -111,7 +111,7 @@ function Status({ columns, notice, configs, place }: StatusProps): ReactElement 
 }
 
 /** Requests only the meter values that are on the screen. */
-function useWantedMeters(meters: EverydaySources['meters'], wanted: WantedMeters): void {
+function useWantedMeters(meters: PageSources['meters'], wanted: WantedMeters): void {
   useEffect(() => meters.want(wanted));
   useEffect(() => () => meters.want({ rows: [], card: null }), [meters]);
 }
@@ -122,12 +122,12 @@ export function NodeTable({
   rows,
   notice,
   planned,
-  everyday,
+  sources,
   hasCard,
   hasPods = false,
   graphRows = 0,
 }: NodeTableProps): ReactElement {
-  const { drift } = everyday;
+  const { drift } = sources;
   const all = useCluster((state) => state.nodes.ids.length);
   const filter = useView((view) => view.filter);
   const sort = useView((view) => view.sort);
@@ -147,7 +147,7 @@ export function NodeTable({
   previousTop.current = top;
   const gauged = placed.some(({ name }) => name === 'disk') ? addressesOf(shown).slice(top, end) : [];
   const graphs = stripNodes(addressesOf(shown), shown[cursor]?.address ?? null);
-  useWantedMeters(everyday.meters, {
+  useWantedMeters(sources.meters, {
     rows: gauged,
     card: (hasCard && shown[cursor]?.address) || null,
     hasPods,

@@ -24,13 +24,13 @@ export function Overview({ screen, columns, layout, notice }: OverviewProps): Re
           rows={layout.table}
           notice={{ lines: notice, rows: layout.notice }}
           planned={planned}
-          everyday={screen.everyday}
+          sources={screen.sources}
           hasCard={layout.card > 0}
           hasPods={layout.card >= minCardRowsForPods || layout.graphs > 0}
           graphRows={layout.graphs}
         />
       )}
-      <Panes layout={layout} columns={columns} planned={planned} timeline={screen.everyday.timeline} />
+      <Panes layout={layout} columns={columns} planned={planned} timeline={screen.sources.timeline} />
     </>
   );
 }

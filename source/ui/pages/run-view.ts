@@ -73,5 +73,5 @@ export function isOwnRunInProgress(view: RunView): boolean {
 }
 
 /** A manifest update blocks runs: talosctl sends each control plane its configuration, which ends a trial. */
-export const findManifestsRunBlocker = ({ everyday }: Screen): string | null =>
-  everyday.manifests.getState().work === null ? null : 'the update of the manifests is in progress';
+export const findManifestsRunBlocker = ({ sources }: Screen): string | null =>
+  sources.manifests.getState().work === null ? null : 'the update of the manifests is in progress';

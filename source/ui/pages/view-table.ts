@@ -16,30 +16,30 @@ interface OwnReadings {
 
 /** Only views with readings of their own have an entry here. */
 const readings: Readonly<Partial<Record<ViewName, (screen: Screen) => OwnReadings>>> = {
-  drift: ({ everyday: { drift, conversion } }) => ({
+  drift: ({ sources: { drift, conversion } }) => ({
     getState: drift.getState,
     open: conversion.open,
     refresh: drift.refresh,
     close: conversion.close,
   }),
-  doctor: ({ everyday: { doctor } }) => ({
+  doctor: ({ sources: { doctor } }) => ({
     getState: doctor.getState,
     open: doctor.start,
     refresh: doctor.start,
     close: doctor.stop,
   }),
-  timeline: ({ everyday: { timeline } }) => ({
+  timeline: ({ sources: { timeline } }) => ({
     getState: timeline.getState,
     open: timeline.again,
     refresh: timeline.again,
   }),
-  extensions: ({ everyday: { extensions }, refresh }) => ({
+  extensions: ({ sources: { extensions }, refresh }) => ({
     getState: extensions.getState,
     open: refresh,
     refresh,
     close: extensions.close,
   }),
-  contexts: ({ everyday: { contexts } }) => ({
+  contexts: ({ sources: { contexts } }) => ({
     getState: contexts.getState,
     open: contexts.start,
     refresh: contexts.start,

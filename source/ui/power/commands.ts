@@ -36,7 +36,7 @@ export function openPower(screen: Screen, kind: PowerKind): void {
 
 export function openPowerFor(screen: Screen, task: PowerTask, addresses: readonly string[]): void {
   const request = { task, addresses, overrides: [] };
-  screen.everyday.power.prepare(request);
+  screen.sources.power.prepare(request);
   screen.view.setState({ power: { request, isDrainChosen: false } });
   // For an apply, the cursor starts on the first node because its changes matter most.
   openPage(screen, 'power', task.kind === 'apply' ? { cursor: `node ${addresses[0]}` } : {});
@@ -63,7 +63,7 @@ function currentOption(screen: Screen): PowerOption | undefined {
 
 export function refreshPower(screen: Screen): void {
   const { power } = screen.view.getState();
-  if (power) screen.everyday.power.prepare(power.request);
+  if (power) screen.sources.power.prepare(power.request);
   screen.upgrade.refresh();
   screen.refresh();
 }
@@ -85,7 +85,7 @@ export function wantTask(screen: Screen, wanted: PowerTask, isDrainChosen = fals
   if (!power) return;
   if (power.request.overrides.length > 0) screen.showNote('the override is undone; the check blocks again');
   const request = { ...power.request, task: wanted, overrides: [] };
-  if (needsOthers(power.request.task, wanted)) screen.everyday.power.prepare(request);
+  if (needsOthers(power.request.task, wanted)) screen.sources.power.prepare(request);
   screen.view.setState({ power: { request, isDrainChosen: power.isDrainChosen || isDrainChosen } });
 }
 
@@ -121,7 +121,7 @@ export function findPowerStartBlocker(screen: Screen): string | null {
 export function beginPower(screen: Screen): void {
   const now = powerNow(screen);
   if (!now) return;
-  const problem = screen.everyday.power.begin(now.request);
+  const problem = screen.sources.power.begin(now.request);
   if (problem !== null) {
     screen.showNote(`${userKey('start-run', 'R')}: ${problem}`);
     return;

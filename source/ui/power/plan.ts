@@ -100,7 +100,7 @@ export function powerNow(screen: Screen): PowerNow | null {
   if (last?.from.every((part, index) => part === from[index])) return last.now;
   const abilities = abilitiesOf(screen, power.request.addresses);
   const request = requestOf(power, abilities);
-  const now = { request, abilities, plan: screen.everyday.power.plan(request) };
+  const now = { request, abilities, plan: screen.sources.power.plan(request) };
   made.set(screen, { from, now });
   return now;
 }

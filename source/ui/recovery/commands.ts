@@ -19,7 +19,7 @@ import { createSilence } from '../pages/silence.ts';
 
 export type RecoveryDraft = NonNullable<RecoveriesState['draft']>;
 
-export const sessionOf = ({ everyday }: Screen): RecoverySession | null => everyday.recovery.getState().session;
+export const sessionOf = ({ sources }: Screen): RecoverySession | null => sources.recovery.getState().session;
 
 /** Returns the session, or null if there is none or it has ended. */
 export function openSession(screen: Screen): RecoverySession | null {
@@ -35,7 +35,7 @@ export function getRestoreNotice(session: RecoverySession | null): string | null
 }
 
 export function beginRecovery(screen: Screen, request: RecoveryRequest): void {
-  const problem = screen.everyday.recovery.begin(request);
+  const problem = screen.sources.recovery.begin(request);
   if (problem !== null) {
     screen.showNote(problem);
     return;
@@ -56,7 +56,7 @@ export function planTask(
   return findPermissionBlocker(screen.cluster(), guardOfTask[task]) ?? start();
 }
 
-function firstDraft({ everyday: { files } }: Screen, task: RecoveryDraft['task']): RecoveryDraft {
+function firstDraft({ sources: { files } }: Screen, task: RecoveryDraft['task']): RecoveryDraft {
   if (task === 'backup') return { task, path: files.snapshotPath().replace(/[^/]*$/, ''), keep: null, recipients: [] };
   const newest = files.newestSnapshot()?.path ?? '';
   // The snapshot that an interrupted restore saved before wiping is not the one that it was restoring.
@@ -65,14 +65,14 @@ function firstDraft({ everyday: { files } }: Screen, task: RecoveryDraft['task']
 }
 
 export function openDraft(screen: Screen, task: RecoveryDraft['task']): void {
-  const { recovery } = screen.everyday;
+  const { recovery } = screen.sources;
   if (recovery.getState().draft?.task !== task) recovery.setDraft(firstDraft(screen, task));
   openPage(screen, 'recovery-plan');
 }
 
 export function stopRecovery(screen: Screen): void {
   const isHalfDone = sessionOf(screen)?.isHalfDone;
-  screen.everyday.recovery.stop(isHalfDone ? 'Completed steps are not undone.' : 'This attempt changed nothing.');
+  screen.sources.recovery.stop(isHalfDone ? 'Completed steps are not undone.' : 'This attempt changed nothing.');
 }
 
 /** Cancels a session that has changed nothing. Any other session continues up to its next prompt. */
@@ -87,7 +87,7 @@ export function leaveRecovery(screen: Screen): void {
     stopRecovery(screen);
     screen.showNote(`${recoveryNouns[task]} canceled; this attempt changed nothing`);
   }
-  screen.everyday.recovery.dismiss();
+  screen.sources.recovery.dismiss();
 }
 
 export function openRecoveryField(screen: Screen): void {
@@ -97,7 +97,7 @@ export function openRecoveryField(screen: Screen): void {
 
 /** Redraws the session after each change, and protects its prompts from keys typed before they appeared. */
 export function followRecovery(screen: Screen): ReturnType<typeof createSilence> {
-  const { view, everyday } = screen;
+  const { view, sources } = screen;
   const isHere = (): boolean => focusOf(view.getState()) === 'recovery';
   let asked = noPromptState;
   const silence = createSilence(
@@ -117,6 +117,6 @@ export function followRecovery(screen: Screen): ReturnType<typeof createSilence>
     screen.later,
   );
   view.subscribe(silence.settle);
-  everyday.recovery.subscribe(() => view.setState({}));
+  sources.recovery.subscribe(() => view.setState({}));
   return silence;
 }

@@ -77,7 +77,7 @@ const restoreRows = (draft: DraftOf<'restore'>): readonly Row[] => [
   },
 ];
 
-export const draftOf = ({ everyday }: Screen): RecoveryDraft | null => everyday.recovery.getState().draft;
+export const draftOf = ({ sources }: Screen): RecoveryDraft | null => sources.recovery.getState().draft;
 
 function rowsOf(screen: Screen): readonly Row[] {
   const draft = draftOf(screen);
@@ -141,7 +141,7 @@ export const recoveryPlanPage: PageDefinition = {
     label: (screen) => ` ${draftRowAt(screen)?.label}:`,
     hint: () => 'Esc cancels',
     submit: (screen, field) =>
-      submitChoice(screen, 'recovery-plan', rowsOf(screen), field, screen.everyday.recovery.setDraft),
+      submitChoice(screen, 'recovery-plan', rowsOf(screen), field, screen.sources.recovery.setDraft),
     confirms: () => false,
   },
 };

@@ -83,7 +83,7 @@ function confirmed(screen: Screen, { ticket, state }: PageField): string | undef
   if (hasMore(screen, content(screen, screen.layout().needs.columns))) {
     return 'press ↓ and read to the end first';
   }
-  screen.everyday.recovery.answer(ticket, state.text);
+  screen.sources.recovery.answer(ticket, state.text);
   return undefined;
 }
 

@@ -1,6 +1,6 @@
 import { type ReactElement, useSyncExternalStore } from 'react';
 import { ListPage } from '../components/list-page.tsx';
-import type { EverydaySources } from '../core/data-sources.ts';
+import type { PageSources } from '../core/data-sources.ts';
 import type { PageName } from '../core/page-names.ts';
 import { initialPageView } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
@@ -11,7 +11,7 @@ import { contentOf } from './content.ts';
 import { pages } from './registry.ts';
 
 /** Re-renders the component whenever one of these sources changes. */
-export function useEveryday({
+export function usePageSources({
   actions,
   doctor,
   timeline,
@@ -21,7 +21,7 @@ export function useEveryday({
   contexts,
   certificate,
   extensions,
-}: EverydaySources): void {
+}: PageSources): void {
   useSyncExternalStore(actions.subscribe, actions.getState);
   useSyncExternalStore(doctor.subscribe, doctor.getState);
   useSyncExternalStore(timeline.subscribe, timeline.getState);
@@ -46,7 +46,7 @@ export function Page({ name, screen, columns, rows }: PageProps): ReactElement {
   useCluster((state) => state);
   useSurvey(screen);
   useRun(screen.upgrade.run);
-  useEveryday(screen.everyday);
+  usePageSources(screen.sources);
   useNow(screen, pages[name].isTicking?.(screen) === true);
   useView((view) => view);
   const { top } = useView((view) => view.pageViews[name] ?? initialPageView);

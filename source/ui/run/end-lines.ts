@@ -18,7 +18,7 @@ import { findDismissBlocker, findRunUncordonBlocker } from './commands.ts';
 /** Returns the config folder if its files may still name the versions from before the run, or null. */
 export function outdatedFolder(screen: Screen): string | null {
   const state = runOf(screen.upgrade.run.getState())?.state;
-  const { folder } = screen.everyday.drift.getState();
+  const { folder } = screen.sources.drift.getState();
   if (!state || !isComplete(state) || folder.kind !== 'read') return null;
   return state.plan.step !== null || upgradeIn(state.plan.task) !== null ? sanitizeLine(folder.path) : null;
 }

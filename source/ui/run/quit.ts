@@ -12,9 +12,9 @@ import { isOwnRunInProgress } from '../pages/run-view.ts';
 import { openSession } from '../recovery/commands.ts';
 import { formatRunExitSummary } from './notices.ts';
 
-function shortAction({ everyday }: Screen): string | null {
-  if (everyday.manifests.getState().work !== null) return 'Update the manifests';
-  const state = everyday.actions.getState();
+function shortAction({ sources }: Screen): string | null {
+  if (sources.manifests.getState().work !== null) return 'Update the manifests';
+  const state = sources.actions.getState();
   return state !== null && isActionInProgress(state) ? state.plan.title : null;
 }
 

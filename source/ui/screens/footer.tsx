@@ -12,7 +12,7 @@ import { type Focus, focusOf } from '../core/view-state.ts';
 import type { Key } from '../input/keys.ts';
 import { type OpenField, openFieldOf } from '../keys/handle-key.ts';
 import { bindings } from '../keys/keymap.ts';
-import { useEveryday } from '../router/page-view.tsx';
+import { usePageSources } from '../router/page-view.tsx';
 import { useRun } from '../run/use-run.ts';
 import { type Line, piece } from '../text/lines.ts';
 
@@ -160,7 +160,7 @@ export function Footer({ screen, columns, colours }: FooterProps): ReactElement 
   useCluster((state) => selectClusterVerdict(state).health);
   useSurvey(screen);
   useRun(screen.upgrade.run);
-  useEveryday(screen.everyday);
+  usePageSources(screen.sources);
   const focus = useView(focusOf);
   const filter = useView((view) => view.filter);
   const open = openFieldOf(screen);

@@ -39,7 +39,7 @@ const spinnerWidth = 2;
 
 export interface HeaderProps {
   readonly columns: number;
-  readonly screen: Pick<Screen, 'upgrade' | 'everyday' | 'faults'>;
+  readonly screen: Pick<Screen, 'upgrade' | 'sources' | 'faults'>;
 }
 
 /** Shows one line with the overall health and any upgrade in progress. */
@@ -51,7 +51,7 @@ export function Header({ columns, screen }: HeaderProps): ReactElement {
   const planned = useCluster((state) => (isAsPlanned(state, outage) ? outage : null));
   const marked = useView((view) => view.marked.length);
   const isActionOpen = useView((view) => view.pages.at(-1) === 'action');
-  const { subscribe, getState } = screen.everyday.actions;
+  const { subscribe, getState } = screen.sources.actions;
   const action = actionHeaderText(useSyncExternalStore(subscribe, getState));
   // A run or action is omitted while its own page is open, because that page shows more detail.
   const parts = [

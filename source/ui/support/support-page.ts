@@ -20,7 +20,7 @@ import { blank, hanging, type Line, lineOf, piece, statusGlyphs, type Tone } fro
 const maxNameWidth = 30;
 
 function openSupport(screen: Screen): void {
-  const { support } = screen.everyday.files;
+  const { support } = screen.sources.files;
   const wanted = {
     addresses: targetNodes(screen),
     folder: support.folder(),
@@ -41,7 +41,7 @@ const change = ({ view }: Screen, support: SupportWanted): void => view.setState
 function settingsOf(screen: Screen): readonly ChoiceRow<SupportWanted>[] {
   const wanted = wantedOf(screen);
   const { folder, encrypts } = wanted;
-  const { support } = screen.everyday.files;
+  const { support } = screen.sources.files;
   const blocker = support.getState().isRunning ? 'still collecting' : null;
   return [
     {
@@ -85,12 +85,12 @@ const settingAtCursor = (screen: Screen): ChoiceRow<SupportWanted> | undefined =
 function start(screen: Screen): void {
   const wanted = { ...wantedOf(screen), at: screen.now() };
   change(screen, wanted);
-  screen.everyday.files.support.start(wanted);
+  screen.sources.files.support.start(wanted);
 }
 
 /** Leaving the page cancels collecting, because an incomplete bundle is useless. */
 function leave(screen: Screen): void {
-  const { support } = screen.everyday.files;
+  const { support } = screen.sources.files;
   if (support.getState().isRunning) {
     screen.showNote('stopped; the unfinished bundle is deleted, finished ones are kept');
   }
@@ -114,11 +114,11 @@ function standing(part: SupportPart | undefined): readonly [string, string, Tone
 }
 
 function partOf(screen: Screen, address: string): SupportPart | undefined {
-  return screen.everyday.files.support.getState().parts.find((part) => part.address === address);
+  return screen.sources.files.support.getState().parts.find((part) => part.address === address);
 }
 
 function planOf(screen: Screen, address: string): SupportPlan | undefined {
-  return screen.everyday.files.support.plan(wantedOf(screen)).find((one) => one.address === address);
+  return screen.sources.files.support.plan(wantedOf(screen)).find((one) => one.address === address);
 }
 
 /** Lists the settings and then one line per node, with all values aligned in one column. */
@@ -144,7 +144,7 @@ export function supportValueAtCursor(screen: Screen): string {
 }
 
 function aboutLines(screen: Screen, columns: number): readonly Line[] {
-  const canEncrypt = screen.everyday.files.support.canEncrypt() === true;
+  const canEncrypt = screen.sources.files.support.canEncrypt() === true;
   return [
     ...whatBundlesHold.flatMap((text) => hanging(' • ', text, columns)),
     blank,
@@ -184,7 +184,7 @@ function nodeLines(screen: Screen, address: string, columns: number): readonly L
 
 /** Returns e.g. "1 of 3 collected, 1 failed". */
 function summary(screen: Screen): string {
-  const { parts, isRunning } = screen.everyday.files.support.getState();
+  const { parts, isRunning } = screen.sources.files.support.getState();
   const count = (state: SupportPart['state']): number => parts.filter((part) => part.state === state).length;
   if (pageView(screen, 'support').field) return 'answer below, or press Esc';
   if (parts.length === 0)
@@ -252,7 +252,7 @@ export const supportBindings: readonly Binding[] = [
     focus: ['support'],
     footer: 'collect',
     description: 'collect one node at a time, one file each; leaving the page stops it',
-    unavailable: ({ everyday }) => (everyday.files.support.getState().isRunning ? 'already collecting' : null),
+    unavailable: ({ sources }) => (sources.files.support.getState().isRunning ? 'already collecting' : null),
     run: start,
   },
 ];

@@ -80,7 +80,7 @@ export async function copyTabCommands(screen: Screen): Promise<void> {
   const { address } = screen.view.getState().node;
   if (tab === null || address === null) return;
   const lines = tabCommands(screen, tab).flatMap((command) => {
-    const planned = screen.everyday.tabs.command(command, address);
+    const planned = screen.sources.tabs.command(command, address);
     return planned === null ? [] : [screen.upgrade.shown(planned)];
   });
   if (lines.length === 0) screen.showNote('no command to copy, because no endpoint is known');
@@ -89,7 +89,7 @@ export async function copyTabCommands(screen: Screen): Promise<void> {
 
 /** Refreshes the tab and the live view. */
 export function readAgain(screen: Screen): void {
-  screen.everyday.tabs.again();
+  screen.sources.tabs.again();
   screen.refresh();
 }
 

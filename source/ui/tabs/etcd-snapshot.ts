@@ -35,7 +35,7 @@ async function submitSnapshot(screen: Screen, field: PageField): Promise<void> {
   const show = (etcdSnapshot: SnapshotProgress): void => screen.view.setState({ etcdSnapshot });
   closePageField(screen, place);
   show({ state: 'taking', name: node.name, path });
-  const written = await screen.everyday.files.takeSnapshot(node.address, path);
+  const written = await screen.sources.files.takeSnapshot(node.address, path);
   if ('sentences' in written) show({ state: 'taken', sentences: written.sentences });
   else show({ state: 'failed', problem: written.problem });
   if ('isRefused' in written && topPage(screen) === place) keepField(screen, place, field, written.problem);
@@ -55,7 +55,7 @@ export const snapshotBinding: Binding = {
   footer: 'snapshot',
   description: 'save an etcd snapshot to a file and verify it',
   unavailable: findSnapshotBlocker,
-  run: (screen) => openPageField(screen, pageOfView(screen, 'etcd'), 'snapshot', screen.everyday.files.snapshotPath()),
+  run: (screen) => openPageField(screen, pageOfView(screen, 'etcd'), 'snapshot', screen.sources.files.snapshotPath()),
 };
 
 /** Shows the progress of the current snapshot, or the result of the last one. */
@@ -82,7 +82,7 @@ const oldAfterMs = 7 * 24 * 60 * 60_000;
 
 /** Shows the age and the folder of the newest snapshot. */
 export function newestLines(screen: Screen, columns: number): readonly Line[] {
-  const newest = screen.everyday.files.newestSnapshot();
+  const newest = screen.sources.files.newestSnapshot();
   if (newest === undefined) return [];
   if (newest === null) return hanging(' ', 'no snapshot saved from this account yet', columns, 'dim');
   const { clock } = screen.cluster();

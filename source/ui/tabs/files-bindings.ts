@@ -30,7 +30,7 @@ export function chooseFiles(screen: Screen, change: Partial<Choice>): void {
 function measuredAbove(screen: Screen, path: string): string | null {
   const { path: shown, measured } = chosenFiles(screen);
   const last = measured ?? shown;
-  const hasUsage = lastValue(readingOf(screen.everyday.tabs.getState(), 'usage', [last]).loaded) !== null;
+  const hasUsage = lastValue(readingOf(screen.sources.tabs.getState(), 'usage', [last]).loaded) !== null;
   return hasUsage && last !== path && isMeasured(last, path) ? last : null;
 }
 
@@ -65,7 +65,7 @@ interface EntryAtCursor {
 /** Returns the selected entry and the path that Enter opens. */
 function entryAtCursor(screen: Screen): EntryAtCursor | null {
   const { path } = chosenFiles(screen);
-  const folder = lastValue(readingOf(screen.everyday.tabs.getState(), 'list', [path]).loaded);
+  const folder = lastValue(readingOf(screen.sources.tabs.getState(), 'list', [path]).loaded);
   const key = sheetRowAtCursor(screen, 'files')?.key;
   const entry = folder?.entries.find((one) => keyOfEntry(one, Number.parseInt(key ?? '', 10)) === key);
   if (!folder || !entry) return null;
@@ -80,7 +80,7 @@ async function openFile(screen: Screen, path: string): Promise<void> {
   const { address } = screen.view.getState().node;
   if (address === null) return;
   screen.showNote(`reading ${path}`);
-  const file = await screen.everyday.tabs.readFile(address, path);
+  const file = await screen.sources.tabs.readFile(address, path);
   const isElsewhere = shownTab(screen) !== 'files' || screen.view.getState().node.address !== address;
   if (file === null || isElsewhere) return;
   if ('problem' in file) {

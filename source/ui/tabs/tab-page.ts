@@ -108,7 +108,7 @@ interface Row {
 const headingKey = ({ key }: Section, what: string): string => `${headingMark}${what}:${key}`;
 
 function rowsOf(screen: Screen, tab: TabName, { sections }: Sheet, columns: number): readonly Row[] {
-  const { readings } = screen.everyday.tabs.getState();
+  const { readings } = screen.sources.tabs.getState();
   const isFiltered = pageView(screen, pageOfTab(tab)).filter !== '';
   const isAway = shownNode(screen)?.contact.state === 'failing';
   const [first] = sections;
@@ -159,7 +159,7 @@ function commandText(screen: Screen, tab: TabName, columns: number): string {
 
 function headOf(screen: Screen, tab: TabName, sheet: Sheet, columns: number): readonly Line[] {
   const { filter } = pageView(screen, pageOfTab(tab));
-  const { readings } = screen.everyday.tabs.getState();
+  const { readings } = screen.sources.tabs.getState();
   const [section] = sheet.sections;
   const isOne = sheet.sections.length === 1 && section !== undefined && section.rows.length > 0;
   const filterText = filter === '' ? '' : ` · / ${filter}`;
@@ -178,7 +178,7 @@ function headOf(screen: Screen, tab: TabName, sheet: Sheet, columns: number): re
 function emptyReasonLines(screen: Screen, tab: TabName, at: Row | undefined, columns: number): readonly Line[] {
   const node = shownNode(screen);
   if (at === undefined || node === null || at.section.rows.length > 0) return [];
-  const { readings } = screen.everyday.tabs.getState();
+  const { readings } = screen.sources.tabs.getState();
   const isFiltered = pageView(screen, pageOfTab(tab)).filter !== '';
   return failureDetails(at.section, readings, isFiltered, node).flatMap((detail) => detailLines(detail, columns));
 }

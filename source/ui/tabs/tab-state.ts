@@ -19,13 +19,13 @@ export function shownNode(screen: Screen): NodeRecord | null {
 
 /** Returns how the node's configuration compares with the configuration folder. */
 const comparisonOf = (screen: Screen, address: string | null): NodeComparison | undefined =>
-  address === null ? undefined : screen.everyday.drift.getState().nodes[address];
+  address === null ? undefined : screen.sources.drift.getState().nodes[address];
 
 function inputOf(screen: Screen): TabInput | null {
   const node = shownNode(screen);
   if (node === null) return null;
   const cluster = screen.cluster();
-  const state = screen.everyday.tabs.getState();
+  const state = screen.sources.tabs.getState();
   // Never show data of the previous node while this one is still loading.
   const own = state.address === node.address ? state : { readings: {} };
   return {
@@ -50,7 +50,7 @@ const made = new WeakMap<Screen, Made>();
 export function sheetOf(screen: Screen, tab: TabName): Sheet | null {
   const { filter } = pageView(screen, pageOfTab(tab));
   const { node } = screen.view.getState();
-  const of = [tab, filter, node, screen.cluster(), screen.everyday.tabs.getState(), comparisonOf(screen, node.address)];
+  const of = [tab, filter, node, screen.cluster(), screen.sources.tabs.getState(), comparisonOf(screen, node.address)];
   const before = made.get(screen);
   if (before?.of.every((one, at) => one === of[at])) return before.sheet;
   const input = inputOf(screen);
@@ -72,7 +72,7 @@ export function followedText(screen: Screen, tab: TabName): string | null {
   const parts = tabs[tab].parts(screen.view.getState().node.choices, shownNode(screen));
   const stream = parts.find(({ part }) => partOf(part).kind === 'stream');
   if (stream === undefined) return null;
-  const { loaded } = readingOf(screen.everyday.tabs.getState(), stream.part, stream.words);
+  const { loaded } = readingOf(screen.sources.tabs.getState(), stream.part, stream.words);
   return errorOf(loaded) === null || isNotAllowed(loaded) ? 'live' : 'interrupted';
 }
 

@@ -55,7 +55,7 @@ const maxNameWidth = 20;
 
 /** Draws a strip for each marked node (or every node if none is marked), with a time axis below. */
 export function timelineStrips(screen: Screen, columns: number): readonly Line[] {
-  const { entries } = screen.everyday.timeline.getState();
+  const { entries } = screen.sources.timeline.getState();
   const [{ nodes, clock }, { marked }] = [screen.cluster(), screen.view.getState()];
   const shown = selectNodes(nodes).filter(({ address }) => marked.length === 0 || marked.includes(address));
   if (screen.layout().page < minPageRows || shown.length > maxNodes || entries.length === 0) return [];

@@ -31,7 +31,7 @@ export function outlookOf(screen: Screen, name: ViewName, action: ViewAction<unk
   const row = viewRowAtCursor(screen, name);
   const request = row === undefined ? viewOf(name).none : action.request(row, screen.cluster());
   if (typeof request === 'string') return notNow(request);
-  const plan = screen.everyday.actions.plan(request);
+  const plan = screen.sources.actions.plan(request);
   const [first] = plan.steps;
   if (!first) return { request, plan, why: 'nothing to do' };
   // One unblocked step is enough, because each step is checked again before it runs.
@@ -42,7 +42,7 @@ export function outlookOf(screen: Screen, name: ViewName, action: ViewAction<unk
 /** The request is checked again and needs a confirmation before anything runs. */
 export function beginViewAction(screen: Screen, name: ViewName, action: ViewAction<unknown>): void {
   const { request, why: reason } = outlookOf(screen, name, action);
-  const refused = request === null ? (reason ?? 'nothing to do') : screen.everyday.actions.begin(request);
+  const refused = request === null ? (reason ?? 'nothing to do') : screen.sources.actions.begin(request);
   if (refused === null) openPage(screen, 'action');
   else screen.showNote(refused);
 }

@@ -28,7 +28,7 @@ async function open(
   cluster: ClusterState = homelab,
   options: AppFrameOptions = {},
 ): Promise<Opened> {
-  const app = await renderApp(cluster, { everyday: { actions }, ...options });
+  const app = await renderApp(cluster, { sources: { actions }, ...options });
   return { app, actions };
 }
 
@@ -68,7 +68,7 @@ it('edits the configuration of the node that the page names', async () => {
     return { kind: 'ended', sentence: 'nothing has changed' } as const;
   };
   const app = await renderApp(homelab, {
-    everyday: { actions: fakeActions(), editConfiguration: { edit } },
+    sources: { actions: fakeActions(), editConfiguration: { edit } },
   });
   app.screen.view.setState({ marked: [intel] });
   await app.press('E');

@@ -17,7 +17,7 @@ async function openAction(
   size: Size,
   cluster: ClusterState = clusterOf(homelabNodes),
 ): Promise<AppFrame> {
-  const app = await renderApp(cluster, { ...size, everyday: { actions: fakeActions(state) } });
+  const app = await renderApp(cluster, { ...size, sources: { actions: fakeActions(state) } });
   await app.press('a');
   await app.elapse(400);
   return app;
@@ -43,7 +43,7 @@ describe('the page of one action', () => {
 
   it('has nothing to show without a request', async () => {
     const size = { columns: 80, rows: 15 };
-    const app = await renderApp(clusterOf(homelabNodes), { ...size, everyday: { actions: fakeActions() } });
+    const app = await renderApp(clusterOf(homelabNodes), { ...size, sources: { actions: fakeActions() } });
     openPage(app.screen, 'action');
     await app.press('');
     expectPicture(app.lastFrame(), size);
@@ -56,7 +56,7 @@ describe('the page of one action', () => {
       const app = await renderApp(clusterOf(homelabNodes), {
         columns,
         rows,
-        everyday: { actions: fakeActions(watching) },
+        sources: { actions: fakeActions(watching) },
       });
       expect(app.lastFrame().split('\n')[0]).toContain('restart kubelet 2/2');
     }
@@ -76,7 +76,7 @@ const clusters: Readonly<Record<string, ClusterState>> = {
 
 it.each(Object.entries(clusters))('the actions %s', async (_, cluster) => {
   await expectAtEverySize(async (size) => {
-    const app = await renderApp(cluster, { ...size, everyday: { actions: fakeActions() } });
+    const app = await renderApp(cluster, { ...size, sources: { actions: fakeActions() } });
     await app.press('a');
     return app.lastFrame();
   });
@@ -85,7 +85,7 @@ it.each(Object.entries(clusters))('the actions %s', async (_, cluster) => {
 describe('marks', () => {
   it('stand before the names, and the actions are of the marked nodes', async () => {
     await expectAtEverySize(async (size) => {
-      const app = await renderApp(clusterOf(fleet(8)), { ...size, everyday: { actions: fakeActions() } });
+      const app = await renderApp(clusterOf(fleet(8)), { ...size, sources: { actions: fakeActions() } });
       await app.press('  j ');
       await app.press('\t ');
       const marked = app.lastFrame();
@@ -104,7 +104,7 @@ const smallest = [
 
 it.each(smallest)('every page has the right size at %i×%i', async (columns, rows) => {
   const actions = fakeActions();
-  const app = await renderApp(clusterOf(homelabNodes), { columns, rows, everyday: { actions } });
+  const app = await renderApp(clusterOf(homelabNodes), { columns, rows, sources: { actions } });
   await app.press('a');
   for (const state of [null, ...Object.values(requests)]) {
     actions.set(state);

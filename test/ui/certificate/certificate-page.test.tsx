@@ -60,7 +60,7 @@ async function open(options: Options = {}) {
   const app = await renderApp(state, {
     columns,
     rows,
-    everyday: { certificate, contexts },
+    sources: { certificate, contexts },
     takeAway: { copy },
   });
   return { app, told: reported, copied };

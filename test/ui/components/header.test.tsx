@@ -16,7 +16,7 @@ describe('the header', () => {
     const lines: string[] = [];
     for (const [columns] of sizes) {
       const { lastFrame } = await renderPart(
-        <Header columns={columns} screen={{ upgrade, everyday: fakeEveryday(), faults: null }} />,
+        <Header columns={columns} screen={{ upgrade, sources: fakeEveryday(), faults: null }} />,
         state,
         {
           columns,

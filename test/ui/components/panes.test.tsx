@@ -41,7 +41,7 @@ it('lines of a log draw the log again, and neither the table nor the services', 
             rows={5}
             notice={{ lines: [], rows: 0 }}
             planned={null}
-            everyday={fakeEveryday()}
+            sources={fakeEveryday()}
             hasCard={false}
           />,
         )}

@@ -71,7 +71,7 @@ async function openContexts(
   };
   const app = await renderApp(clusterOf(homelabNodes), {
     ...options,
-    everyday: { ...options.everyday, contexts },
+    sources: { ...options.sources, contexts },
   });
   await app.press('C');
   return { ...app, told: reported };

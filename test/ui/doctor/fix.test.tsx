@@ -14,7 +14,7 @@ async function fix(wanted: Case) {
   const { cluster, own } = doctorInput(wanted);
   const actions = fakeActions();
   const doctor = { ...fakeEveryday().doctor, getState: () => own };
-  const app = await renderApp(cluster, { columns: 120, rows: 40, everyday: { actions, doctor } });
+  const app = await renderApp(cluster, { columns: 120, rows: 40, sources: { actions, doctor } });
   await app.press('h');
   await app.press('f');
   return { app, begun: actions.begun };
@@ -67,7 +67,7 @@ it('m mutes a finding on one of its nodes, and says why if that cannot be saved'
     saved.push(id);
   }
   const doctor = { ...fakeEveryday().doctor, getState: () => own, mute };
-  const app = await renderApp(cluster, { columns: 120, rows: 40, everyday: { doctor } });
+  const app = await renderApp(cluster, { columns: 120, rows: 40, sources: { doctor } });
   await app.press('h');
   await app.press('m');
   expect(saved).toEqual([expect.stringMatching(/"clock:sync".*"192\.168\.1\.10[12]"/)]);
@@ -87,7 +87,7 @@ it.each([
     read: { ryzen: { ['serviceLog kubelet' as 'serviceLog']: log } },
   });
   const doctor = { ...fakeEveryday().doctor, getState: () => own };
-  const app = await renderApp(cluster, { columns, rows, everyday: { doctor } });
+  const app = await renderApp(cluster, { columns, rows, sources: { doctor } });
   await app.press('h');
   expect(app.lastFrame()).toContain('kubelet');
   expect(/before.*\n.*→.*command failed.*\n.*after/.test(app.lastFrame())).toBe(hasRoom);

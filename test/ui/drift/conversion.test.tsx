@@ -32,7 +32,7 @@ it('converts the folder from the page of differences, after it has shown what mo
   };
   const app = await renderApp(clusterOf(homelabNodes), {
     ...{ columns: 80, rows: 24 },
-    everyday: { drift: drift.source, conversion },
+    sources: { drift: drift.source, conversion },
   });
   await app.press('c');
   expect(app.lastFrame()).toContain('2 files in the pre-1.14 form: press D to convert them');

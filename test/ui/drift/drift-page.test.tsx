@@ -49,7 +49,7 @@ const inStep: Partial<DriftState> = {
 
 async function openDrift(state: Partial<DriftState>, size: Partial<Size> = {}, cluster = clusterOf(homelabNodes)) {
   const drift = fakeDrift(state);
-  const app = await renderApp(cluster, { columns: 80, rows: 24, ...size, everyday: { drift: drift.source } });
+  const app = await renderApp(cluster, { columns: 80, rows: 24, ...size, sources: { drift: drift.source } });
   await app.press('c');
   return { ...app, drift };
 }
@@ -137,7 +137,7 @@ describe('the page of differences', () => {
 
   it('begins at the selected node, and is about the marked ones', async () => {
     const drift = fakeDrift(differing);
-    const app = await renderApp(clusterOf(homelabNodes), { everyday: { drift: drift.source } });
+    const app = await renderApp(clusterOf(homelabNodes), { sources: { drift: drift.source } });
     await app.press('G');
     await app.press('c');
     expect(app.lastFrame()).toMatch(/▸ ▲ on trial.*m1mac/);
@@ -327,7 +327,7 @@ describe('the table of nodes', () => {
     const app = await renderApp(clusterOf(homelabNodes), {
       columns,
       rows: 24,
-      everyday: { drift: fakeDrift(differing).source },
+      sources: { drift: fakeDrift(differing).source },
     });
     return app.lastFrame();
   };
@@ -351,7 +351,7 @@ describe('the table of nodes', () => {
     for (const columns of [80, 200]) {
       const size = { columns, rows: 24 };
       const before = await renderApp(clusterOf(homelabNodes), size);
-      const app = await renderApp(clusterOf(homelabNodes), { ...size, everyday: { drift: drift.source } });
+      const app = await renderApp(clusterOf(homelabNodes), { ...size, sources: { drift: drift.source } });
       expect(app.lastFrame()).toBe(before.lastFrame());
     }
   });

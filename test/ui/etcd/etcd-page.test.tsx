@@ -36,7 +36,7 @@ async function openPage(state: ClusterState, { actions = fakeActions(), files, r
   const app = await renderApp(state, {
     columns: 120,
     rows,
-    everyday: { actions, ...(files ? { files } : {}) },
+    sources: { actions, ...(files ? { files } : {}) },
   });
   await app.press('e');
   return app;
@@ -44,7 +44,7 @@ async function openPage(state: ClusterState, { actions = fakeActions(), files, r
 
 describe('opening the page', () => {
   it('reads everything again, with the cursor on the selected node', async () => {
-    const app = await renderApp(etcdStates.healthy, { everyday: { actions: fakeActions() } });
+    const app = await renderApp(etcdStates.healthy, { sources: { actions: fakeActions() } });
     await app.press('je');
     expect(app.asked).toEqual(['refresh']);
     expect(app.lastFrame()).toMatch(/▸ intel/);

@@ -13,7 +13,7 @@ const blocked = {
 
 it.each(Object.entries(etcdStates))('the page of etcd: %s', async (_, state) => {
   await expectAtEverySize(async (size) => {
-    const app = await renderApp(state, { ...size, everyday: { actions: fakeActions(blocked) } });
+    const app = await renderApp(state, { ...size, sources: { actions: fakeActions(blocked) } });
     await app.press('e');
     return app.lastFrame();
   });
@@ -29,7 +29,7 @@ it.each(smallest)('it has the right size at %i×%i', async (columns, rows) => {
   const app = await renderApp(etcdStates.degraded, {
     columns,
     rows,
-    everyday: { actions: fakeActions(blocked) },
+    sources: { actions: fakeActions(blocked) },
   });
   for (const keys of ['e', 'j', 'd', 'G']) {
     await app.press(keys);

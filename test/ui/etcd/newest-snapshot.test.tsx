@@ -12,7 +12,7 @@ const hour = 60 * 60_000;
 
 async function pageWith(newest: ReturnType<FilesSource['newestSnapshot']>): Promise<string> {
   const files = { ...fakeEveryday().files, newestSnapshot: () => newest };
-  const app = await renderApp(etcdStates.healthy, { everyday: { files } });
+  const app = await renderApp(etcdStates.healthy, { sources: { files } });
   await app.press('e');
   return app.lastFrame();
 }

@@ -14,7 +14,7 @@ const state = clusterOf(homelabNodes);
 
 async function open(lab: KubeconfigLab, size: { readonly columns?: number; readonly rows?: number } = {}) {
   const files = { ...fakeEveryday().files, kubeconfig: lab };
-  const frame = await renderApp(state, { ...size, everyday: { files } });
+  const frame = await renderApp(state, { ...size, sources: { files } });
   await frame.press('K');
   return frame;
 }
@@ -171,7 +171,7 @@ describe('the page', () => {
   it('is not for a reader: the key says why', async () => {
     const lab = kubeconfigLab(null);
     const files = { ...fakeEveryday().files, kubeconfig: lab };
-    const frame = await renderApp({ ...state, roles: ['os:reader'] }, { everyday: { files } });
+    const frame = await renderApp({ ...state, roles: ['os:reader'] }, { sources: { files } });
     await frame.press('K');
     expect(shown(frame)).toContain('the talosconfig has os:reader, the kubeconfig needs os:admin');
     expect(lab.asked).toEqual([]);
@@ -179,7 +179,7 @@ describe('the page', () => {
 
   it('is there in a read-only session: it changes nothing of the cluster', async () => {
     const files = { ...fakeEveryday().files, kubeconfig: kubeconfigLab(null) };
-    const frame = await renderApp({ ...state, readOnly: true, roles: ['os:admin'] }, { everyday: { files } });
+    const frame = await renderApp({ ...state, readOnly: true, roles: ['os:admin'] }, { sources: { files } });
     await frame.press('K');
     expect(shown(frame)).toContain('ready; press w to write it');
   });

@@ -2,7 +2,7 @@ import { afterEach, expect, it } from 'vitest';
 import { commands } from '../../../source/commands/all.ts';
 import { withSubcommands } from '../../../source/commands/command.ts';
 import { serviceLog } from '../../../source/domain/logs/source.ts';
-import type { EverydaySources } from '../../../source/ui/core/data-sources.ts';
+import type { PageSources } from '../../../source/ui/core/data-sources.ts';
 import type { Screen } from '../../../source/ui/core/screen.ts';
 import { focusOf } from '../../../source/ui/core/view-state.ts';
 import { changePage } from '../../../source/ui/pages/commands.ts';
@@ -142,7 +142,7 @@ it.each([
   };
   const kubernetes = { name: 'ryzen', ready: true, cordoned: isCordoned };
   const nodes = [homelabNode('ryzen', { kubernetes }), ...homelabNodes.slice(1)];
-  const app = await renderApp(clusterOf(nodes), { columns: 120, rows: 40, everyday: { actions } });
+  const app = await renderApp(clusterOf(nodes), { columns: 120, rows: 40, sources: { actions } });
   await app.press(':');
   await app.press(typed);
   await app.press('\r');
@@ -157,7 +157,7 @@ function lead(screen: Screen, typed: string): void {
 }
 
 /** Every page may open; nothing may begin. */
-function openPages(): Partial<EverydaySources> {
+function openPages(): Partial<PageSources> {
   const { power, files, contexts } = fakeEveryday();
   const { kubeconfig, support } = files;
   return {
@@ -218,7 +218,7 @@ const typedText = [
 ] as const;
 
 it('leads from the nodes to the page where it is done, by the words of talosctl and k9s', async () => {
-  const { screen } = await renderApp(clusterOf(homelabNodes), { everyday: openPages() });
+  const { screen } = await renderApp(clusterOf(homelabNodes), { sources: openPages() });
   const nodes = screen.view.getState();
   const led = typedText.map(([typed]) => {
     screen.view.setState(nodes, true);
@@ -230,7 +230,7 @@ it('leads from the nodes to the page where it is done, by the words of talosctl 
 });
 
 it('reaches every command by its name: its page, the action on the selected row, or its command line', async () => {
-  const { screen } = await renderApp(clusterOf(homelabNodes), { everyday: openPages() });
+  const { screen } = await renderApp(clusterOf(homelabNodes), { sources: openPages() });
   const nodes = screen.view.getState();
   const reached = commands.flatMap(withSubcommands).map(({ name }) => {
     screen.view.setState(nodes, true);
@@ -343,7 +343,7 @@ const chosenAt: Readonly<Record<string, string>> = {
 };
 
 it('finds every action from every page, and does none of another page', async () => {
-  const { screen, asked } = await renderApp(clusterOf(homelabNodes), { everyday: openPages() });
+  const { screen, asked } = await renderApp(clusterOf(homelabNodes), { sources: openPages() });
   const nodes = screen.view.getState();
   const all = screen.bindings.filter(
     (one) => isAction(one) && !one.practice && !one.focus.every((place) => questions.includes(place)),

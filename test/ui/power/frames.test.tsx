@@ -49,7 +49,7 @@ interface Case {
 async function open(size: Size, one: Omit<Case, 'keys'>): Promise<AppFrame> {
   const { nodes = homelabNodes, changes, parts, marked = [] } = one;
   const power = fakePower(nodes, parts);
-  const app = await renderApp(clusterOf(nodes, changes), { ...size, everyday: { power } });
+  const app = await renderApp(clusterOf(nodes, changes), { ...size, sources: { power } });
   app.screen.view.setState({ marked });
   return app;
 }

@@ -49,7 +49,7 @@ async function open(keys: string, options: Options = {}): Promise<Opened> {
     columns: 100,
     rows: 40,
     upgrade,
-    everyday: { power },
+    sources: { power },
   });
   app.screen.view.setState({ marked });
   for (const key of keys) await app.press(key);

@@ -42,7 +42,7 @@ async function open(cluster: ClusterState = clusterOf(homelabNodes), options: Ap
     return { kind: 'complete', lines: ['etcd is restored.', { command: 'kubectl rollout restart' }] };
   }
   const recovery = createRecoveries({ blocker: () => null, work });
-  const app = await renderApp(cluster, { columns: 80, rows: 24, ...options, everyday: { recovery } });
+  const app = await renderApp(cluster, { columns: 80, rows: 24, ...options, sources: { recovery } });
   async function type(...keys: readonly string[]): Promise<void> {
     for (const key of keys) await app.press(key);
   }

@@ -104,7 +104,7 @@ const shown = (frame: AppFrame): string => frame.lastFrame() ?? '';
 /** Of all three nodes. */
 async function open(own: Lab, options: { readonly columns?: number; readonly rows?: number } = {}) {
   const files = { ...fakeEveryday().files, support: own };
-  const frame = await renderApp(clusterOf(homelabNodes), { ...options, everyday: { files } });
+  const frame = await renderApp(clusterOf(homelabNodes), { ...options, sources: { files } });
   frame.screen.view.setState({ marked: homelabNodes.map(({ address }) => address) });
   await frame.press('B');
   return frame;
@@ -126,7 +126,7 @@ describe('the page', () => {
     const own = lab();
     const files = { ...fakeEveryday().files, support: own };
     const node = homelabNode('ryzen', { hostname: '制御プレーン'.repeat(9) });
-    const frame = await renderApp(clusterOf([node]), { columns: 60, rows: 15, everyday: { files } });
+    const frame = await renderApp(clusterOf([node]), { columns: 60, rows: 15, sources: { files } });
     await frame.press('B');
     await frame.press('w');
     expect(own.asked).toEqual(['open', `start ${ryzen} true`]);
@@ -176,14 +176,14 @@ describe('the page', () => {
   it('is for a reader, too, and in a read-only session', async () => {
     const files = { ...fakeEveryday().files, support: lab() };
     const state = { ...clusterOf(homelabNodes), readOnly: true, roles: ['os:reader'] };
-    const frame = await renderApp(state, { everyday: { files } });
+    const frame = await renderApp(state, { sources: { files } });
     await frame.press('B');
     expect(shown(frame)).toContain('Support bundle · homelab · 1 node');
   });
 
   it('is for nobody without a role: the key says why', async () => {
     const files = { ...fakeEveryday().files, support: lab() };
-    const frame = await renderApp({ ...clusterOf(homelabNodes), roles: [] }, { everyday: { files } });
+    const frame = await renderApp({ ...clusterOf(homelabNodes), roles: [] }, { sources: { files } });
     await frame.press('B');
     expect(shown(frame)).toContain('the talosconfig has no role');
   });

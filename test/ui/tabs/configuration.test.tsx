@@ -73,7 +73,7 @@ describe('the folder', () => {
       drift: { differences: found, pending, isThisCluster: true },
     } as const;
     const drift = fakeDrift({ nodes: { [ryzen]: comparison } }).source;
-    return renderTab('configuration', readings, { columns, rows: 60, everyday: { drift } });
+    return renderTab('configuration', readings, { columns, rows: 60, sources: { drift } });
   }
 
   it('is told in the title, and at the lines that it has otherwise', async () => {

@@ -16,7 +16,7 @@ it('etcd fits at every size', async () => {
 
 describe('the members', () => {
   it('are those of the cluster, the node’s own first', async () => {
-    const app = await renderTab('etcd', {}, { state: etcdStates.healthy, everyday: { actions: fakeActions() } });
+    const app = await renderTab('etcd', {}, { state: etcdStates.healthy, sources: { actions: fakeActions() } });
     expect(app.lastFrame()).toMatch(/▸ ryzen \(this node\)/);
     await app.press(']');
     expect(app.lastFrame()).toMatch(/▸ intel \(this node\)/);
@@ -31,7 +31,7 @@ describe('the members', () => {
 describe('keys', () => {
   it('defragment the member under the cursor', async () => {
     const actions = fakeActions();
-    const app = await renderTab('etcd', {}, { state: etcdStates.healthy, everyday: { actions } });
+    const app = await renderTab('etcd', {}, { state: etcdStates.healthy, sources: { actions } });
     await app.press('j');
     const row = /▸ (\w+)/.exec(app.lastFrame() ?? '')?.[1];
     await app.press('f');
@@ -40,7 +40,7 @@ describe('keys', () => {
   });
 
   it('show the log of its etcd, and come back', async () => {
-    const app = await renderTab('etcd', {}, { state: etcdStates.healthy, everyday: { actions: fakeActions() } });
+    const app = await renderTab('etcd', {}, { state: etcdStates.healthy, sources: { actions: fakeActions() } });
     await app.press('L');
     expect(app.logs.at(-1)).toBe('192.168.1.101 etcd');
     await app.press('q');

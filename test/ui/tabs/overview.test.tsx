@@ -66,7 +66,7 @@ const state = {
 
 it('the overview and its end fit at every size', async () => {
   await expectAtEverySize(async (size) => {
-    const app = await renderTab('overview', readings, { ...size, state, everyday: tabs() });
+    const app = await renderTab('overview', readings, { ...size, state, sources: tabs() });
     const start = app.lastFrame();
     await app.press('G');
     return [start, app.lastFrame()];
@@ -74,7 +74,7 @@ it('the overview and its end fit at every size', async () => {
 });
 
 it('has the last minutes whole below, where there is no room in the row', async () => {
-  const app = await renderTab('overview', readings, { columns: 60, rows: 30, state, everyday: tabs() });
+  const app = await renderTab('overview', readings, { columns: 60, rows: 30, state, sources: tabs() });
   await app.press('/');
   await app.press('CPU');
   await app.press('\r');

@@ -70,7 +70,7 @@ describe('events of a service', () => {
 describe('keys', () => {
   it('restart the service under the cursor, of this node only', async () => {
     const actions = fakeActions();
-    const app = await renderTab('services', {}, { state: degraded, everyday: { actions } });
+    const app = await renderTab('services', {}, { state: degraded, sources: { actions } });
     app.screen.view.setState({ marked: ['192.168.1.102'], markedServices: ['apid'] });
     await app.press('R');
     expect(actions.begun).toEqual([

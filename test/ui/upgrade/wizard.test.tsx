@@ -83,8 +83,8 @@ it('where Kubernetes comes first, its command is copied as it is typed, and R op
     shown: (one) => [one.program, ...one.command].join(' '),
   };
   const copy = vi.fn(async () => 'copied');
-  const everyday = { power: fakePower(homelabNodes) };
-  const options = { columns: 80, rows: 24, upgrade, everyday, takeAway: { copy } };
+  const sources = { power: fakePower(homelabNodes) };
+  const options = { columns: 80, rows: 24, upgrade, sources, takeAway: { copy } };
   const app = await renderApp(clusterOf(homelabNodes), options);
   await app.press('u4');
   expect(app.lastFrame()).toMatch(/R plans this Kubernetes upgrade[\s\S]* talos-tui upgrade-k8s --to 1\.35\.8/);
@@ -664,7 +664,7 @@ describe('the Kubernetes versions', () => {
       columns: 80,
       rows: 24,
       upgrade,
-      everyday: { power },
+      sources: { power },
     });
     await app.press('uKj');
     expect(app.lastFrame()).toMatch(/▸ {3}Kubernetes v1\.35\.\d+ +1 step +newer minor/);
@@ -688,9 +688,9 @@ describe('the Kubernetes versions', () => {
   });
 
   it('give way to a Talos target, and to the target page once the wizard was closed', async () => {
-    const everyday = { power: fakePower(homelabNodes) };
+    const sources = { power: fakePower(homelabNodes) };
     const upgrade = fakeUpgrade((chosen) => planFor(homelabNodes, chosen));
-    const app = await renderApp(clusterOf(homelabNodes), { columns: 80, rows: 24, upgrade, everyday });
+    const app = await renderApp(clusterOf(homelabNodes), { columns: 80, rows: 24, upgrade, sources });
     await app.press('uKj\r4qu');
     expect(app.lastFrame()).toMatch(/▸1 target[\s\S]*▸ {3}Kubernetes v1\.35/);
     await app.press('\r1');

@@ -31,7 +31,7 @@ export function openKubernetes(screen: Screen, upgrade: KubernetesUpgrade): void
     removes: false,
   } as const;
   const request = { task: { ...task, upgrade }, addresses: screen.cluster().nodes.ids, overrides: [] };
-  screen.everyday.power.prepare(request);
+  screen.sources.power.prepare(request);
   screen.view.setState({ power: { request, isDrainChosen: false } });
   for (const page of ['plan', 'preflight'] as const) changePage(screen, page, { cursor: null });
   goToPage(screen, 'nodes');

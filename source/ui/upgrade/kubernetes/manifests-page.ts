@@ -14,7 +14,7 @@ import { blank, hanging, type Line, lineOf, piece, statusGlyphs } from '../../te
 import { resultLines } from '../../text/summary.ts';
 import { findKubernetesBlocker } from './commands.ts';
 
-const progressOf = (screen: Screen) => screen.everyday.manifests.getState();
+const progressOf = (screen: Screen) => screen.sources.manifests.getState();
 
 const headlines: Readonly<Record<ManifestsEnd, string>> = {
   updated: 'The manifests are updated.',
@@ -81,7 +81,7 @@ function content(screen: Screen, columns: number): PageContent {
 
 function answerQuestion(screen: Screen, isAgreed: boolean): void {
   changePage(screen, 'manifests', { top: 0 });
-  screen.everyday.manifests.answer(isAgreed);
+  screen.sources.manifests.answer(isAgreed);
 }
 
 /** This last page of a Kubernetes upgrade previews the manifests and deletions, then applies them. */
@@ -102,7 +102,7 @@ export const manifestsPage: PageDefinition = {
 };
 
 function openManifests(screen: Screen): void {
-  const { manifests } = screen.everyday;
+  const { manifests } = screen.sources;
   const { work, question } = manifests.getState();
   if (work === null && question === null) {
     // Touching the view state redraws the page and its footer.
