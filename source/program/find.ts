@@ -17,7 +17,7 @@ import type { Program } from '../talosctl/commands.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import type { Faults } from '../ui/core/screen.ts';
 import { flagsFor, type Origin, pinned } from './contexts/other-contexts.ts';
-import { findByJump, type HandOver, type JumpSetup } from './jump/find-by-jump.ts';
+import { findByJump, type JumpSetup, type TerminalHandover } from './jump/find-by-jump.ts';
 import type { Addressed } from './machine-names.ts';
 import type { Demo, ProgramOptions } from './program-options.ts';
 import { readRemembered } from './remembered-file.ts';
@@ -99,7 +99,11 @@ export const practiceHint = 'No cluster yet? `talos-tui --demo` starts a practic
  * @param handOver - lends the terminal to ssh while it connects to a jump host
  * @throws AppError if the configuration is invalid or the jump host refuses the connection
  */
-export async function find(wanted: ProgramOptions, demo: Demo | null, handOver: HandOver): Promise<ClusterSetup> {
+export async function find(
+  wanted: ProgramOptions,
+  demo: Demo | null,
+  handOver: TerminalHandover,
+): Promise<ClusterSetup> {
   const places = userPlaces();
   const setup =
     demo === null
@@ -124,7 +128,7 @@ async function addressed(settings: Settings, transport: Transport, places: Place
 async function findReal(
   wanted: ProgramOptions,
   places: Places,
-  handOver: HandOver,
+  handOver: TerminalHandover,
   origin: Origin | null,
 ): Promise<ClusterSetup> {
   const { flags } = wanted;

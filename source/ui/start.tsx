@@ -34,7 +34,7 @@ const resizeRetryIntervalMs = 100;
 const firstFrameMs = 50;
 
 /** Hands the terminal to another program until the callback has finished. */
-type HandOver = (callback: () => Promise<void>) => Promise<void>;
+type TerminalHandOver = (callback: () => Promise<void>) => Promise<void>;
 
 export interface StartOptions {
   /** This is the engine's store, without a rate limit. */
@@ -45,7 +45,7 @@ export interface StartOptions {
   readonly onShowLogs: (sources: readonly LogSource[]) => void;
   readonly readContainers: ReadContainers;
   /** Creates the exporter, which uses `handOver` to lend the terminal to another program. */
-  readonly takeAway: (handOver: HandOver) => ExportSource;
+  readonly takeAway: (handOver: TerminalHandOver) => ExportSource;
   /** This is null on a real cluster. */
   readonly faults: Faults | null;
   /** This provides the wizard's plans. Its survey has no rate limit. */

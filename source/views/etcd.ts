@@ -275,7 +275,7 @@ function at({ name, address }: MemberView, make: (address: string) => ActionRequ
   return address === null ? `the node of ${name} is unknown` : make(address);
 }
 
-function handOver(view: MemberView, cluster: ClusterState): ActionRequest | string {
+function buildHandOverRequest(view: MemberView, cluster: ClusterState): ActionRequest | string {
   if (view.role === 'leader') return at(view, (address) => ({ kind: 'forfeit leadership', address }));
   const leader = selectMembers(cluster).find(({ role }) => role === 'leader');
   return `${view.name} is not the leader; ${leader ? `${leader.name} is` : 'the leader is unknown'}`;
@@ -340,7 +340,7 @@ export const etcdView: View<MemberView> & Report = {
       footer: 'hand over',
       description: 'move leadership to another member',
       needs: 'etcd forfeit leadership',
-      request: handOver,
+      request: buildHandOverRequest,
     },
     {
       key: 'm',

@@ -17,8 +17,8 @@ import {
 import { planInput } from '../../source/state/preflight/plan-input.ts';
 import { createSurvey, type SurveyReader } from '../../source/state/preflight/survey.ts';
 import { createSurveyStore, type SurveyStore } from '../../source/state/preflight/survey-store.ts';
-import { createHands } from '../../source/state/run/hands/create-hands.ts';
-import type { Hands, HandsOptions } from '../../source/state/run/hands.ts';
+import { createEffectHandlers } from '../../source/state/run/hands/create-hands.ts';
+import type { EffectHandlers, HandlerOptions } from '../../source/state/run/hands.ts';
 import { createControlPlanes } from '../../source/state/upgrade-k8s/control-planes.ts';
 import { createClient } from '../../source/talosctl/client.ts';
 import type { Call, CallResult } from '../../source/talosctl/runner.ts';
@@ -46,15 +46,15 @@ export async function passUntil<T>(work: Promise<T>, stepMs = 100, longestMs = 1
 }
 
 export interface HandsLab extends FeedLab {
-  readonly hands: Hands;
+  readonly handlers: EffectHandlers;
   readonly survey: SurveyReader;
   readonly surveyStore: SurveyStore;
   readonly folder: string;
   /** What was told while something was done. */
   readonly told: string[];
   readonly notify: (words: string, until?: number) => void;
-  readonly notes: Parameters<HandsOptions['note']>[0][];
-  readonly setCordon: ReturnType<typeof vi.fn<HandsOptions['setCordon']>>;
+  readonly notes: Parameters<HandlerOptions['note']>[0][];
+  readonly setCordon: ReturnType<typeof vi.fn<HandlerOptions['setCordon']>>;
   readonly gateCalls: {
     readonly at: number;
     readonly command: readonly string[];
@@ -85,7 +85,7 @@ export function nodeNamed({ plan }: RunState, name: string): RunNode {
 
 /** What one talos-tui has: another one, opened after it was killed, remembers nothing of it. */
 export interface OpenHands {
-  readonly hands: Hands;
+  readonly handlers: EffectHandlers;
   readonly survey: SurveyReader;
   readonly surveyStore: SurveyStore;
   readonly configurations: NewConfigurations;
@@ -95,7 +95,7 @@ export interface OpenHands {
 export function openHands(
   { store, feed, runner }: FeedLab,
   folder: string,
-  options: Partial<HandsOptions> &
+  options: Partial<HandlerOptions> &
     Partial<Pick<NewConfigurationsOptions, 'editedText'>> & {
       readonly readKubernetes?: () => Promise<KubernetesReport>;
     } = {},
@@ -103,7 +103,7 @@ export function openHands(
   const { readKubernetes = async () => report, client = createClient(runner) } = options;
   const { releases: table = releases } = options;
   const surveyStore = createSurveyStore([{ path: 'talosctl', minor: null }]);
-  const askPractice: HandsOptions['requestReadyz'] = async (_, { host }) => {
+  const askPractice: HandlerOptions['requestReadyz'] = async (_, { host }) => {
     const world = runner.world();
     const own = world.byName.get(host);
     const isReached = own && !world.faults.some(({ name }) => name === 'api-down');
@@ -131,7 +131,7 @@ export function openHands(
     readFolder: async () => ({ kind: 'none' }),
     editedText: options.editedText ?? (async () => ({ kind: 'blocked', reason: 'nothing was edited', remedy: null })),
   });
-  const hands = createHands({
+  const handlers = createEffectHandlers({
     configurations,
     cluster: store,
     feed,
@@ -153,11 +153,11 @@ export function openHands(
     now: Date.now,
     ...options,
   });
-  return { hands, survey, surveyStore, configurations };
+  return { handlers, survey, surveyStore, configurations };
 }
 
 /** The hands on the practice cluster of three control planes, on the test's clock: all was read once. */
-export async function startHandsLab(options: Partial<HandsOptions> = {}, odd = createAddresses()): Promise<HandsLab> {
+export async function startHandsLab(options: Partial<HandlerOptions> = {}, odd = createAddresses()): Promise<HandsLab> {
   const feedLab = startLab({ addresses: odd });
   await vi.advanceTimersByTimeAsync(5000);
   const folder = mkdtempSync(path.join(tmpdir(), 'hands-'));
@@ -169,8 +169,8 @@ export async function startHandsLab(options: Partial<HandsOptions> = {}, odd = c
       return lab.intercept(call) ?? feedLab.runner.run(call);
     },
   });
-  const setCordon = vi.fn<HandsOptions['setCordon']>(async () => {});
-  const { hands, survey, surveyStore } = openHands(feedLab, folder, {
+  const setCordon = vi.fn<HandlerOptions['setCordon']>(async () => {});
+  const { handlers, survey, surveyStore } = openHands(feedLab, folder, {
     client,
     setCordon,
     note: (entry) => void lab.notes.push(entry),
@@ -182,7 +182,7 @@ export async function startHandsLab(options: Partial<HandsOptions> = {}, odd = c
   });
   const lab: HandsLab = {
     ...feedLab,
-    hands,
+    handlers,
     survey,
     surveyStore,
     folder,

@@ -121,7 +121,7 @@ export async function openWholeLab(scenario: Partial<Scenario> = {}): Promise<Wh
       });
       const runner = createRunner({
         stateFolder: folder,
-        hands: opened.hands,
+        handlers: opened.handlers,
         stepCommandOf: ({ program, command, endpoint, node }) => ({
           file: program,
           arguments: [...command, '-e', endpoint, '-n', node],

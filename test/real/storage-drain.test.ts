@@ -8,7 +8,7 @@ import { listWorkloads } from '../../source/kubernetes/node-workloads.ts';
 import { readKubernetes, readStorage } from '../../source/kubernetes/read-kubernetes.ts';
 import { createSurveyStore } from '../../source/state/preflight/survey-store.ts';
 import { drain } from '../../source/state/run/hands/drain.ts';
-import type { HandsOptions } from '../../source/state/run/hands.ts';
+import type { HandlerOptions } from '../../source/state/run/hands.ts';
 import { createClusterStore } from '../../source/state/store.ts';
 import { foundAt, runNode, runPlan } from '../domain/run/run-lab.ts';
 import { clusterOf, homelabNodes } from '../helpers/cluster.ts';
@@ -56,9 +56,9 @@ async function startDrain(command = byTalosctl) {
     programVersion: async () => null,
     readKubeconfig: async () => ({ value: kubeconfig }),
   };
-  const parts: Partial<HandsOptions> = {
+  const parts: Partial<HandlerOptions> = {
     ...{ surveyStore, evictPods, listDetaching, readStorage, setCordon: cordonNode },
-    survey: survey as unknown as HandsOptions['survey'],
+    survey: survey as unknown as HandlerOptions['survey'],
     cluster: createClusterStore(clusterOf(homelabNodes)),
     note: ({ what, outcome }) => audit.push(`${what[0]} ${what[1]}: ${outcome}`),
     now: () => Date.now() + skipped,
@@ -76,7 +76,7 @@ async function startDrain(command = byTalosctl) {
   };
   return {
     ...{ does: asked.does, warnings, audit },
-    ended: drain(parts as HandsOptions, state, node, progress, stop.signal),
+    ended: drain(parts as HandlerOptions, state, node, progress, stop.signal),
     says: (words: string) => expect.poll(() => said.at(-1)).toContain(words),
     skipMinutes(minutes: number) {
       skipped += minutes * 60_000;

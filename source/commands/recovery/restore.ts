@@ -1,11 +1,11 @@
 import { planesOf } from '../../domain/etcd-members.ts';
 import { updateRestoreProgress } from '../../domain/recovery/next-restore.ts';
 import {
+  type ManualRestoreSnapshot,
   previewRestore,
   restoreOutlook,
   restorePreviewLines,
   restoreWarnings,
-  type SnapshotByHand,
 } from '../../domain/recovery/restore-preview.ts';
 import { startMemory } from '../../domain/recovery/restore-state.ts';
 import type { Engine } from '../../program/engine.ts';
@@ -17,7 +17,10 @@ import { wrapWords } from '../../text/width.ts';
 import { jsonText, type Output, warn } from '../shared/print.ts';
 
 /** An encrypted snapshot was decrypted only for this check, so a manual restore must decrypt it again. */
-function byHand({ file, encrypted, isCopy }: OpenedSnapshot, ageIdentity: string | null): SnapshotByHand {
+function toManualRestoreSnapshot(
+  { file, encrypted, isCopy }: OpenedSnapshot,
+  ageIdentity: string | null,
+): ManualRestoreSnapshot {
   if (encrypted === null) return { file, isCopy, before: [] };
   const { file: name, command } = decryptionOf(encrypted, ageIdentity ?? '');
   return { file: name, isCopy, before: ['The snapshot must be decrypted first:', { command }] };
@@ -58,7 +61,7 @@ export async function planRestore(
   }
   const lines = [
     ...(opened.why === null ? [] : [opened.why]),
-    ...restorePreviewLines(observation, preview, byHand(opened, ageIdentity)),
+    ...restorePreviewLines(observation, preview, toManualRestoreSnapshot(opened, ageIdentity)),
   ];
   const step = restoreOutlook(observation, preview);
   const exitCode = exitCodeOf[step];

@@ -7,7 +7,7 @@ import {
   practiceHint,
   whatIsMissing,
 } from '../../program/find.ts';
-import type { HandOver } from '../../program/jump/find-by-jump.ts';
+import type { TerminalHandover } from '../../program/jump/find-by-jump.ts';
 import type { Demo, FirstPage, ProgramOptions, WantedDeployment } from '../../program/program-options.ts';
 import { endEarly } from '../../talosctl/early-child.ts';
 import type { InkTerminal } from '../../terminal/ink-terminal.ts';
@@ -26,7 +26,7 @@ const keepMemorySmall = (): void => setFlagsFromString('--semi-space-growth-fact
 interface Lent {
   readonly shutdown: Shutdown;
   /** Lends the terminal to ssh, so that it can show its own prompts. */
-  readonly lend: HandOver;
+  readonly lend: TerminalHandover;
 }
 
 async function findAndKeep(
@@ -100,7 +100,7 @@ export async function runScreen(
 ): Promise<void> {
   keepMemorySmall();
   let viewTerminal = taken;
-  const lend: HandOver = (work) => {
+  const lend: TerminalHandover = (work) => {
     const lent = async () => {
       viewTerminal?.terminal.leave();
       process.stdin.setRawMode(false);

@@ -2,7 +2,7 @@ import type { FolderMistake, FolderPlace } from '../drift/drift-state.ts';
 import type { FilePlan } from './plan.ts';
 
 /** The edit that the user must make by hand. Both fields are empty for a JSON patch, which must be rewritten. */
-export interface ByHand {
+export interface ManualEdit {
   /** These are the paths of the fields to remove. */
   readonly removes: readonly string[];
   /** These are the documents to add, with placeholders for secrets. */
@@ -14,7 +14,7 @@ export interface ConvertedFile extends FilePlan {
   readonly fixed: string | null;
   /** This is null if the file will not be written. */
   readonly change: { readonly path: string; readonly before: string; readonly after: string } | null;
-  readonly byHand: ByHand | null;
+  readonly byHand: ManualEdit | null;
 }
 
 /** The result of validating a machine's new configuration with talosctl. */

@@ -25,7 +25,7 @@ function stayLines({ stays }: ConvertedFile): readonly string[] {
   });
 }
 
-function byHandLines({ byHand, fixed }: ConvertedFile): readonly string[] {
+function manualEditLines({ byHand, fixed }: ConvertedFile): readonly string[] {
   if (!byHand) return [];
   if (byHand.removes.length === 0)
     return [`  by hand, because ${fixed}: rewrite it as a strategic merge patch before any other change`];
@@ -40,7 +40,7 @@ function partLines(file: ConvertedFile): readonly string[] {
     const kinds = [...new Set(documents.map(({ kind }) => kind))];
     return `  moves  ${subsystem}${kinds.length === 0 ? ', which needs no document' : ` → ${kinds.join(', ')}`}`;
   });
-  return [...moves, ...stayLines(file), ...byHandLines(file)];
+  return [...moves, ...stayLines(file), ...manualEditLines(file)];
 }
 
 const heading = (text: string): ConversionLine => ({ kind: 'heading', text });

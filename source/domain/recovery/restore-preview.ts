@@ -58,7 +58,7 @@ export function restoreOutlook(observation: RestoreObservation, { step, memory }
 }
 
 /** This is a snapshot that the user restores by hand. `before` explains how to obtain the file. */
-export interface SnapshotByHand extends SnapshotToRestore {
+export interface ManualRestoreSnapshot extends SnapshotToRestore {
   readonly before: readonly MessageLine[];
 }
 
@@ -74,7 +74,7 @@ function saveLines(saves: readonly SaveStep[]): readonly MessageLine[] {
 function stepLines(
   observation: RestoreObservation,
   preview: RestorePreview,
-  snapshot: SnapshotByHand,
+  snapshot: ManualRestoreSnapshot,
 ): readonly MessageLine[] {
   const { step } = preview;
   const wipe = (node: NodeRecord): MessageLine =>
@@ -120,7 +120,7 @@ function stepLines(
 export function restorePreviewLines(
   observation: RestoreObservation,
   preview: RestorePreview,
-  snapshot: SnapshotByHand,
+  snapshot: ManualRestoreSnapshot,
 ): readonly MessageLine[] {
   return [
     ...preview.questions.flatMap((question) => restoreQuestionLines(observation, question)),

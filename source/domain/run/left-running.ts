@@ -35,8 +35,8 @@ function ofStep(state: RunState): readonly string[] {
   const { name } = turn.node;
   const talosctl = `talosctl ${step.action} of ${name}`;
   if (isInOwnDrain(state)) {
-    const byHand = kubectlLine('uncordon', name);
-    return [`the drain stops, unless ${talosctl} has just started; if the node stays cordoned: ${byHand}`];
+    const uncordonCommand = kubectlLine('uncordon', name);
+    return [`the drain stops, unless ${talosctl} has just started; if the node stays cordoned: ${uncordonCommand}`];
   }
   if (step.end === null && !step.isStarted) return [`${talosctl} may be running and continues on its own`];
   if (step.end === null) return [`${talosctl} is running and continues on its own`];

@@ -1,5 +1,5 @@
 import { stringify } from 'yaml';
-import type { ByHand, Conversion, ConvertedFile, MachineProof } from '../../domain/convert/conversion.ts';
+import type { Conversion, ConvertedFile, MachineProof, ManualEdit } from '../../domain/convert/conversion.ts';
 import { hidesSubsystems } from '../../domain/convert/doubts.ts';
 import { fieldPath, valueIn } from '../../domain/convert/old-form.ts';
 import { type ConvertedMachine, type FilePlan, planConversion } from '../../domain/convert/plan.ts';
@@ -71,7 +71,7 @@ function withNames(text: string, { moves }: FilePlan): string {
   });
 }
 
-function byHandFor(file: SourceFile, plan: FilePlan): ByHand | null {
+function buildManualEdit(file: SourceFile, plan: FilePlan): ManualEdit | null {
   const main = file.documents.find(({ kind }) => kind === 'v1alpha1');
   if (plan.moves.length === 0 || !main) return null;
   const template = file.text === null ? null : mask(file.text);
@@ -174,7 +174,7 @@ function fileFor([file, plan, after]: Planned[number], wanted: FilePlan): Conver
   const change = path === null || after === null ? null : { path, before: text ?? '', after };
   const isWritten = ({ subsystem }: { readonly subsystem: string }): boolean =>
     plan.moves.some((move) => move.subsystem === subsystem);
-  const byHand = byHandFor(file, { ...wanted, moves: wanted.moves.filter((move) => !isWritten(move)) });
+  const byHand = buildManualEdit(file, { ...wanted, moves: wanted.moves.filter((move) => !isWritten(move)) });
   return { ...plan, stays: wanted.stays.filter((stay) => !isWritten(stay)), fixed, change, byHand };
 }
 

@@ -6,12 +6,12 @@ import { AppError } from '../../text/errors.ts';
 import type { Transport } from '../way.ts';
 
 /** Lends the terminal to ssh while it connects, as it may ask for a password, a passphrase or host trust. */
-export type HandOver = <T>(work: () => Promise<T>) => Promise<T>;
+export type TerminalHandover = <T>(work: () => Promise<T>) => Promise<T>;
 
 // The jump host modules are imported lazily, because most clusters need no jump host.
 
 /** Opens the first connection. @throws AppError if a retry cannot succeed without the user */
-async function connect(jumpHost: JumpSettings, handOver: HandOver): Promise<SshLink> {
+async function connect(jumpHost: JumpSettings, handOver: TerminalHandover): Promise<SshLink> {
   const { prepareLink } = await import('./jump-way.ts');
   const link = prepareLink(jumpHost);
   const state = await handOver(() => link.open(true));
@@ -61,7 +61,7 @@ export interface JumpSetup {
  */
 export async function findByJump(
   input: ResolveInput,
-  handOver: HandOver,
+  handOver: TerminalHandover,
   isInstalled: (program: string) => boolean,
 ): Promise<JumpSetup> {
   let link: SshLink | null = null;

@@ -8,8 +8,8 @@ import type { ReleaseTable } from '../../domain/releases.ts';
 import { powerRunPlan, runPlanOf } from '../../domain/run/plan-run.ts';
 import { makePlan } from '../../domain/upgrade/make-plan.ts';
 import { planInput } from '../../state/preflight/plan-input.ts';
-import { createHands } from '../../state/run/hands/create-hands.ts';
-import type { HandsOptions } from '../../state/run/hands.ts';
+import { createEffectHandlers } from '../../state/run/hands/create-hands.ts';
+import type { HandlerOptions } from '../../state/run/hands.ts';
 import { createRunner, type RunDriver } from '../../state/run/runner.ts';
 import type { Program } from '../../talosctl/commands.ts';
 import type { PowerSource } from '../../ui/core/data-sources.ts';
@@ -58,7 +58,7 @@ function nudgeOnNews({ store }: Engine, runner: RunDriver): () => void {
 }
 
 const storageThrough =
-  (transport: Transport): HandsOptions['readStorage'] =>
+  (transport: Transport): HandlerOptions['readStorage'] =>
   async (kubeconfig, limits) =>
     (await import('../../kubernetes/read-kubernetes.ts')).readStorage(kubeconfig, dialled(transport, limits));
 
@@ -82,12 +82,12 @@ function sourceOf(engine: Engine, runner: RunDriver, begin: RunSource['begin']):
 }
 
 const detachingThrough =
-  (transport: Transport): HandsOptions['listDetaching'] =>
+  (transport: Transport): HandlerOptions['listDetaching'] =>
   async (kubeconfig, name, limits) =>
     (await import('../../kubernetes/attached-volumes.ts')).listDetaching(kubeconfig, name, dialled(transport, limits));
 
 const workloadsThrough =
-  (transport: Transport): HandsOptions['listWorkloads'] =>
+  (transport: Transport): HandlerOptions['listWorkloads'] =>
   async (kubeconfig, name, expected, limits) =>
     (await import('../../kubernetes/node-workloads.ts')).listWorkloads(
       kubeconfig,
@@ -106,7 +106,7 @@ export function openRun(options: OpenRunOptions): OpenRun {
   const inputFor = (choices: Choices): PlanInput =>
     planInput(store.getState(), surveyStore.getState(), choices, releases, Date.now());
   const configurations = openConfigurations(engine, options.folder, options);
-  const hands = createHands({
+  const handlers = createEffectHandlers({
     configurations: configurations.all,
     cluster: store,
     feed,
@@ -142,7 +142,7 @@ export function openRun(options: OpenRunOptions): OpenRun {
   });
   const runner = createRunner({
     stateFolder,
-    hands,
+    handlers,
     stepCommandOf: ({ program, command, endpoint, node }) =>
       transport.step(program, command, { endpoint, nodes: [node] }),
     audit,

@@ -16,7 +16,7 @@ export async function readRunStorage(
   signal: AbortSignal,
 ): Promise<StorageReadResult> {
   const node = turnOf(state())?.node ?? nodeOf(state(), '');
-  const read = await tools.hands
+  const read = await tools.handlers
     .readStorage(node, signal)
     .catch((error: unknown) => ({ problem: explainError(error) }));
   const reduced = signal.aborted ? [] : listReducedBlockers(state(), read);

@@ -2,7 +2,7 @@ import type { RunCheck } from '../../domain/run/recheck-power.ts';
 import type { Observation, RunEffect, RunEvent, RunNode, RunState } from '../../domain/run/types.ts';
 import type { StatusReporter } from './hands.ts';
 import type { RunTools } from './run-tools.ts';
-import type { StepHand } from './step-hand.ts';
+import type { StepHandler } from './step-hand.ts';
 
 /** Manages the background tasks of a run. Each task has a unique name and an abort signal. */
 export interface RunTasks {
@@ -61,7 +61,7 @@ export type Of<Type extends RunEffect['type']> = Extract<RunEffect, { readonly t
 export interface EffectContext {
   readonly tools: RunTools;
   readonly tasks: RunTasks;
-  readonly hand: StepHand;
+  readonly stepHandler: StepHandler;
   readonly state: () => RunState;
   readonly answer: (event: RunEvent) => void;
   /** Returns true while events cannot be recorded. */

@@ -16,7 +16,7 @@ import { createWatching } from './watching.ts';
  * or the new configuration may cut it off.
  */
 function watchTrial({ tools, tasks, state, answer }: EffectContext, { address, ticket }: Of<'ask'>): void {
-  const { hands, limits } = tools;
+  const { handlers, limits } = tools;
   const node = nodeOf(state(), address);
   const isOpen = ({ phase, ticket: currentTicket }: RunState): boolean =>
     (phase === 'confirming' || phase === 'paused') && currentTicket === ticket;
@@ -26,7 +26,7 @@ function watchTrial({ tools, tasks, state, answer }: EffectContext, { address, t
     // One failed read may be chance. Two in a row mean that the new configuration has cut the node off.
     for (let unread = 0; unread < 2; ) {
       await pause(limits.members, signal);
-      const isChanged = signal.aborted || (await hands.isTrialChanged(state(), node, signal));
+      const isChanged = signal.aborted || (await handlers.isTrialChanged(state(), node, signal));
       if (isChanged) break;
       unread = isChanged === null ? unread + 1 : 0;
     }
@@ -104,22 +104,22 @@ async function runCheckEffect(
   tell: StatusReporter,
   signal: AbortSignal,
 ): Promise<RunEvent> {
-  const [{ hands }, run, { ticket }] = [tools, state(), effect];
+  const [{ handlers }, run, { ticket }] = [tools, state(), effect];
   if (effect.type === 'prepare') {
     const problems = (error: unknown) => ({ problems: [explainError(error)], snapshot: null });
-    return { type: 'prepared', ticket, ...(await hands.prepare(run, tell, signal).catch(problems)) };
+    return { type: 'prepared', ticket, ...(await handlers.prepare(run, tell, signal).catch(problems)) };
   }
   if (effect.type === 'gate') {
     const next = turnOf(run)?.node ?? nodeOf(run, '');
-    const reason = await hands.gate(run.plan, next, tell, signal).catch(explainError);
+    const reason = await handlers.gate(run.plan, next, tell, signal).catch(explainError);
     return reason === null ? { type: 'gate passed', ticket } : { type: 'gate failed', ticket, reason };
   }
   const { address, action } = effect;
   const fault = (error: unknown): CheckResult => ({ blocked: [explainError(error)], found: null, checks: [] });
-  const result = await hands.check(run, nodeOf(run, address), action, tell, signal).catch(fault);
+  const result = await handlers.check(run, nodeOf(run, address), action, tell, signal).catch(fault);
   if (!signal.aborted) onChecks(result.checks);
   const { blocked, found, endedOverrides } = result;
-  const isStorageFound = run.storage === undefined && hands.hasStorage();
+  const isStorageFound = run.storage === undefined && handlers.hasStorage();
   return {
     type: 'checked',
     ticket,
@@ -146,7 +146,7 @@ function startCheckEffect(
 }
 
 function runStep(context: EffectContext, guard: OutageGuard, drain: OwnDrain, effect: Of<'start' | 'attach'>): void {
-  const { tools, tasks, hand, state, stepAt } = context;
+  const { tools, tasks, stepHandler, state, stepAt } = context;
   const { step } = state();
   if (step?.ticket !== effect.ticket) return;
   const { address, ticket } = effect;
@@ -155,17 +155,18 @@ function runStep(context: EffectContext, guard: OutageGuard, drain: OwnDrain, ef
   const start = async (signal: AbortSignal): Promise<void> => {
     const findTargetMismatch = async (): Promise<string | null> =>
       // The user confirmed one machine, but its address may belong to another one by now.
-      (await tools.hands.findMachineMismatch(node, step.command, signal).catch(explainError)) ??
-      (await tools.hands.findConfigMismatch(state(), node, step.action, signal).catch(explainError));
+      (await tools.handlers.findMachineMismatch(node, step.command, signal).catch(explainError)) ??
+      (await tools.handlers.findConfigMismatch(state(), node, step.action, signal).catch(explainError));
     // This is checked only before the drain, because the drain itself may disturb pods on other nodes.
     const findRegression = async (): Promise<string | null> =>
-      (await tools.hands.findRegressions(state(), signal).catch((error: unknown) => [explainError(error)]))[0] ?? null;
+      (await tools.handlers.findRegressions(state(), signal).catch((error: unknown) => [explainError(error)]))[0] ??
+      null;
     const reason =
       (await findRegression()) ?? (await findTargetMismatch()) ?? (await guard.mayStart(of, false, signal));
     // After an abort here, a resumed run finds a step that was never started.
     if (signal.aborted) return;
     if (reason === null && hasOwnDrain(state())) return drain.start(of, findTargetMismatch, signal);
-    await (reason === null ? hand.start(of, signal) : hand.refuse(of, reason));
+    await (reason === null ? stepHandler.start(of, signal) : stepHandler.refuse(of, reason));
   };
   // A step continues whatever else happens, so it is followed until the program ends.
   tasks.begin(
@@ -174,13 +175,13 @@ function runStep(context: EffectContext, guard: OutageGuard, drain: OwnDrain, ef
     async (signal) => {
       // The previous talos-tui may have been killed during its drain.
       const resumed = isInOwnDrain(state()) ? drain.withUndo(of, signal) : of;
-      await (effect.type === 'start' ? start(signal) : hand.attach(resumed, signal));
+      await (effect.type === 'start' ? start(signal) : stepHandler.attach(resumed, signal));
       await guard.watch(of, hasOwnDrain(state()), signal);
     },
   );
 }
 
-function endStep({ tasks, hand, state, say }: EffectContext, { address, ticket }: Of<'end step'>): void {
+function endStep({ tasks, stepHandler, state, say }: EffectContext, { address, ticket }: Of<'end step'>): void {
   const { step } = state();
   if (step?.ticket !== ticket) return;
   const node = nodeOf(state(), address);
@@ -188,7 +189,7 @@ function endStep({ tasks, hand, state, say }: EffectContext, { address, ticket }
     'end step',
     () => true,
     async (signal) => {
-      const message = await hand.end({ step, node, startedAt: null });
+      const message = await stepHandler.end({ step, node, startedAt: null });
       if (message !== null && !signal.aborted) say(message);
     },
   );
@@ -204,7 +205,7 @@ function setCordon(
     'cordon',
     (now) => isAtWork(now, ticket),
     async (signal) => {
-      const reason = await tools.hands.setCordon(node, type === 'cordon', signal).catch(explainError);
+      const reason = await tools.handlers.setCordon(node, type === 'cordon', signal).catch(explainError);
       if (signal.aborted) return;
       if (reason === null) observeAgain();
       else answer({ type: 'cordon failed', address, ticket, reason });

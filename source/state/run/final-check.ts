@@ -9,7 +9,7 @@ import type { EffectContext, Of } from './effect-context.ts';
 async function readRound(context: EffectContext, last: FinalRound | null, signal: AbortSignal): Promise<FinalRound> {
   const run = context.state();
   const [failures, storage] = await Promise.all([
-    context.tools.hands.findNewProblems(run, signal).catch((error: unknown) => [explainError(error)]),
+    context.tools.handlers.findNewProblems(run, signal).catch((error: unknown) => [explainError(error)]),
     run.storage?.wasNodeDown ? readRunStorage(context, signal) : null,
   ]);
   return nextFinalRound(context.state(), { failures, storage, pauseMs: betweenReadsMs }, last);

@@ -105,14 +105,14 @@ async function dataObjection(
 
 /** Reads everything concurrently, so that no result is older than the slowest read. */
 async function objectionsTo(context: EffectContext, { node, step }: StepOf, isDrained: boolean, signal: AbortSignal) {
-  const { hands } = context.tools;
+  const { handlers } = context.tools;
   const run = context.state();
   const [members, server, data] = await Promise.all([
-    hands.checkQuorum(run, node, signal).catch((error: unknown) => ({
+    handlers.checkQuorum(run, node, signal).catch((error: unknown) => ({
       blocker: `could not check the other etcd members: ${explainError(error)}`,
       isHeard: false,
     })),
-    hands.findRestartBlocker(run, node, step.action, signal).catch(explainError),
+    handlers.findRestartBlocker(run, node, step.action, signal).catch(explainError),
     dataObjection(context, isDrained, signal),
   ]);
   const reason = members.blocker ?? server;
@@ -128,7 +128,7 @@ function strongest({ cluster, data }: Awaited<ReturnType<typeof objectionsTo>>):
 }
 
 export function createOutageGuard(context: EffectContext): OutageGuard {
-  const { tools, state, hand, answer, say, reporter } = context;
+  const { tools, state, stepHandler, answer, say, reporter } = context;
   const { limits } = tools;
   let asking: AbortController | null = null;
 
@@ -136,7 +136,7 @@ export function createOutageGuard(context: EffectContext): OutageGuard {
     signal.aborted || !isAtWork(state(), ticket) || state().step?.end !== null;
 
   const standOf = ({ step: { ticket } }: StepOf) => {
-    const followed = hand.followed();
+    const followed = stepHandler.followed();
     const isEmpty = turnOf(state())?.own.before?.isDrainedFirst === true;
     return stoppable(followed?.ticket === ticket ? followed.told : null, isEmpty);
   };
@@ -145,7 +145,7 @@ export function createOutageGuard(context: EffectContext): OutageGuard {
     while (standOf(of) === 'later' && !isOver(of, signal)) await pause(nearMs, signal);
     if (isOver(of, signal) || standOf(of) !== 'now') return;
     answer({ type: 'disturbed', reasons: [`talosctl was stopped before the reboot: ${reason}`] });
-    const problem = await hand.end(of);
+    const problem = await stepHandler.end(of);
     if (problem !== null && !signal.aborted) say(problem);
   }
 

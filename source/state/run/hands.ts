@@ -58,7 +58,7 @@ export interface QuorumCheckResult {
  * Performs a run's work in the cluster, apart from the step itself. No handler throws for a talosctl or cluster
  * failure. Once its signal is aborted, a handler starts nothing new, ends its child processes and settles soon.
  */
-export interface Hands {
+export interface EffectHandlers {
   /** Takes the etcd snapshot and pulls the images, skipping whatever is already done. */
   prepare(
     state: RunState,
@@ -138,7 +138,7 @@ type SetCordon = (
   limits: { readonly signal: AbortSignal; readonly timeoutMs: number },
 ) => Promise<void>;
 
-export interface HandsOptions {
+export interface HandlerOptions {
   readonly cluster: ClusterStore;
   readonly feed: Pick<Feed, 'ask' | 'readFromNodes' | 'readNow' | 'note' | 'seek'>;
   readonly client: Client;

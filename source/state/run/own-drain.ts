@@ -29,7 +29,7 @@ interface Refusal {
 }
 
 export function createOwnDrain(
-  { tools: { hands }, tasks, hand, state, reporter, say }: EffectContext,
+  { tools: { handlers }, tasks, stepHandler, state, reporter, say }: EffectContext,
   guard: OutageGuard,
 ): OwnDrain {
   let draining: AbortController | null = null;
@@ -37,7 +37,7 @@ export function createOwnDrain(
 
   /** A cordon that an administrator set before the step is left in place. */
   const uncordon = async ({ node }: StepOf, signal: AbortSignal): Promise<string | null> =>
-    turnOf(state())?.own.before?.cordoned === true ? null : hands.setCordon(node, false, signal).catch(explainError);
+    turnOf(state())?.own.before?.cordoned === true ? null : handlers.setCordon(node, false, signal).catch(explainError);
   const withUndo: OwnDrain['withUndo'] = (of, signal) => ({ ...of, undo: () => uncordon(of, signal) });
 
   /** Returns the reason the step must not start, or null. */
@@ -60,7 +60,7 @@ export function createOwnDrain(
         found.objection ??= reason;
         return reason;
       };
-      const problem = await hands
+      const problem = await handlers
         .drain(state(), of.node, { notify, warn, blocker: findBlocker }, signal)
         .catch(explainError);
       over.abort();
@@ -96,9 +96,9 @@ export function createOwnDrain(
       (await guard.mayStart(of, true, signal));
     // After an abort here, a resumed run finds a step that was never started.
     if (signal.aborted) return;
-    if (reason !== null) return hand.refuse(withUndo(of, signal), reason, refused?.isDrainFailed);
+    if (reason !== null) return stepHandler.refuse(withUndo(of, signal), reason, refused?.isDrainFailed);
     if (warnings.length > 0) say(warnings.join('; '));
-    await hand.start(withUndo(of, signal), signal);
+    await stepHandler.start(withUndo(of, signal), signal);
   };
 
   return {

@@ -5,7 +5,7 @@ import { reportMarkdown } from '../../domain/run/report-text.ts';
 import { isComplete } from '../../domain/run/turn.ts';
 import { writeText } from '../../run-step/durable.ts';
 import { explainError } from '../../text/file-words.ts';
-import type { Hands } from './hands.ts';
+import type { EffectHandlers } from './hands.ts';
 import { stateFolderOf } from './journal.ts';
 import { noteOwnCordons, ownCordons } from './own-cordons.ts';
 import type { Live } from './run-progress.ts';
@@ -40,17 +40,17 @@ function noteCordons({ journal, track: { state } }: Live, cordoned?: readonly Co
 }
 
 /** Builds and saves the report of an ended run. If saving fails, it is still shown, along with the error. */
-export async function reportRun(live: Live, hands: Hands, signal: AbortSignal): Promise<void> {
+export async function reportRun(live: Live, handlers: EffectHandlers, signal: AbortSignal): Promise<void> {
   const { journal, begunAt, track, entries } = live;
   const { plan } = track.state;
   noteCordons(live);
   const isUpgrade = plan.nodes.some(({ image }) => image !== null);
   const installImages = isUpgrade
-    ? await hands.installImages({ ...plan, nodes: upgradedNodes(track.state) }, signal)
+    ? await handlers.installImages({ ...plan, nodes: upgradedNodes(track.state) }, signal)
     : {};
-  const cordoned = await hands.listCordons(signal);
+  const cordoned = await handlers.listCordons(signal);
   const isPathDone = isUpgrade && isComplete(track.state) && nextOf(track.state) === null;
-  const manifests = isPathDone ? await hands.manifestsLeft(signal) : [];
+  const manifests = isPathDone ? await handlers.manifestsLeft(signal) : [];
   if (signal.aborted) return;
   // The drain's cordon was removed after the node was last observed.
   if (isInOwnDrain(track.state)) noteCordons(live, cordoned);

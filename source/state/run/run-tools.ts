@@ -5,7 +5,7 @@ import { followStep } from '../../run-step/follow-step.ts';
 import { startStep } from '../../run-step/start-step.ts';
 import { endOfStep, type StepCommand, settleStep } from '../../run-step/step-state.ts';
 import type { Audit } from '../audit.ts';
-import type { Hands } from './hands.ts';
+import type { EffectHandlers } from './hands.ts';
 
 /** All values are in ms. */
 export interface RunLimits {
@@ -58,7 +58,7 @@ export interface Steps {
 export const realSteps: Steps = { startStep, settleStep, followStep, endStep, endOfStep };
 
 export interface RunTools {
-  readonly hands: Hands;
+  readonly handlers: EffectHandlers;
   readonly steps: Steps;
   /** Returns the exact program and arguments for a command. */
   readonly stepCommandOf: (command: PlannedCommand) => StepCommand;

@@ -4,7 +4,7 @@ import type { Choice, RunEvent, RunPlan } from '../../domain/run/types.ts';
 import type { Audit } from '../audit.ts';
 import { beginRun, type Held, type RunPlace, refusalOf, resumeOrWatchRun, runViewOf } from './current-run.ts';
 import { unfinishedRun } from './find-run.ts';
-import type { Hands } from './hands.ts';
+import type { EffectHandlers } from './hands.ts';
 import { type RunLimits, type RunTools, realSteps, runLimits, type Steps } from './run-tools.ts';
 import type { Publisher, RunView } from './run-view.ts';
 import type { Session } from './session.ts';
@@ -42,7 +42,7 @@ function createPublisher(view: () => RunView, everyMs: number): Publisher {
 interface RunnerOptions {
   /** This folder holds the journals, locks and reports. */
   readonly stateFolder: string;
-  readonly hands: Hands;
+  readonly handlers: EffectHandlers;
   readonly stepCommandOf: RunTools['stepCommandOf'];
   readonly audit: Audit;
   /** In read-only mode, nothing is started and unfinished runs are only shown. */
@@ -132,7 +132,7 @@ export function createRunner(options: RunnerOptions): RunDriver {
     async collectSupport() {
       const state = ours()?.state();
       const node = state && (turnOf(state)?.node ?? state.plan.nodes.at(-1));
-      return node ? options.hands.collectSupport(node, support.signal) : 'No run yet.';
+      return node ? options.handlers.collectSupport(node, support.signal) : 'No run yet.';
     },
     dismiss() {
       if ((held.kind !== 'ours' && held.kind !== 'theirs') || refusalOf(held) !== null) return;

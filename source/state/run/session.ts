@@ -22,7 +22,7 @@ import {
 } from './run-progress.ts';
 import type { RunTools } from './run-tools.ts';
 import type { RunProgress } from './run-view.ts';
-import { createStepHand, type StepHand } from './step-hand.ts';
+import { createStepHandler, type StepHandler } from './step-hand.ts';
 
 /** The node may have started its trial timer slightly later than we know. */
 const spareMs = 5000;
@@ -87,13 +87,13 @@ export function beginSession(options: SessionOptions): Session {
 
 /** Resumes a run that an earlier talos-tui started. It checks the current state and starts nothing. */
 export function resumeSession(options: SessionOptions, entries: readonly JournalEntry[]): Session {
-  const { session, live, hand, dispatcher } = createSession(options, entries);
+  const { session, live, stepHandler, dispatcher } = createSession(options, entries);
   const { state, stepAt } = live.track;
   live.before = state;
   const node = turnOf(state)?.node;
   // Only an ended step is shown here. An effect attaches to a step that may still be running.
   if (state.step && state.step.end !== null && node) {
-    hand.show({ step: state.step, node, startedAt: stepAt });
+    stepHandler.show({ step: state.step, node, startedAt: stepAt });
   }
   dispatcher.answer({ type: 'resumed' });
   return session;
@@ -102,7 +102,7 @@ export function resumeSession(options: SessionOptions, entries: readonly Journal
 interface OpenSession {
   readonly session: Session;
   readonly live: Live;
-  readonly hand: StepHand;
+  readonly stepHandler: StepHandler;
   readonly dispatcher: Dispatcher;
   readonly takeOn: (first: Advance) => void;
 }
@@ -121,7 +121,7 @@ function createSession(options: SessionOptions, entries: readonly JournalEntry[]
     onTrouble: onAdvance,
     onAdvance: take,
   });
-  const hand = createStepHand({
+  const stepHandler = createStepHandler({
     tools,
     journal: journal.path,
     plan,
@@ -129,7 +129,7 @@ function createSession(options: SessionOptions, entries: readonly JournalEntry[]
     onChange,
     onTrouble(message) {
       live.trouble = message;
-      updateResumeSummary(live, hand.isRunning);
+      updateResumeSummary(live, stepHandler.isRunning);
       onChange();
     },
   });
@@ -137,7 +137,7 @@ function createSession(options: SessionOptions, entries: readonly JournalEntry[]
   const effects: Effects = createEffects({
     tools,
     tasks,
-    hand,
+    stepHandler,
     state,
     answer: dispatcher.answer,
     isStuck: dispatcher.isStuck,
@@ -159,7 +159,7 @@ function createSession(options: SessionOptions, entries: readonly JournalEntry[]
     report: (signal) => reportIt(options, live, finish.now, signal),
   });
   const followTrial = createTrialClock({ tasks, answer: dispatcher.answer }, tools.now);
-  const endWatch = tools.hands.watchCluster(state, (reasons) => dispatcher.answer({ type: 'disturbed', reasons }));
+  const endWatch = tools.handlers.watchCluster(state, (reasons) => dispatcher.answer({ type: 'disturbed', reasons }));
 
   function take(entry: JournalEntry, next: Advance): void {
     const before = state();
@@ -170,7 +170,7 @@ function createSession(options: SessionOptions, entries: readonly JournalEntry[]
     tasks.sweep(next.state);
     followTrial(live.track);
     if (next.state.phase === 'ended') endWatch();
-    updateResumeSummary(live, hand.isRunning);
+    updateResumeSummary(live, stepHandler.isRunning);
     const confirmed = getAutoConfirmation(next.state, isPresent);
     if (confirmed) dispatcher.answer(confirmed);
     else {
@@ -181,7 +181,7 @@ function createSession(options: SessionOptions, entries: readonly JournalEntry[]
 
   const session: Session = {
     state,
-    progress: () => progressOf(live, hand.followed(), dispatcher.trouble()),
+    progress: () => progressOf(live, stepHandler.followed(), dispatcher.trouble()),
     say(event) {
       if (event.type === 'confirmed' && effects.endOldQuestion()) return false;
       isPresent ||= event.type === 'confirmed';
@@ -192,7 +192,7 @@ function createSession(options: SessionOptions, entries: readonly JournalEntry[]
     async close() {
       dispatcher.stop();
       endWatch();
-      hand.close();
+      stepHandler.close();
       await tasks.stop();
       finish.now();
     },
@@ -200,7 +200,7 @@ function createSession(options: SessionOptions, entries: readonly JournalEntry[]
   const takeOn = ({ state: first, effects: wanted }: Advance): void => {
     for (const effect of wanted) effects.begin(effect, first);
   };
-  return { session, live, hand, dispatcher, takeOn };
+  return { session, live, stepHandler, dispatcher, takeOn };
 }
 
 async function reportIt(
@@ -211,7 +211,7 @@ async function reportIt(
 ): Promise<void> {
   const { notify, done } = createActivityReporter(live, signal, tools.now, onChange);
   notify('writing the report');
-  await reportRun(live, tools.hands, signal);
+  await reportRun(live, tools.handlers, signal);
   done();
   if (signal.aborted) return;
   finish();

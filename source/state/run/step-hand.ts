@@ -21,11 +21,11 @@ interface StepNotes {
 const describeStepEnd = (end: StepEnd): string =>
   end.kind === 'code' ? outcomes.exited(end.code) : 'its result is unknown';
 
-function createStepNotes({ audit, hands }: RunTools, plan: RunPlan): StepNotes {
+function createStepNotes({ audit, handlers }: RunTools, plan: RunPlan): StepNotes {
   const before: StepNotes['before'] = (of, outcome) => {
     const { program, endpoint, node, command } = of.step.command;
     const what = [program, '-e', endpoint, '-n', node, ...command];
-    const summary = summaryOfChange(of.node.task ?? plan.task, hands.changedPlaces(of.node));
+    const summary = summaryOfChange(of.node.task ?? plan.task, handlers.changedPlaces(of.node));
     audit.note({ cluster: plan.clusterName, node, what, ...(summary !== undefined && { summary }), outcome });
   };
   return {
@@ -51,7 +51,7 @@ export interface StepOf {
 }
 
 /** Controls the single talosctl process that changes a node. */
-export interface StepHand {
+export interface StepHandler {
   /** Starts talosctl under a supervisor. It is called once per ticket, after the confirmation is recorded. */
   readonly start: (of: StepOf, signal: AbortSignal) => Promise<void>;
   /** Records that the step must not start after all. */
@@ -69,7 +69,7 @@ export interface StepHand {
   readonly close: () => void;
 }
 
-export interface StepHandOptions {
+export interface StepHandlerOptions {
   readonly tools: RunTools;
   /** This is the path of the journal file. */
   readonly journal: string;
@@ -84,7 +84,7 @@ export interface StepHandOptions {
 const lateExitThresholdMs = 2000;
 
 /** Reports 'sequence done' once per step, because talosctl may wait on for a node that will never return. */
-function createSequenceReporter(answer: StepHandOptions['answer']) {
+function createSequenceReporter(answer: StepHandlerOptions['answer']) {
   let told: number | null = null;
   return ({ step: { ticket }, node: { address } }: StepOf, { isSequenceDone }: ReportedProgress): void => {
     if (!isSequenceDone || told === ticket) return;
@@ -95,7 +95,7 @@ function createSequenceReporter(answer: StepHandOptions['answer']) {
 
 /** Follows the output of one step at a time. */
 function createFollower(
-  { tools, journal, onChange }: StepHandOptions,
+  { tools, journal, onChange }: StepHandlerOptions,
   reportSequence: ReturnType<typeof createSequenceReporter>,
 ) {
   const { steps, now } = tools;
@@ -140,10 +140,10 @@ function agoOf({ steps, now }: RunTools, folder: string): { readonly ago?: numbe
 }
 
 /** @throws Error if the configuration to be sent is not available */
-async function begin({ stepCommandOf, steps, hands }: RunTools, of: StepOf, folder: string): Promise<StepState> {
+async function begin({ stepCommandOf, steps, handlers }: RunTools, of: StepOf, folder: string): Promise<StepState> {
   const command = stepCommandOf(of.step.command);
   if (!command.hasInput) return steps.startStep(folder, command);
-  const text = hands.configurationFor(of.node);
+  const text = handlers.configurationFor(of.node);
   const input = text === null ? null : openPrivateInput(text);
   if (input === null) throw new Error('the new configuration could not be handed to talosctl');
   try {
@@ -153,7 +153,7 @@ async function begin({ stepCommandOf, steps, hands }: RunTools, of: StepOf, fold
   }
 }
 
-export function createStepHand(options: StepHandOptions): StepHand {
+export function createStepHandler(options: StepHandlerOptions): StepHandler {
   const { tools, journal, plan, answer } = options;
   const { steps, limits } = tools;
   const notes = createStepNotes(tools, plan);

@@ -13,7 +13,7 @@ interface Watching {
 
 export function createWatching(context: EffectContext): Watching {
   const { tools, tasks, state, answer, isStuck } = context;
-  const { hands, limits, now } = tools;
+  const { handlers, limits, now } = tools;
   /** The wait starts when this process starts watching, so that unobserved time does not count as silence. */
   let waited = { ticket: -1, since: now() };
   let newsAt = now();
@@ -63,7 +63,7 @@ export function createWatching(context: EffectContext): Watching {
       const isWanted = (run: RunState): boolean => isAtWork(run, ticket);
       tasks.begin('watch', isWanted, async (signal) => {
         while (!signal.aborted) {
-          const observation = await hands.observe(state(), node, signal);
+          const observation = await handlers.observe(state(), node, signal);
           if (signal.aborted) return;
           observed(observation, effect);
           if (isTimeUp(observation)) answer({ type: 'time is up', address, ticket });

@@ -13,7 +13,7 @@ let reported: StorageReading | Extract<StorageReadResult, { problem: string }>;
 beforeEach(() => {
   lab = openLab();
   reported = vault();
-  lab.hands.readStorage = async ({ name }) => ('id' in reported ? { readings: [reported], node: name } : reported);
+  lab.handlers.readStorage = async ({ name }) => ('id' in reported ? { readings: [reported], node: name } : reported);
 });
 afterEach(() => lab.remove());
 
@@ -124,7 +124,7 @@ describe('an override', () => {
 
 describe('a plan without storage', () => {
   it('never reads any', async () => {
-    const read = vi.spyOn(lab.hands, 'readStorage');
+    const read = vi.spyOn(lab.handlers, 'readStorage');
     const runner = lab.open();
     runner.begin(plan);
     await attendToEnd(runner);
@@ -134,7 +134,7 @@ describe('a plan without storage', () => {
 
   it('waits as soon as a check finds some', async () => {
     reported = vault({ damages: [degraded('a')] });
-    lab.hands.hasStorage = () => true;
+    lab.handlers.hasStorage = () => true;
     const runner = lab.open();
     runner.begin(plan);
     await seconds(10);

@@ -21,26 +21,26 @@ const change = (now: Partial<Observation>) =>
 beforeEach(() => {
   lab = openLab();
   deeds = [];
-  lab.hands.check = async (_state, node) => ({
+  lab.handlers.check = async (_state, node) => ({
     blocked: [],
     found: foundAt(node.address, { isDrainedFirst: true }),
     checks: [],
   });
-  lab.hands.drain = async (_state, _node, { notify }, signal) => {
+  lab.handlers.drain = async (_state, _node, { notify }, signal) => {
     deeds.push('drain');
     change({ cordoned: true });
     notify('waiting for volumes');
     await pause(60_000, signal);
     return null;
   };
-  lab.hands.setCordon = async (_node, cordoned, signal) => {
+  lab.handlers.setCordon = async (_node, cordoned, signal) => {
     await pause(1000, signal);
     if (signal.aborted) return 'too late';
     deeds.push(cordoned ? 'cordon' : 'uncordon');
     change({ cordoned });
     return null;
   };
-  lab.hands.listCordons = async () => (lab.world.nodes.get(address)?.cordoned ? [{ address, name: 'm1mac' }] : []);
+  lab.handlers.listCordons = async () => (lab.world.nodes.get(address)?.cordoned ? [{ address, name: 'm1mac' }] : []);
   lab.world.play = () => deeds.push('talosctl');
 });
 afterEach(() => lab.remove());
@@ -81,7 +81,7 @@ it.each([
 });
 
 it.each([
-  ['a member is lost meanwhile', () => (lab.hands.checkQuorum = async () => ({ blocker: 'no', isHeard: true }))],
+  ['a member is lost meanwhile', () => (lab.handlers.checkQuorum = async () => ({ blocker: 'no', isHeard: true }))],
   ['talosctl cannot be started', () => (lab.world.refuse = () => 'no')],
 ])('uncordons the node if %s', async (_, fault) => {
   const runner = await draining();
@@ -134,12 +134,12 @@ describe('a drain that fails before a reset', () => {
   };
 
   async function failed(cordoned = false) {
-    lab.hands.check = async (state) => ({
+    lab.handlers.check = async (state) => ({
       blocked: [],
       found: withDrainFirst(state, 'reset', { ...foundAt(address, { cordoned }), command }, report, 'm1mac'),
       checks: [],
     });
-    lab.hands.drain = async () => {
+    lab.handlers.drain = async () => {
       deeds.push('drain');
       return reason;
     };

@@ -48,13 +48,13 @@ it('begins with a check and a question: nothing is prepared, and nothing started
   const runner = lab.open();
   expect(runner.begin(powerPlan(reboot))).toBeNull();
   const { ticket } = await until(runner, 'confirming');
-  expect(lab.hands.calls).toEqual([`check ${first} reboot`]);
+  expect(lab.handlers.calls).toEqual([`check ${first} reboot`]);
   for (const typed of ['', 'y', 'intel', 'M1MAC', 'm1mac ']) expect(runner.confirm(ticket, typed)).toBe(false);
   expect(lab.world.started).toEqual([]);
 });
 
 it('starts nothing where the check before the node blocks', async () => {
-  lab.hands.check = async () => ({ blocked: ['etcd would have no quorum'], found: null, checks: [] });
+  lab.handlers.check = async () => ({ blocked: ['etcd would have no quorum'], found: null, checks: [] });
   const runner = lab.open();
   runner.begin(powerPlan(shutdown));
   const { reasons } = await until(runner, 'paused');
@@ -287,7 +287,7 @@ it('reports what was done, in its own words', async () => {
   await pass(5000);
   expect(runOf(runner).report).toContain('# Reboot of 3 nodes in homelab, ended early');
   expect(runOf(runner).report).toContain('1 of 3 nodes rebooted and verified');
-  expect(lab.hands.calls).not.toContain('installImages');
+  expect(lab.handlers.calls).not.toContain('installImages');
 });
 
 describe('a node that is drained for its new kubelet', () => {
@@ -297,9 +297,9 @@ describe('a node that is drained for its new kubelet', () => {
   /** @param answers - why another machine answers, each time that it is asked */
   async function refused(...answers: readonly (string | null)[]) {
     const left = [...answers];
-    lab.hands.findMachineMismatch = async () => left.shift() ?? null;
-    lab.hands.drain = async ({ plan: { nodes }, at }) => {
-      lab.hands.calls.push(`drain ${nodes[at]?.address}`);
+    lab.handlers.findMachineMismatch = async () => left.shift() ?? null;
+    lab.handlers.drain = async ({ plan: { nodes }, at }) => {
+      lab.handlers.calls.push(`drain ${nodes[at]?.address}`);
       return null;
     };
     const runner = lab.open();
@@ -308,7 +308,7 @@ describe('a node that is drained for its new kubelet', () => {
     expect(runner.confirm(ticket, 'm1mac')).toBe(true);
     expect((await until(runner, 'failed')).reasons).toEqual(['another machine']);
     expect(lab.world.started).toEqual([]);
-    return lab.hands.calls.filter((call) => /drain|cordon/.test(call));
+    return lab.handlers.calls.filter((call) => /drain|cordon/.test(call));
   }
 
   it('keeps its pods if another machine answers by then', async () => {

@@ -28,7 +28,7 @@ function opened(stepCommand: StepCommand): RunDriver {
   const world = createWorld(plan.nodes.map(({ address }) => address));
   const runner = createRunner({
     stateFolder: folder,
-    hands: createHands(world, new Set()),
+    handlers: createHands(world, new Set()),
     stepCommandOf: () => stepCommand,
     isReadOnly: false,
     audit: openAudit(folder),

@@ -6,7 +6,7 @@ import { choicesOf, getConfirmationWord } from '../../../source/domain/run/choic
 import { turnOf } from '../../../source/domain/run/turn.ts';
 import type { RunNode, RunState } from '../../../source/domain/run/types.ts';
 import { openAudit } from '../../../source/state/audit.ts';
-import type { Hands } from '../../../source/state/run/hands.ts';
+import type { EffectHandlers } from '../../../source/state/run/hands.ts';
 import { type JournalEntry, journalFiles, readJournal } from '../../../source/state/run/journal.ts';
 import type { RunProgress } from '../../../source/state/run/run-view.ts';
 import { createRunner, type RunDriver } from '../../../source/state/run/runner.ts';
@@ -19,14 +19,14 @@ export const clusterId = plan.clusterId;
 export const beginning = Date.UTC(2026, 10, 23, 4, 20);
 
 /** Hands that do nothing unexpected: each call is counted, and a test may put another in its place. */
-export interface LabHands extends Hands {
+export interface LabHands extends EffectHandlers {
   readonly calls: string[];
 }
 
 export interface Lab {
   readonly folder: string;
   readonly world: World;
-  readonly hands: LabHands;
+  readonly handlers: LabHands;
   /** What the run's watch of the cluster is told. */
   readonly disturb: (reasons: readonly string[]) => void;
   /** A talos-tui, as yet without a run. */
@@ -122,19 +122,19 @@ export function openLab(): Lab {
   const folder = mkdtempSync(path.join(tmpdir(), 'talos-tui-run-'));
   const world = createWorld(plan.nodes.map(({ address }) => address));
   const watches = new Set<(reasons: readonly string[]) => void>();
-  const hands = createHands(world, watches);
+  const handlers = createHands(world, watches);
   const runners: RunDriver[] = [];
   return {
     folder,
     world,
-    hands,
+    handlers,
     disturb: (reasons) => {
       for (const watch of watches) watch(reasons);
     },
     open(isReadOnly = false) {
       const runner = createRunner({
         stateFolder: folder,
-        hands,
+        handlers,
         stepCommandOf: ({ program, command, node }) => ({
           file: program,
           arguments: [...command, node],

@@ -32,19 +32,19 @@ async function confirmed(): Promise<RunDriver> {
 }
 
 const typesOf = () => lab.entries().map(({ event }) => event.type);
-const looks = () => lab.hands.calls.filter((call) => call.startsWith('observe')).length;
+const looks = () => lab.handlers.calls.filter((call) => call.startsWith('observe')).length;
 
 describe('the quorum of etcd', () => {
   const blocker = 'etcd would have no quorum without m1mac';
   const lost = { blocker, isHeard: true };
 
   it('is asked for between the word and the start: without it nothing is started', async () => {
-    lab.hands.checkQuorum = async () => lost;
+    lab.handlers.checkQuorum = async () => lost;
     const runner = await confirmed();
     await pass(second);
     expect(lab.world.started).toEqual([]);
     expect(stateOf(runner)).toMatchObject({ phase: 'failed', step: null, reasons: [blocker] });
-    lab.hands.checkQuorum = async () => ({ blocker: null, isHeard: true });
+    lab.handlers.checkQuorum = async () => ({ blocker: null, isHeard: true });
     runner.choose('retry');
     const { ticket } = await until(runner, 'confirming');
     runner.confirm(ticket, 'm1mac');
@@ -53,7 +53,7 @@ describe('the quorum of etcd', () => {
   });
 
   it.each(['abort', 'end talosctl'] as const)('is no longer waited for after %s', async (choice) => {
-    lab.hands.checkQuorum = (_state, _node, signal) =>
+    lab.handlers.checkQuorum = (_state, _node, signal) =>
       new Promise((resolve) => {
         const answer = () => resolve({ blocker: null, isHeard: true });
         signal.addEventListener('abort', answer);
@@ -75,8 +75,8 @@ describe('the quorum of etcd', () => {
     lab.world.play = (step) => {
       step.output = output;
     };
-    const { check } = lab.hands;
-    lab.hands.check = async (...rest) => {
+    const { check } = lab.handlers;
+    lab.handlers.check = async (...rest) => {
       const { found, ...others } = await check(...rest);
       const command = found && { ...found.command, command: ['upgrade', '--drain-timeout', '5m'] };
       return { ...others, found: found && command && { ...found, command } };
@@ -84,7 +84,7 @@ describe('the quorum of etcd', () => {
     const runner = await confirmed();
     await pass(second);
     expect(lab.world.started).toHaveLength(1);
-    lab.hands.checkQuorum = async () => later;
+    lab.handlers.checkQuorum = async () => later;
     await pass(15 * second);
     return runner;
   }
@@ -136,7 +136,7 @@ describe('a cordon', () => {
 
   it('of any node of the cluster is in the report, with whose it is', async () => {
     const cordoned = [address, '10.0.0.8', '10.0.0.9'].map((one) => ({ address: one, name: `node-${one}` }));
-    lab.hands.listCordons = async () => cordoned;
+    lab.handlers.listCordons = async () => cordoned;
     noteOwnCordons(lab.folder, clusterId, { '10.0.0.8': true });
     const runner = await confirmed();
     runner.choose('abort');
@@ -200,7 +200,7 @@ describe('a run', () => {
     const runner = begun();
     const { ticket } = await until(runner, 'confirming');
     const moved = '10.0.0.3 now points to intel, not to m1mac';
-    lab.hands.findMachineMismatch = async (node, command) =>
+    lab.handlers.findMachineMismatch = async (node, command) =>
       node.name === 'm1mac' && command.node === '10.0.0.3' ? moved : null;
     expect(runner.confirm(ticket, 'm1mac')).toBe(true);
     await until(runner, 'failed');
@@ -219,7 +219,7 @@ describe('a run', () => {
     expect(runner.confirm(ticket, 'm1mac')).toBe(false);
     runner.resume();
     const again = await until(runner, 'confirming');
-    expect(lab.hands.calls.filter((call) => call.startsWith('check'))).toHaveLength(2);
+    expect(lab.handlers.calls.filter((call) => call.startsWith('check'))).toHaveLength(2);
     expect(runner.confirm(again.ticket, 'm1mac')).toBe(true);
   });
 
@@ -330,7 +330,7 @@ describe('a run', () => {
   });
 
   it('says what cannot be prepared, though it was a fault of ours', async () => {
-    lab.hands.prepare = async () => {
+    lab.handlers.prepare = async () => {
       throw new Error('a bug');
     };
     const runner = begun();
@@ -462,9 +462,9 @@ describe('the watch of a node', () => {
 
   it('never takes what was seen before talosctl ended for what is after it', async () => {
     const answers: (() => void)[] = [];
-    const { observe } = lab.hands;
+    const { observe } = lab.handlers;
     let isSlow = false;
-    lab.hands.observe = (state, node, signal) => {
+    lab.handlers.observe = (state, node, signal) => {
       if (!isSlow) return observe(state, node, signal);
       const seen = lab.world.observe(node);
       return new Promise((resolve) => answers.push(() => resolve(seen)));
@@ -510,8 +510,8 @@ describe('the watch of a node', () => {
   });
 
   function disappearInDrain(): void {
-    const { check } = lab.hands;
-    lab.hands.check = async (...call) => {
+    const { check } = lab.handlers;
+    lab.handlers.check = async (...call) => {
       const { found, ...result } = await check(...call);
       const command = ['upgrade', '--drain-timeout', '300s'];
       return { ...result, found: found && { ...found, command: { ...found.command, command } } };
@@ -524,13 +524,13 @@ describe('the watch of a node', () => {
   }
 
   it('looks again once the cordon is removed: what it saw meanwhile is older', async () => {
-    const { observe } = lab.hands;
-    lab.hands.observe = async (state, node, signal) => {
+    const { observe } = lab.handlers;
+    lab.handlers.observe = async (state, node, signal) => {
       const seen = lab.world.observe(node);
       await observe(state, node, signal);
       return seen;
     };
-    lab.hands.setCordon = async ({ address }) => {
+    lab.handlers.setCordon = async ({ address }) => {
       await new Promise((resolve) => setTimeout(resolve, 100));
       lab.world.nodes.set(address, unchanged);
       return null;
@@ -581,13 +581,13 @@ describe('the watch of a node', () => {
   });
 
   it('sets a cordon of an administrator again, and tells when that fails', async () => {
-    const { check } = lab.hands;
-    lab.hands.check = async (...call) => {
+    const { check } = lab.handlers;
+    lab.handlers.check = async (...call) => {
       const result = await check(...call);
       const { found } = result;
       return { ...result, found: found && { ...found, before: { ...found.before, cordoned: true } } };
     };
-    lab.hands.setCordon = async ({ name }, cordoned) => `no ${cordoned} of ${name}`;
+    lab.handlers.setCordon = async ({ name }, cordoned) => `no ${cordoned} of ${name}`;
     lab.world.play = (step) => {
       lab.world.nodes.set(step.node, upgraded);
       step.state = exited(0);

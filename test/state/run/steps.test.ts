@@ -38,7 +38,7 @@ it('a run with several steps for a node is resumed at the right one, by another 
   await attendToEnd(third);
   expect(stateOf(third)).toMatchObject({ phase: 'ended', outcome: 'complete' });
   expect(lab.world.started.map(({ node }) => node)).toEqual(['10.0.0.3', '10.0.0.2', '10.0.0.3']);
-  expect(lab.hands.calls.filter((call) => call.startsWith('check'))).toContain('check 10.0.0.3 rollback');
+  expect(lab.handlers.calls.filter((call) => call.startsWith('check'))).toContain('check 10.0.0.3 rollback');
 });
 
 it('its journal is refused by older programs, which know one step for each node', () => {

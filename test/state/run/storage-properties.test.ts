@@ -46,7 +46,7 @@ async function upgrade(lab: Lab, setup: StorageSetup, planned: readonly Fault[])
     losses.push(...storage.takeDown(name, 9).map((volume) => `v${volume} with ${name}`));
     play(step);
   };
-  lab.hands.readStorage = async ({ name }) => storage.answer(name);
+  lab.handlers.readStorage = async ({ name }) => storage.answer(name);
   let runner: RunDriver = lab.open();
   runner.begin({ ...plan, ...acceptedWith(storage.reading()) });
   let late: number | null = null;

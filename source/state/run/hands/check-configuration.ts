@@ -18,7 +18,7 @@ import { listed } from '../../../domain/words.ts';
 import type { Via } from '../../../talosctl/reading.ts';
 import type { NotReady } from '../../apply/from-folder.ts';
 import type { ControlPlanes } from '../../upgrade-k8s/control-planes.ts';
-import type { CheckResult, HandsOptions, StatusReporter } from '../hands.ts';
+import type { CheckResult, HandlerOptions, StatusReporter } from '../hands.ts';
 import { blockedBy, check } from './check.ts';
 import { findImageUpgradeBlockers } from './kubernetes-parts.ts';
 import { observe } from './observe.ts';
@@ -54,7 +54,7 @@ export type ConfigurationCheck = (
 const effectsHeadingText = 'Effects on the node:';
 
 export function createConfigurationChecks(
-  options: HandsOptions,
+  options: HandlerOptions,
   planes: ControlPlanes,
   watch: PodWatch,
 ): ConfigurationChecks {
@@ -179,7 +179,7 @@ function withConfiguration(
 }
 
 function typesFor(
-  { cluster }: HandsOptions,
+  { cluster }: HandlerOptions,
   { address }: RunNode,
   differences: readonly Difference[],
 ): readonly string[] {
@@ -196,7 +196,7 @@ function doesOf(changes: readonly string[] | null): readonly string[] {
 
 /** Returns null if the resources cannot be read. */
 async function readDerived(
-  { client }: HandsOptions,
+  { client }: HandlerOptions,
   types: readonly string[],
   { address }: RunNode,
   via: Via,
@@ -207,7 +207,7 @@ async function readDerived(
 
 /** Returns null if the current state cannot be compared with the baseline. */
 async function changesSince(
-  options: HandsOptions,
+  options: HandlerOptions,
   baseline: Baseline | undefined,
   node: RunNode,
   via: Via,

@@ -11,7 +11,7 @@ import { within } from '../../pause.ts';
 import { findStaleEtcdListBlocker, readLive } from '../../preflight/read-live.ts';
 import { updateSurvey, withFact } from '../../preflight/survey-store.ts';
 import { selectNodes } from '../../selectors.ts';
-import type { CheckResult, HandsOptions, StatusReporter } from '../hands.ts';
+import type { CheckResult, HandlerOptions, StatusReporter } from '../hands.ts';
 import { pullImages } from './prepare.ts';
 import { awaitKubernetes, hasClusterFacts, inputNow, readSurvey, refreshSurvey } from './read.ts';
 
@@ -20,7 +20,7 @@ const bootIdMs = 30_000;
 export const blockedBy = (reason: string): CheckResult => ({ blocked: [reason], found: null, checks: [] });
 
 /** The image is missing if its pull did not succeed, or if Talos has since removed it as unused. */
-function isImageWanted({ surveyStore }: HandsOptions, { address, image }: RunNode): boolean {
+function isImageWanted({ surveyStore }: HandlerOptions, { address, image }: RunNode): boolean {
   const survey = surveyStore.getState();
   const entry = survey.pulls[address];
   if (entry?.image === image && entry.pull.state !== 'pulled') return true;
@@ -29,7 +29,7 @@ function isImageWanted({ surveyStore }: HandsOptions, { address, image }: RunNod
 }
 
 async function bootIdOf(
-  { feed, client }: HandsOptions,
+  { feed, client }: HandlerOptions,
   { address }: RunNode,
   signal: AbortSignal,
 ): Promise<{ readonly id: string } | { readonly problem: string }> {
@@ -41,7 +41,7 @@ async function bootIdOf(
 
 /** An upgrade changes the default boot entry without a reboot, which the survey would not notice. */
 async function readDefaultVersion(
-  { feed, client, surveyStore, now }: HandsOptions,
+  { feed, client, surveyStore, now }: HandlerOptions,
   { address }: RunNode,
   signal: AbortSignal,
 ): Promise<void> {
@@ -58,7 +58,7 @@ const maxReadAttempts = 3;
 
 /** Reads the data needed to check a step. Returns an error message, or null on success. */
 async function readFor(
-  options: HandsOptions,
+  options: HandlerOptions,
   node: RunNode,
   action: Action,
   report: StatusReporter,
@@ -95,7 +95,7 @@ async function readFor(
 }
 
 export async function check(
-  options: HandsOptions,
+  options: HandlerOptions,
   given: RunState,
   planned: RunNode,
   action: Action,
@@ -127,7 +127,7 @@ export async function check(
 
 /** Returns the result with a command that can reach only this machine. */
 export async function aimed(
-  options: HandsOptions,
+  options: HandlerOptions,
   node: RunNode,
   result: CheckResult,
   signal: AbortSignal,
@@ -142,7 +142,7 @@ export async function aimed(
 }
 
 export async function findMachineMismatch(
-  options: HandsOptions,
+  options: HandlerOptions,
   node: RunNode,
   command: PlannedCommand,
   signal: AbortSignal,

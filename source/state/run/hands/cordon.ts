@@ -9,13 +9,13 @@ import { inGroups } from '../../batches.ts';
 import { whenIs, within } from '../../pause.ts';
 import { selectControlPlanesToTry } from '../../preflight/cluster-sources.ts';
 import { selectNodes } from '../../selectors.ts';
-import type { HandsOptions } from '../hands.ts';
+import type { HandlerOptions } from '../hands.ts';
 import { notWanted } from './read.ts';
 
 const apiMs = 20_000;
 const programMs = 30_000;
 
-export function nameInKubernetes({ cluster, surveyStore }: HandsOptions, { address }: RunNode): string | null {
+export function nameInKubernetes({ cluster, surveyStore }: HandlerOptions, { address }: RunNode): string | null {
   const record = cluster.getState().nodes.byId[address];
   if (!record) return null;
   const own = lastValue(record.facts.kubernetes)?.name;
@@ -24,14 +24,14 @@ export function nameInKubernetes({ cluster, surveyStore }: HandsOptions, { addre
 }
 
 /** Lists the control planes that can provide the kubeconfig, with the node itself last. */
-function listKubeconfigSources({ cluster }: HandsOptions, { address }: RunNode): readonly string[] {
+function listKubeconfigSources({ cluster }: HandlerOptions, { address }: RunNode): readonly string[] {
   const sources = selectControlPlanesToTry(cluster.getState()) ?? [];
   return [...sources.filter((one) => one !== address), ...sources.filter((one) => one === address)];
 }
 
 /** The command that fetches the kubeconfig depends on the talosctl version. */
 async function whenProgramIsKnown(
-  { survey, surveyStore }: Pick<HandsOptions, 'survey' | 'surveyStore'>,
+  { survey, surveyStore }: Pick<HandlerOptions, 'survey' | 'surveyStore'>,
   signal: AbortSignal,
 ): Promise<void> {
   survey.start();
@@ -42,7 +42,7 @@ async function whenProgramIsKnown(
 }
 
 async function change(
-  options: HandsOptions,
+  options: HandlerOptions,
   name: string,
   node: RunNode,
   cordoned: boolean,
@@ -72,7 +72,7 @@ function appErrorOf(error: unknown): AppError {
 
 /** Returns null on success, or an error message that includes the equivalent kubectl command. */
 export async function setCordon(
-  options: HandsOptions,
+  options: HandlerOptions,
   node: RunNode,
   cordoned: boolean,
   signal: AbortSignal,
@@ -99,7 +99,7 @@ const callMs = 10_000;
 
 /** Reads which nodes are cordoned now. For a node that does not respond, the last known state is used. */
 export async function listCordons(
-  { client, feed, cluster }: HandsOptions,
+  { client, feed, cluster }: HandlerOptions,
   signal: AbortSignal,
 ): Promise<readonly CordonedNode[]> {
   const answering = selectNodes(cluster.getState().nodes)

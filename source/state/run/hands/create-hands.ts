@@ -13,7 +13,7 @@ import { selectNodes } from '../../selectors.ts';
 import { bundleName, collectBundle, encryptsBundles } from '../../support/support-bundle.ts';
 import { createControlPlanes } from '../../upgrade-k8s/control-planes.ts';
 import { readDeployed } from '../../upgrade-k8s/deployed-images.ts';
-import type { Hands, HandsOptions } from '../hands.ts';
+import type { EffectHandlers, HandlerOptions } from '../hands.ts';
 import { aimed, check, findMachineMismatch } from './check.ts';
 import { type ConfigurationCheck, createConfigurationChecks } from './check-configuration.ts';
 import { listCordons, nameInKubernetes, setCordon } from './cordon.ts';
@@ -33,7 +33,7 @@ const nodesPerCall = 10;
 
 /** The result is keyed by each node's address in the plan, which may differ from its current address. */
 async function installImages(
-  { client, feed, cluster }: HandsOptions,
+  { client, feed, cluster }: HandlerOptions,
   { nodes }: RunPlan,
   signal: AbortSignal,
 ): Promise<Readonly<Record<string, InstallImage | null>>> {
@@ -55,7 +55,7 @@ async function installImages(
 }
 
 async function collectSupport(
-  { client, feed, surveyStore, supportFolder, now }: HandsOptions,
+  { client, feed, surveyStore, supportFolder, now }: HandlerOptions,
   { address, name }: RunNode,
   signal: AbortSignal,
 ): Promise<string> {
@@ -71,8 +71,10 @@ async function collectSupport(
 }
 
 /** Creates the handlers that act through talosctl, the Kubernetes API and the gate command. */
-export function createHands(given: Omit<HandsOptions, 'runGate'> & Partial<Pick<HandsOptions, 'runGate'>>): Hands {
-  const options: HandsOptions = { runGate, ...given };
+export function createEffectHandlers(
+  given: Omit<HandlerOptions, 'runGate'> & Partial<Pick<HandlerOptions, 'runGate'>>,
+): EffectHandlers {
+  const options: HandlerOptions = { runGate, ...given };
   const planes = createControlPlanes(options);
   const watch = createPodWatch(options, planes);
   const { beforeApply, beforeKeep, changedPlaces } = createConfigurationChecks(options, planes, watch);

@@ -10,7 +10,7 @@ import { emptyNode } from '../../actions/node-objects.ts';
 import { actionLimits } from '../../actions/options.ts';
 import { pause } from '../../pause.ts';
 import { kubeconfigNow } from '../../preflight/survey.ts';
-import type { DrainProgress, HandsOptions } from '../hands.ts';
+import type { DrainProgress, HandlerOptions } from '../hands.ts';
 import { nameInKubernetes, setCordon } from './cordon.ts';
 import { notWanted } from './read.ts';
 
@@ -18,7 +18,7 @@ const waitMs = volumeWaitMinutes * 60_000;
 const maxListedNames = 3;
 
 interface Job extends DrainProgress {
-  readonly options: HandsOptions;
+  readonly options: HandlerOptions;
   readonly node: RunNode;
   /** This is the node's name in Kubernetes. */
   readonly name: string;
@@ -92,7 +92,7 @@ async function evictAll(job: Job, seconds: number, keepsUnmanaged: boolean): Pro
 }
 
 export async function drain(
-  options: HandsOptions,
+  options: HandlerOptions,
   state: RunState,
   node: RunNode,
   progress: DrainProgress,

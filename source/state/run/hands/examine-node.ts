@@ -6,11 +6,11 @@ import type { PartName } from '../../../talosctl/tabs/parts.ts';
 import { examOf } from '../../doctor/select-diagnosis.ts';
 import { selectEtcd } from '../../selectors.ts';
 import { readTabs } from '../../tabs/read-tabs.ts';
-import type { HandsOptions } from '../hands.ts';
+import type { HandlerOptions } from '../hands.ts';
 
 /** Reads a node's kernel log, volumes and links for the doctor's rules. Returns null for an unknown node. */
 export async function examineNode(
-  { cluster, client, feed, now }: Pick<HandsOptions, 'cluster' | 'client' | 'feed' | 'now'>,
+  { cluster, client, feed, now }: Pick<HandlerOptions, 'cluster' | 'client' | 'feed' | 'now'>,
   address: string,
   signal: AbortSignal,
 ): Promise<Patient | null> {

@@ -3,7 +3,7 @@ import type { GateEnd } from '../../../run-step/run-gate.ts';
 import { explainErrorMessage } from '../../../text/file-words.ts';
 import { sanitizeMessage } from '../../../text/sanitize.ts';
 import { pause } from '../../pause.ts';
-import type { HandsOptions, StatusReporter } from '../hands.ts';
+import type { HandlerOptions, StatusReporter } from '../hands.ts';
 import { notWanted } from './read.ts';
 
 const timeLimitMs = 10 * 60_000;
@@ -38,7 +38,7 @@ function reasonOf(end: GateEnd): string | null {
   }
 }
 
-async function soak({ soak: seconds }: RunPlan, { now }: HandsOptions, report: StatusReporter, signal: AbortSignal) {
+async function soak({ soak: seconds }: RunPlan, { now }: HandlerOptions, report: StatusReporter, signal: AbortSignal) {
   if (seconds <= 0) return;
   const until = now() + seconds * 1000;
   report(`soaking until ${new Date(until).toTimeString().slice(0, 8)}`, until);
@@ -46,7 +46,7 @@ async function soak({ soak: seconds }: RunPlan, { now }: HandsOptions, report: S
 }
 
 async function tryUntilPassed(
-  options: HandsOptions,
+  options: HandlerOptions,
   command: readonly string[],
   { next, tries }: { readonly next: RunNode; readonly tries: number },
   report: StatusReporter,
@@ -73,7 +73,7 @@ async function tryUntilPassed(
 }
 
 export async function gate(
-  options: HandsOptions,
+  options: HandlerOptions,
   plan: RunPlan,
   next: RunNode,
   report: StatusReporter,

@@ -13,7 +13,7 @@ import { pause } from '../../pause.ts';
 import { readLive } from '../../preflight/read-live.ts';
 import { selectEtcd, selectNodes } from '../../selectors.ts';
 import type { ControlPlanes } from '../../upgrade-k8s/control-planes.ts';
-import type { CheckResult, Hands, HandsOptions } from '../hands.ts';
+import type { CheckResult, EffectHandlers, HandlerOptions } from '../hands.ts';
 import { nameInKubernetes } from './cordon.ts';
 import { inputNow, refreshSurvey } from './read.ts';
 import type { WorkloadWatch } from './workloads.ts';
@@ -24,7 +24,7 @@ const regressionTries = { count: 6, pauseMs: 5000 };
 const regressionRemedy = 'repair that and continue, or abort the run and roll that node back';
 
 /** Checks the rest of the cluster before a node goes down, and after the last node. */
-interface ClusterJudge extends Pick<Hands, 'findRestartBlocker' | 'findRegressions' | 'findNewProblems'> {
+interface ClusterJudge extends Pick<EffectHandlers, 'findRestartBlocker' | 'findRegressions' | 'findNewProblems'> {
   /** Extends a node's check with how it is drained, what runs on it, and which overrides have ended. */
   readonly completeCheck: (
     run: RunState,
@@ -35,7 +35,7 @@ interface ClusterJudge extends Pick<Hands, 'findRestartBlocker' | 'findRegressio
 }
 
 export function createClusterJudge(
-  options: HandsOptions,
+  options: HandlerOptions,
   planes: ControlPlanes,
   workloads: WorkloadWatch,
 ): ClusterJudge {

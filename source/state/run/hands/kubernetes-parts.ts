@@ -7,13 +7,13 @@ import { imageIn, type KubernetesUpgrade, withoutVariant, withRemedy } from '../
 import { type ControlPlaneNow, stepBlockers } from '../../../domain/upgrade-k8s/step-blockers.ts';
 import { compareVersions } from '../../../domain/versions.ts';
 import { readDocuments } from '../../../talosctl/parse/configuration-documents.ts';
-import type { HandsOptions, StatusReporter } from '../hands.ts';
+import type { HandlerOptions, StatusReporter } from '../hands.ts';
 
 const pullMs = 15 * 60_000;
 
 /** Reports an unhealthy kubelet, which could not start anything new. An unknown state does not block. */
 function findKubeletBlockers(
-  { cluster }: HandsOptions,
+  { cluster }: HandlerOptions,
   { address, name }: RunNode,
   { part, to }: KubernetesUpgrade,
 ): readonly string[] {
@@ -29,7 +29,7 @@ function findKubeletBlockers(
 
 /** The next image is blocked by other unhealthy API servers, an unhealthy kubelet or a failed pull. */
 export async function findImageUpgradeBlockers(
-  options: HandsOptions,
+  options: HandlerOptions,
   upgrade: KubernetesUpgrade | undefined,
   { node, all }: { readonly node: RunNode; readonly all: readonly ControlPlaneNow[] },
   report: StatusReporter,

@@ -1,7 +1,7 @@
 import { AppError } from '../../../text/errors.ts';
 import type { ApiLimits } from '../../actions/options.ts';
 import { kubeconfigNow } from '../../preflight/survey.ts';
-import type { HandsOptions } from '../hands.ts';
+import type { HandlerOptions } from '../hands.ts';
 
 const apiMs = 20_000;
 
@@ -12,7 +12,7 @@ export type KubernetesReader = <T extends object>(
 ) => Promise<T | { readonly problem: string }>;
 
 /** A run reads every few seconds, so the kubeconfig is cached in memory until a read fails. */
-export function createKubernetesReader({ survey, cluster }: HandsOptions): KubernetesReader {
+export function createKubernetesReader({ survey, cluster }: HandlerOptions): KubernetesReader {
   let kept: string | null = null;
   return async (read, signal) => {
     const kubeconfig = kept === null ? await kubeconfigNow(survey, cluster, signal) : { value: kept };

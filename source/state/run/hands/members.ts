@@ -9,7 +9,7 @@ import type { ClusterState } from '../../cluster.ts';
 import { answering } from '../../retries.ts';
 import { selectEtcd, selectNodes } from '../../selectors.ts';
 import { applyContacts, applyReading } from '../../updates.ts';
-import type { HandsOptions, QuorumCheckResult } from '../hands.ts';
+import type { HandlerOptions, QuorumCheckResult } from '../hands.ts';
 import { inputNow } from './read.ts';
 
 const noStatusFailure: Failure = { kind: 'unavailable', message: 'returned no etcd status', hint: null };
@@ -45,7 +45,7 @@ function endpointsTo(address: string, all: readonly string[], inUse: string | nu
 
 /** Returns null if the member reports no status. */
 async function statusOf(
-  { client, cluster }: HandsOptions,
+  { client, cluster }: HandlerOptions,
   address: string,
   signal: AbortSignal,
 ): Promise<EtcdStatus | null> {
@@ -66,7 +66,7 @@ async function statusOf(
  * overridden this check.
  */
 export async function checkQuorumWithoutNode(
-  options: HandsOptions,
+  options: HandlerOptions,
   state: RunState,
   node: RunNode,
   signal: AbortSignal,
@@ -122,7 +122,7 @@ function conditionOf(nodes: readonly NodeRecord[], address: string, list: readon
   return member.healthy && !member.learner ? 'healthy' : 'behind';
 }
 
-function otherControlPlanes({ cluster }: HandsOptions, address: string): readonly string[] {
+function otherControlPlanes({ cluster }: HandlerOptions, address: string): readonly string[] {
   return selectNodes(cluster.getState().nodes)
     .filter((node) => node.address !== address && roleOfNode(node) === 'controlplane')
     .filter(({ contact }) => contact.state === 'answering')
@@ -134,7 +134,7 @@ function otherControlPlanes({ cluster }: HandsOptions, address: string): readonl
  * member ID, because a talos-tui that resumed the run may never have reached the node.
  */
 export async function checkMemberRemoved(
-  options: HandsOptions,
+  options: HandlerOptions,
   { address }: RunNode,
   before: Before | null,
   via: Via,
@@ -150,7 +150,7 @@ export async function checkMemberRemoved(
 }
 
 /** Returns the condition of a control plane's etcd member, as reported by itself and by the others. */
-export async function observeEtcdMember(options: HandsOptions, record: NodeRecord | null, via: Via): Promise<Member> {
+export async function observeEtcdMember(options: HandlerOptions, record: NodeRecord | null, via: Via): Promise<Member> {
   if (record === null) return 'not known';
   const { cluster, client, feed } = options;
   const { address } = record;

@@ -8,7 +8,7 @@ import { taskAt } from '../../../domain/run/turn.ts';
 import type { Before, Observation, RunNode, RunState, RunTask } from '../../../domain/run/types.ts';
 import type { Reading, Via } from '../../../talosctl/reading.ts';
 import { isSilence } from '../../contact-keeper.ts';
-import type { HandsOptions } from '../hands.ts';
+import type { HandlerOptions } from '../hands.ts';
 import { checkMemberRemoved, observeEtcdMember } from './members.ts';
 import { inputNow } from './read.ts';
 
@@ -27,7 +27,7 @@ interface Answered {
  * null if no endpoint is up.
  */
 async function readStatusViaAnyEndpoint(
-  { client }: HandsOptions,
+  { client }: HandlerOptions,
   { address }: RunNode,
   input: PlanInput,
   signal: AbortSignal,
@@ -52,7 +52,7 @@ const getProxyEndpoint = ({ address }: RunNode, { endpoint }: Via): Pick<Observa
 
 /** The digests are read only if the step applies a configuration. */
 const configurationOf = async (
-  { configurations }: HandsOptions,
+  { configurations }: HandlerOptions,
   before: Before | null,
   address: string,
   signal: AbortSignal,
@@ -80,7 +80,7 @@ async function withDefault(
  * reported as not responding.
  */
 export async function observe(
-  options: HandsOptions,
+  options: HandlerOptions,
   { plan, nodes, at }: RunState,
   node: RunNode,
   signal: AbortSignal,

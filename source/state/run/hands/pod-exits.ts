@@ -1,11 +1,11 @@
 import type { Container, StaticPod } from '../../../domain/tabs/containers.ts';
 import { describeProcessExit, partOfPod, podName } from '../../../domain/upgrade-k8s/serving.ts';
 import type { WantedPart } from '../../../talosctl/tabs/parts.ts';
-import type { HandsOptions } from '../hands.ts';
+import type { HandlerOptions } from '../hands.ts';
 
 const readMs = 10_000;
 
-type Options = Pick<HandsOptions, 'client' | 'feed'>;
+type Options = Pick<HandlerOptions, 'client' | 'feed'>;
 
 /** Returns an empty list on error, because the data only serves to explain a failure. */
 async function readList<T>(

@@ -12,7 +12,7 @@ import {
   unreadyPods,
 } from '../../../domain/upgrade-k8s/serving.ts';
 import type { ControlPlanes } from '../../upgrade-k8s/control-planes.ts';
-import type { HandsOptions } from '../hands.ts';
+import type { HandlerOptions } from '../hands.ts';
 import { containersBefore, kubeletTrouble, readExits } from './pod-exits.ts';
 
 const causesMs = 15_000;
@@ -54,7 +54,7 @@ interface NodeBefore {
 }
 
 interface Watched {
-  readonly options: HandsOptions;
+  readonly options: HandlerOptions;
   readonly planes: ControlPlanes;
   readonly node: RunNode;
   readonly before: NodeBefore | undefined;
@@ -137,7 +137,7 @@ async function lacksOfTrial(
   return { lacks, ...(memory.causes.size > 0 && { causes: [...memory.causes.values()] }) };
 }
 
-export function createPodWatch(options: HandsOptions, planes: ControlPlanes): PodWatch {
+export function createPodWatch(options: HandlerOptions, planes: ControlPlanes): PodWatch {
   const befores = new Map<string, NodeBefore>();
   let last: StepMemory | null = null;
 

@@ -9,7 +9,7 @@ import { whenIs } from '../../pause.ts';
 import { readLive } from '../../preflight/read-live.ts';
 import { takeSnapshot as takeVerifiedSnapshot } from '../../snapshot-file.ts';
 import { endedRuns } from '../find-run.ts';
-import type { HandsOptions, StatusReporter } from '../hands.ts';
+import type { HandlerOptions, StatusReporter } from '../hands.ts';
 import { isStillThere, removeOldSnapshots } from './old-snapshots.ts';
 import { awaitSurvey, inputNow, notWanted } from './read.ts';
 
@@ -31,7 +31,7 @@ function problemOf(survey: Survey, node: RunNode): string | null {
  * one sentence per failure.
  */
 export async function pullImages(
-  { survey, surveyStore }: Pick<HandsOptions, 'survey' | 'surveyStore'>,
+  { survey, surveyStore }: Pick<HandlerOptions, 'survey' | 'surveyStore'>,
   nodes: readonly RunNode[],
   how: { readonly isAgain: boolean; readonly notify: StatusReporter; readonly signal: AbortSignal },
 ): Promise<readonly string[]> {
@@ -56,7 +56,7 @@ export async function pullImages(
 type Taken = { readonly snapshot: RunSnapshot } | { readonly problem: string };
 
 /** Saves and verifies an etcd snapshot, unless this run already has one. */
-async function takeSnapshot(options: HandsOptions, state: RunState, signal: AbortSignal): Promise<Taken> {
+async function takeSnapshot(options: HandlerOptions, state: RunState, signal: AbortSignal): Promise<Taken> {
   const { snapshot, plan } = state;
   if (snapshot && (await isStillThere(snapshot))) return { snapshot };
   const name = plan.step?.from ?? plan.task.kind;
@@ -96,7 +96,7 @@ function nodesAhead({ plan, nodes }: RunState): readonly RunNode[] {
 
 /** Prepares the run before its first node. This takes nothing down. */
 export async function prepare(
-  options: HandsOptions,
+  options: HandlerOptions,
   state: RunState,
   report: StatusReporter,
   signal: AbortSignal,

@@ -4,18 +4,18 @@ import { whenIs, within } from '../../pause.ts';
 import { planInput } from '../../preflight/plan-input.ts';
 import { done } from '../../preflight/read-live.ts';
 import type { ClusterFact } from '../../preflight/survey-store.ts';
-import type { HandsOptions } from '../hands.ts';
+import type { HandlerOptions } from '../hands.ts';
 
 /** This is the result of an aborted request, and callers must discard it. */
 export const notWanted = 'ended before it was done';
 
-export function inputNow({ cluster, surveyStore, releases, now }: HandsOptions, choices: Choices): PlanInput {
+export function inputNow({ cluster, surveyStore, releases, now }: HandlerOptions, choices: Choices): PlanInput {
   return planInput(cluster.getState(), surveyStore.getState(), choices, releases, now());
 }
 const surveyMs = 180_000;
 
 /** Reads all survey data for a plan again. Returns an error message, or null on success. */
-export async function readSurvey({ survey }: HandsOptions, signal: AbortSignal): Promise<string | null> {
+export async function readSurvey({ survey }: HandlerOptions, signal: AbortSignal): Promise<string | null> {
   const isRead = await within(surveyMs, signal, async () => {
     await survey.readAnew();
     return done;
@@ -24,7 +24,7 @@ export async function readSurvey({ survey }: HandsOptions, signal: AbortSignal):
 }
 
 /** Waits until everything has been read once, however long ago. Returns an error message, or null. */
-export async function awaitSurvey({ survey }: HandsOptions, signal: AbortSignal): Promise<string | null> {
+export async function awaitSurvey({ survey }: HandlerOptions, signal: AbortSignal): Promise<string | null> {
   survey.start();
   const isRead = await within(surveyMs, signal, async () => {
     await survey.whenComplete();
@@ -44,7 +44,7 @@ const kubernetesMs = 20_000;
 
 /** A fact that does not arrive in time keeps its old value. The last check before the start reads it again. */
 export async function refreshSurvey(
-  { survey }: HandsOptions,
+  { survey }: HandlerOptions,
   facts: readonly ClusterFact[],
   signal: AbortSignal,
 ): Promise<void> {
@@ -56,7 +56,7 @@ export async function refreshSurvey(
  * can require further data.
  */
 export async function awaitKubernetes(
-  { survey, surveyStore }: HandsOptions,
+  { survey, surveyStore }: HandlerOptions,
   signal: AbortSignal,
   isEnough: (survey: Survey) => boolean = hasClusterFacts,
 ): Promise<null> {

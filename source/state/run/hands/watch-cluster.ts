@@ -5,7 +5,7 @@ import { taskAt } from '../../../domain/run/turn.ts';
 import type { RunState } from '../../../domain/run/types.ts';
 import type { ClusterState } from '../../cluster.ts';
 import { selectEtcd, selectNodes } from '../../selectors.ts';
-import type { HandsOptions } from '../hands.ts';
+import type { HandlerOptions } from '../hands.ts';
 
 type ObservedNodeState = ClusterObservation['nodes'][string];
 
@@ -104,7 +104,7 @@ function asMeant(observation: ClusterObservation, run: RunState): ClusterObserva
  * ends the watch.
  */
 export function watchCluster(
-  { cluster }: Pick<HandsOptions, 'cluster'>,
+  { cluster }: Pick<HandlerOptions, 'cluster'>,
   current: () => RunState,
   onDisturbed: (reasons: readonly string[]) => void,
 ): () => void {

@@ -12,7 +12,7 @@ import {
   workloadStartMs,
 } from '../../../domain/run/workloads.ts';
 import type { ControlPlanes } from '../../upgrade-k8s/control-planes.ts';
-import type { HandsOptions } from '../hands.ts';
+import type { HandlerOptions } from '../hands.ts';
 import { nameInKubernetes } from './cordon.ts';
 import { examineNode } from './examine-node.ts';
 import type { KubernetesReader } from './kubernetes-reader.ts';
@@ -38,7 +38,7 @@ export interface WorkloadWatch {
 }
 
 export function createWorkloadWatch(
-  options: HandsOptions,
+  options: HandlerOptions,
   planes: ControlPlanes,
   readKubernetes: KubernetesReader,
 ): WorkloadWatch {

@@ -13,7 +13,7 @@ const m1mac = '192.168.1.103';
 
 function ask(lab: HandsLab, task: RunTask = { kind: 'upgrade' }) {
   const state = lab.begin({ task });
-  return passUntil(lab.hands.checkQuorum(state, nodeNamed(state, 'intel'), never));
+  return passUntil(lab.handlers.checkQuorum(state, nodeNamed(state, 'intel'), never));
 }
 
 describe('the other etcd members', () => {
@@ -45,7 +45,7 @@ describe('the other etcd members', () => {
       const own = (lastValue(state.etcdMembers) ?? []).filter(({ hostname }) => hostname === 'intel');
       return { ...state, etcdMembers: ok(own) };
     });
-    const answer = await passUntil(lab.hands.checkQuorum(run, nodeNamed(run, 'intel'), never));
+    const answer = await passUntil(lab.handlers.checkQuorum(run, nodeNamed(run, 'intel'), never));
     expect(answer).toEqual({ blocker: null, isHeard: true });
     expect(lab.calls).toEqual([]);
   });

@@ -28,7 +28,7 @@ async function prepared(odd = createAddresses()): Promise<{ readonly lab: HandsL
 }
 
 const check = (lab: HandsLab, state: RunState, action: Action = 'upgrade', signal = never) =>
-  passUntil(lab.hands.check(state, nodeNamed(state, 'intel'), action, lab.notify, signal));
+  passUntil(lab.handlers.check(state, nodeNamed(state, 'intel'), action, lab.notify, signal));
 
 /** What went to the cluster since, by its first words. */
 const since = (lab: HandsLab, at: number, words: string) =>
@@ -50,8 +50,8 @@ describe('a plan that names a node by a virtual IP', () => {
     expect(found).toMatchObject({ command: { node: intel }, isAimed: true });
     odd.holders.set(virtual, m1mac);
     const node = nodeNamed(run, 'intel');
-    expect(await passUntil(lab.hands.findMachineMismatch(node, found.command, never))).toBeNull();
-    const { bootId } = await passUntil(lab.hands.observe(run, node, never));
+    expect(await passUntil(lab.handlers.findMachineMismatch(node, found.command, never))).toBeNull();
+    const { bootId } = await passUntil(lab.handlers.observe(run, node, never));
     expect(bootId).toBe(found.before.bootId);
   });
 });
@@ -222,7 +222,7 @@ describe('what is not answered in time', () => {
   it('settles at once where nobody waits for it', async () => {
     const { lab, state } = await prepared();
     const abort = new AbortController();
-    const work = lab.hands.check(state, nodeNamed(state, 'intel'), 'upgrade', lab.notify, abort.signal);
+    const work = lab.handlers.check(state, nodeNamed(state, 'intel'), 'upgrade', lab.notify, abort.signal);
     await vi.advanceTimersByTimeAsync(50);
     const at = Date.now();
     abort.abort();

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import type { HandsOptions } from '../../../../source/state/run/hands.ts';
+import type { HandlerOptions } from '../../../../source/state/run/hands.ts';
 import { before } from '../../../domain/run/run-lab.ts';
 import { passUntil, startHandsLab } from '../../../helpers/hands-lab.ts';
 
@@ -7,7 +7,7 @@ beforeEach(() => vi.useFakeTimers({ now: Date.parse('2026-11-23T05:00:00Z') }));
 afterEach(() => vi.useRealTimers());
 
 /** Drains the first node before its new kubelet. */
-async function drain(evictPods: HandsOptions['evictPods'], cordoned = false) {
+async function drain(evictPods: HandlerOptions['evictPods'], cordoned = false) {
   const lab = await startHandsLab({ evictPods });
   const begun = lab.begin({
     task: {
@@ -26,7 +26,7 @@ async function drain(evictPods: HandsOptions['evictPods'], cordoned = false) {
   const [node] = state.plan.nodes;
   if (!node) throw new Error('no node');
   const reason = await passUntil(
-    lab.hands.drain(
+    lab.handlers.drain(
       state,
       node,
       { notify: lab.notify, warn: () => {}, blocker: async () => null },

@@ -15,7 +15,7 @@ const never = new AbortController().signal;
 const [ryzen, intel, m1mac] = ['192.168.1.101', '192.168.1.102', '192.168.1.103'];
 
 const observe = (lab: HandsLab, state: RunState, name = 'intel') =>
-  passUntil(lab.hands.observe(state, nodeNamed(state, name), never));
+  passUntil(lab.handlers.observe(state, nodeNamed(state, name), never));
 
 const silent = {
   through: '192.168.1.101',
@@ -139,7 +139,7 @@ describe('a machine that comes back with another address', () => {
       kubernetesReady: true,
       member: 'healthy',
     });
-    const checked = await passUntil(lab.hands.check(state, nodeNamed(state, 'intel'), 'reboot', lab.notify, never));
+    const checked = await passUntil(lab.handlers.check(state, nodeNamed(state, 'intel'), 'reboot', lab.notify, never));
     expect(checked).toMatchObject({ blocked: [], found: { command: { node: moved } } });
   });
 });

@@ -33,7 +33,7 @@ function writesSnapshots(lab: HandsLab, data = content): void {
 }
 
 const prepare = (lab: HandsLab, state: RunState, signal = never) =>
-  passUntil(lab.hands.prepare(state, lab.notify, signal));
+  passUntil(lab.handlers.prepare(state, lab.notify, signal));
 const callsOf = (lab: HandsLab, word: string): readonly string[] =>
   lab.calls.filter(({ text }) => text.startsWith(word)).map(({ text }) => text);
 const snapshots = (lab: HandsLab): readonly string[] => readdirSync(path.join(lab.folder, 'snapshots'));
@@ -194,7 +194,7 @@ it('an abort ends the pulls, and nothing is begun after it', async () => {
   };
   const state = lab.begin();
   const abort = new AbortController();
-  const work = lab.hands.prepare(state, lab.notify, abort.signal);
+  const work = lab.handlers.prepare(state, lab.notify, abort.signal);
   await passUntil(vi.waitUntil(() => signals.length === 3, { timeout: 60_000 }));
   abort.abort();
   const { snapshot } = await work;
@@ -202,7 +202,7 @@ it('an abort ends the pulls, and nothing is begun after it', async () => {
   expect(signals.map(({ aborted }) => aborted)).toEqual([true, true, true]);
 
   lab.calls.splice(0);
-  await passUntil(lab.hands.prepare(state, lab.notify, AbortSignal.abort()));
+  await passUntil(lab.handlers.prepare(state, lab.notify, AbortSignal.abort()));
   expect(callsOf(lab, 'etcd snapshot')).toEqual([]);
   expect(callsOf(lab, 'image pull')).toEqual([]);
 });

@@ -4,7 +4,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { NodeState, RunState } from '../../../../source/domain/run/types.ts';
 import { zipOf } from '../../../../source/simulator/checksums.ts';
 import { updateSurvey } from '../../../../source/state/preflight/survey-store.ts';
-import type { HandsOptions } from '../../../../source/state/run/hands.ts';
+import type { HandlerOptions } from '../../../../source/state/run/hands.ts';
 import { update } from '../../../../source/state/store.ts';
 import { AppError } from '../../../../source/text/errors.ts';
 import { beforeTry } from '../../../domain/run/recheck-lab.ts';
@@ -19,7 +19,7 @@ const intel = '192.168.1.102';
 
 describe('a cordon', () => {
   const setCordon = (lab: HandsLab, cordoned: boolean) =>
-    passUntil(lab.hands.setCordon(nodeNamed(lab.begin(), 'intel'), cordoned, never));
+    passUntil(lab.handlers.setCordon(nodeNamed(lab.begin(), 'intel'), cordoned, never));
 
   it('is set and lifted by the name in Kubernetes, and noted', async () => {
     const lab = await startHandsLab();
@@ -40,9 +40,9 @@ describe('a cordon', () => {
 
   it('is found on every node that has one, asked now', async () => {
     const lab = await startHandsLab();
-    expect(await passUntil(lab.hands.listCordons(never))).toEqual([]);
+    expect(await passUntil(lab.handlers.listCordons(never))).toEqual([]);
     lab.runner.fault({ name: 'cordoned', node: intel });
-    expect(await passUntil(lab.hands.listCordons(never))).toEqual([{ address: intel, name: 'intel' }]);
+    expect(await passUntil(lab.handlers.listCordons(never))).toEqual([{ address: intel, name: 'intel' }]);
   });
 
   it('that is not taken is told with the command to do it by hand', async () => {
@@ -67,7 +67,7 @@ describe('a cordon', () => {
     const lab = await startHandsLab();
     const state = lab.begin();
     const node = nodeNamed(state, 'intel');
-    const attempt = () => passUntil(lab.hands.setCordon(node, false, never));
+    const attempt = () => passUntil(lab.handlers.setCordon(node, false, never));
     lab.intercept = ({ command }) =>
       command[0] === 'kubeconfig'
         ? Promise.resolve(answer({ exitCode: 1, stderr: 'rpc error: code = PermissionDenied desc = no\n' }))
@@ -97,7 +97,7 @@ describe('a cordon', () => {
 
 it('the configuration is compared on the machine that the command goes to, wherever its address leads now', async () => {
   const digests = vi.fn(async () => ({ active: 'theirs', disk: 'theirs' }));
-  const configurations = { digests } as unknown as HandsOptions['configurations'];
+  const configurations = { digests } as unknown as HandlerOptions['configurations'];
   const lab = await startHandsLab({ configurations });
   const state = lab.begin();
   const configuration = { method: 'trial', from: 'old', to: 'new' } as const;
@@ -118,7 +118,7 @@ it('the configuration is compared on the machine that the command goes to, where
     },
   };
   const node = nodeNamed(run, 'intel');
-  expect(await lab.hands.findConfigMismatch(run, node, 'apply', never)).not.toBeNull();
+  expect(await lab.handlers.findConfigMismatch(run, node, 'apply', never)).not.toBeNull();
   expect(digests.mock.calls[0]).toEqual(['192.168.1.202', configuration, never]);
 });
 
@@ -140,7 +140,7 @@ it('what runs in an older version than Talos brings is found on any node', async
     ];
     return Promise.resolve(answer({ stdout: `${rows.join('\n')}\n` }));
   };
-  expect(await passUntil(lab.hands.manifestsLeft(never))).toEqual([
+  expect(await passUntil(lab.handlers.manifestsLeft(never))).toEqual([
     'this Talos has newer manifests (CoreDNS v1.12.4 → v1.14.6); to update them, run: talos-tui upgrade-k8s --to 1.34.1',
   ]);
 });
@@ -150,7 +150,7 @@ describe('the gate', () => {
   async function gate(lab: HandsLab, plan: { soak?: number; gateCommand?: readonly string[] | null }) {
     const state = lab.begin(plan);
     const at = Date.now();
-    const reason = await passUntil(lab.hands.gate(state.plan, nodeNamed(state, 'intel'), lab.notify, never));
+    const reason = await passUntil(lab.handlers.gate(state.plan, nodeNamed(state, 'intel'), lab.notify, never));
     return { why: reason, seconds: (Date.now() - at) / 1000 };
   }
 
@@ -216,7 +216,7 @@ describe('the gate', () => {
     const lab = await startHandsLab();
     const state = lab.begin({ soak: 3600, gateCommand: command });
     const abort = new AbortController();
-    const work = lab.hands.gate(state.plan, nodeNamed(state, 'intel'), lab.notify, abort.signal);
+    const work = lab.handlers.gate(state.plan, nodeNamed(state, 'intel'), lab.notify, abort.signal);
     await vi.advanceTimersByTimeAsync(1000);
     abort.abort();
     expect(await work).not.toBeNull();
@@ -228,7 +228,7 @@ const archive = zipOf([{ name: 'dmesg.log', text: 'up' }]);
 
 describe('a support bundle', () => {
   const collect = (lab: HandsLab) =>
-    passUntil(lab.hands.collectSupport({ ...nodeNamed(lab.begin(), 'intel'), name: '../in tel' }, never));
+    passUntil(lab.handlers.collectSupport({ ...nodeNamed(lab.begin(), 'intel'), name: '../in tel' }, never));
   const files = (lab: HandsLab) => readdirSync(path.join(lab.folder, 'support'));
 
   it('is a private file', async () => {
@@ -263,7 +263,7 @@ describe('a support bundle', () => {
       return Promise.resolve(answer({ exitCode: 1, stderr: 'error: one of them is away\n' }));
     };
     const node = { ...lab.begin().plan.nodes[0], name: 'intel', address: intel };
-    const words = await passUntil(lab.hands.collectSupport(node as never, never));
+    const words = await passUntil(lab.handlers.collectSupport(node as never, never));
     expect(words).toMatch(/is in .*; it may be incomplete: .*one of them is away/);
   });
 
@@ -283,7 +283,7 @@ describe('the images of the configurations', () => {
     lab.runner.fault({ name: 'node-down', node: intel });
     await vi.advanceTimersByTimeAsync(60_000);
     lab.calls.splice(0);
-    const images = await passUntil(lab.hands.installImages(plan, never));
+    const images = await passUntil(lab.handlers.installImages(plan, never));
     expect(Object.keys(images).sort()).toEqual(['192.168.1.101', '192.168.1.103']);
     const named = { image: expect.stringMatching(/installer.*:v1\.13\.1$/), document: '.machine.install' };
     expect(Object.values(images)).toEqual([named, named]);
