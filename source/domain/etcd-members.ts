@@ -5,7 +5,7 @@ import { isNotAllowed, type Loaded, lastValue } from './loaded.ts';
 import { type EtcdAlarm, type EtcdStatus, type NodeRecord, nodeName, roleOfNode, triesUntilUnhealthy } from './node.ts';
 
 /** `not known` means that there is no evidence either way, or that the view of etcd is incomplete. */
-export type MemberStanding = 'healthy' | 'unhealthy' | 'not known' | 'not allowed' | 'reading';
+export type EtcdMemberHealth = 'healthy' | 'unhealthy' | 'not known' | 'not allowed' | 'reading';
 
 /** An etcd member, or a control plane without a known member, with everything reported about it. */
 export interface MemberView {
@@ -17,7 +17,7 @@ export interface MemberView {
   /** The address of the member's node, as passed to `-n`, or null if no known node runs it. */
   readonly address: string | null;
   readonly role: 'leader' | 'member' | 'learner';
-  readonly standing: MemberStanding;
+  readonly standing: EtcdMemberHealth;
   /** A phrase such as "is not responding", or null if the member is healthy. */
   readonly reason: string | null;
   /** The reason worded for a table column, e.g. "not responding", or null if the member is healthy. */
@@ -54,18 +54,18 @@ function mayRunEtcd(node: NodeRecord): boolean {
   return role === 'controlplane' || (role === null && lastValue(node.facts.etcdStatus) !== null);
 }
 
-interface Standing {
-  readonly standing: MemberStanding;
+interface MemberAssessment {
+  readonly standing: EtcdMemberHealth;
   readonly reason: string | null;
   /** The label is only set if it differs from the reason. */
   readonly label?: string;
 }
 
-const notStarted: Standing = { standing: 'unhealthy', reason: 'has not started' };
-const silent: Standing = { standing: 'not known', reason: 'is not responding', label: 'not responding' };
+const notStarted: MemberAssessment = { standing: 'unhealthy', reason: 'has not started' };
+const silent: MemberAssessment = { standing: 'not known', reason: 'is not responding', label: 'not responding' };
 
 /** This is the fallback if etcd as a whole cannot be assessed. */
-function ownStanding(node: NodeRecord, { summary }: Known): Standing {
+function assessFromOwnStatus(node: NodeRecord, { summary }: Known): MemberAssessment {
   const { etcdStatus } = node.facts;
   if (isNotAllowed(etcdStatus)) return { standing: 'not allowed', reason: 'not allowed' };
   const canRespond = node.contact.failures < triesUntilUnhealthy;
@@ -79,7 +79,7 @@ function ownStanding(node: NodeRecord, { summary }: Known): Standing {
 }
 
 /** Assesses a control plane that is missing from a successfully read member list. */
-function strangerStanding(id: string | null, node: NodeRecord): Standing {
+function assessUnlistedNode(id: string | null, node: NodeRecord): MemberAssessment {
   if (id === null) return { standing: 'unhealthy', reason: 'is not an etcd member', label: 'not an etcd member' };
   // The node may have just joined, since its status and the member list were read at different times.
   return freshStatus(node) === null
@@ -87,7 +87,7 @@ function strangerStanding(id: string | null, node: NodeRecord): Standing {
     : { standing: 'not known', reason: 'is not in the member list', label: 'not in the member list' };
 }
 
-function standingOf(id: string | null, node: NodeRecord | null, known: Known): Standing {
+function assessMember(id: string | null, node: NodeRecord | null, known: Known): MemberAssessment {
   const { members, list } = known.summary;
   const condition = members?.find((one) => one.id === id);
   if (condition?.healthy) return { standing: 'healthy', reason: null };
@@ -97,7 +97,7 @@ function standingOf(id: string | null, node: NodeRecord | null, known: Known): S
   if (condition) return { standing: 'unhealthy', reason: condition.reason };
   if (node === null) return { standing: 'not known', reason: 'has no known node' };
   // If the list is complete, this node cannot be a member.
-  return list === 'read' && members !== null ? strangerStanding(id, node) : ownStanding(node, known);
+  return list === 'read' && members !== null ? assessUnlistedNode(id, node) : assessFromOwnStatus(node, known);
 }
 
 function silentSinceOf(node: NodeRecord | null): number | null {
@@ -121,7 +121,7 @@ function viewOf(id: string | null, member: EtcdMember | undefined, node: NodeRec
   const status = node && lastValue(node.facts.etcdStatus);
   const fresh = node && freshStatus(node);
   const isLearner = fresh?.learner ?? member?.learner ?? status?.learner ?? false;
-  const { standing, reason, label = reason } = standingOf(id, node, known);
+  const { standing, reason, label = reason } = assessMember(id, node, known);
   const raised = alarms ?? fresh?.alarms ?? [];
   return {
     key: id ?? node?.address ?? '',

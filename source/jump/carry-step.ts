@@ -9,7 +9,7 @@ import { constants } from 'node:os';
 import { asSent } from '../talosctl/early-child.ts';
 import { dialThrough, openConnectProxy } from './dial.ts';
 import { sshFailure } from './failures.ts';
-import { type Carried, type SshTarget, sessionArguments, standingControlPath } from './jump-host.ts';
+import { type Carried, findLiveControlSocket, type SshTarget, sessionArguments } from './jump-host.ts';
 import { behindMark, createMarkFilter, fileLines } from './scripts.ts';
 import { runThere, talosconfigText } from './session.ts';
 import { beginLine, createFrameReader, endLine, followLine, forgetLine } from './step-scripts.ts';
@@ -35,9 +35,9 @@ function createAccess(sshTarget: SshTarget) {
   return {
     /** Returns null if there is no usable connection. */
     sshTarget(): SshTarget | null {
-      const standing = standingControlPath(sshTarget.controlPath);
-      if (standing === null && isRefused) return null;
-      return { ...sshTarget, controlPath: standing ?? sshTarget.controlPath, isOnlyShared: isRefused };
+      const livePath = findLiveControlSocket(sshTarget.controlPath);
+      if (livePath === null && isRefused) return null;
+      return { ...sshTarget, controlPath: livePath ?? sshTarget.controlPath, isOnlyShared: isRefused };
     },
     /** Records that ssh itself failed with this output. */
     failed(sshOutput: string): void {

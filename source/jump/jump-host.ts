@@ -144,7 +144,7 @@ export const controlPathIn = (folder: string): string => path.join(folder, 's');
 const isOurs = (folder: string): boolean => lstatSync(folder).uid === process.getuid?.();
 
 /** Returns this socket, or else that of another talos-tui of this user to the same host, or null if neither exists. */
-export function standingControlPath(own: string): string | null {
+export function findLiveControlSocket(own: string): string | null {
   if (existsSync(own)) return own;
   const folder = path.dirname(own);
   const parent = path.dirname(folder);

@@ -3,7 +3,7 @@ import type { ConfigureAction } from './bare/configure.ts';
 import type { SimulatedNode } from './scenario.ts';
 
 /** Holds a node's configurations from `at` on. A null value means the configuration of its scenario. */
-export interface ConfigurationStanding {
+export interface NodeConfigurationState {
   readonly at: number;
   readonly active: ApplyAction | null;
   readonly disk: ApplyAction | null;
@@ -15,10 +15,10 @@ interface Trial {
   readonly before: ApplyAction | null;
 }
 
-const fromStart: ConfigurationStanding = { at: 0, active: null, disk: null };
+const fromStart: NodeConfigurationState = { at: 0, active: null, disk: null };
 
-interface Course {
-  readonly standings: readonly [ConfigurationStanding, ...ConfigurationStanding[]];
+interface ConfigurationHistory {
+  readonly standings: readonly [NodeConfigurationState, ...NodeConfigurationState[]];
   /** This is the trial that is waiting to be reverted, if any. */
   readonly trial: Trial | null;
 }
@@ -30,45 +30,50 @@ export function standingsOf(
   address: string,
   actions: readonly Action[],
   boots: readonly number[],
-): Course['standings'] {
+): ConfigurationHistory['standings'] {
   const own = actions.filter((action) => action.node === address);
   if (!own.some(isOfConfiguration)) return [fromStart];
   const events: readonly Event[] = [
     ...own.filter((action) => isOfConfiguration(action) || 'configured' in action),
     ...boots.map((at) => ({ at, boots: true }) as const),
   ];
-  const begin: Course = { standings: [fromStart], trial: null };
-  const course = events
+  const begin: ConfigurationHistory = { standings: [fromStart], trial: null };
+  const history = events
     .toSorted((a, b) => a.at - b.at)
     .reduce((before, event) => after(reverted(before, event.at), event), begin);
-  return reverted(course, Number.POSITIVE_INFINITY).standings;
+  return reverted(history, Number.POSITIVE_INFINITY).standings;
 }
 
 const isOfConfiguration = (action: Action): action is ConfigurationAction =>
   'applied' in action || 'keepsTrial' in action;
 
-function reverted(course: Course, until: number): Course {
-  const { trial } = course;
-  return trial && trial.ends <= until ? changed(course, trial.ends, { active: trial.before }) : course;
+function reverted(history: ConfigurationHistory, until: number): ConfigurationHistory {
+  const { trial } = history;
+  return trial && trial.ends <= until ? changed(history, trial.ends, { active: trial.before }) : history;
 }
 
-function after(course: Course, event: Event): Course {
+function after(history: ConfigurationHistory, event: Event): ConfigurationHistory {
   const { at } = event;
-  const { active, disk } = latest(course.standings);
-  if ('boots' in event) return changed(course, at, { active: disk });
-  if ('configured' in event) return changed(course, at, { active: null, disk: null });
-  if ('keepsTrial' in event) return { ...course, trial: null };
-  if (event.mode === 'staged') return changed(course, at, { disk: event });
-  if (event.mode === 'no-reboot') return changed(course, at, { active: event, disk: event });
+  const { active, disk } = latest(history.standings);
+  if ('boots' in event) return changed(history, at, { active: disk });
+  if ('configured' in event) return changed(history, at, { active: null, disk: null });
+  if ('keepsTrial' in event) return { ...history, trial: null };
+  if (event.mode === 'staged') return changed(history, at, { disk: event });
+  if (event.mode === 'no-reboot') return changed(history, at, { active: event, disk: event });
   const trial = { ends: at + (event.lasts ?? 0), before: active };
-  return { ...changed(course, at, { active: event }), trial };
+  return { ...changed(history, at, { active: event }), trial };
 }
 
-function changed({ standings }: Course, at: number, changes: Partial<ConfigurationStanding>): Course {
+function changed(
+  { standings }: ConfigurationHistory,
+  at: number,
+  changes: Partial<NodeConfigurationState>,
+): ConfigurationHistory {
   return { standings: [...standings, { ...latest(standings), ...changes, at }], trial: null };
 }
 
-const latest = (standings: Course['standings']): ConfigurationStanding => standings.at(-1) ?? standings[0];
+const latest = (standings: ConfigurationHistory['standings']): NodeConfigurationState =>
+  standings.at(-1) ?? standings[0];
 
 export function configuredWith(node: SimulatedNode, active: ApplyAction | null): SimulatedNode {
   if (active === null) return node;

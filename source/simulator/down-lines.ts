@@ -59,7 +59,7 @@ export function shutdownTasks({ drains }: { readonly drains: boolean }): readonl
   return [['storeShutdown', 'storeShutdownEmergency'], ...(drains ? [drain] : []), ...stopping];
 }
 
-export interface ResetCourse {
+export interface ResetSequenceOptions {
   readonly graceful: boolean;
   /** If true, the machine leaves etcd. */
   readonly leaves: boolean;
@@ -68,7 +68,7 @@ export interface ResetCourse {
   readonly userDisks: boolean;
 }
 
-export function resetTasks({ graceful, leaves, system, userDisks }: ResetCourse): readonly Task[] {
+export function resetTasks({ graceful, leaves, system, userDisks }: ResetSequenceOptions): readonly Task[] {
   const onlyWhere = (condition: boolean, ...task: Task): readonly Task[] => (condition ? [task] : []);
   return [
     ...(graceful ? [drain] : []),

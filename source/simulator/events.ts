@@ -1,4 +1,4 @@
-import { restartCourse } from './life.ts';
+import { restartDelaysMs } from './life.ts';
 import { stretches, without } from './periods.ts';
 import { seeded } from './seeded.ts';
 import {
@@ -11,7 +11,7 @@ import {
   serviceIds,
 } from './services.ts';
 import { podsReadyAt } from './world.ts';
-import type { NodeState, ServiceCourse, ServiceEvent, World } from './world-state.ts';
+import type { NodeState, ServiceEvent, ServiceTransition, World } from './world-state.ts';
 
 /** Describes one event of a machine, as `talosctl events` shows it. */
 export interface RuntimeEvent {
@@ -150,8 +150,8 @@ function shutdown({ node }: NodeState, { at, ...shutdownInfo }: ShutdownInfo): r
 }
 
 /** If the kubelet fails after the command, the fault supplies the final events. */
-function commandedOnce(course: ServiceCourse): readonly Happening[] {
-  const { service, at, settledAt, phase, events, coming } = course;
+function commandedOnce(sequence: ServiceTransition): readonly Happening[] {
+  const { service, at, settledAt, phase, events, coming } = sequence;
   const [first, ...rest] = [...events, ...coming].map((event) => ofService(service, event));
   if (!first) return [];
   const isWell = phase === 'runs' || coming.some(({ message }) => message === healthyMessage);
@@ -181,7 +181,7 @@ function happened(world: World, state: NodeState): readonly Happening[] {
     .filter((restart) => restart.address === address)
     .flatMap(({ service, at }) => {
       const events = restartEvents(state, service, at).map((event) => ofService(service, event));
-      const ready = machineStatus('RUNNING', [], at + restartCourse.healthy);
+      const ready = machineStatus('RUNNING', [], at + restartDelaysMs.healthy);
       return [...events.slice(0, 1), machineStatus('RUNNING', ['services'], at), ...events.slice(1), ready];
     });
   // Restart events are dropped if they fall within a failure, a boot or a reboot.

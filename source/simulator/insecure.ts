@@ -1,4 +1,4 @@
-import { outsideOf, standingOf } from './bare/standing.ts';
+import { getBareMachineStatus, outsideOf } from './bare/standing.ts';
 import { type Call, dialError, stateOf } from './call.ts';
 import type { SimulatedNode } from './scenario.ts';
 import { worldAt } from './world.ts';
@@ -42,9 +42,9 @@ function aloneAt({ scenario, actions, now, faults: all }: World, address: string
   const { bare, bootstrappedAt: _, ...rest } = scenario;
   const machine = bare?.find((one) => one.node.address === address);
   if (!machine) return null;
-  const standing = standingOf(machine, actions, now);
-  if (standing.stage !== 'waiting') return null;
-  const node = withoutDisk(machine.node, standing.lostDisk);
+  const status = getBareMachineStatus(machine, actions, now);
+  if (status.stage !== 'waiting') return null;
+  const node = withoutDisk(machine.node, status.lostDisk);
   const own = all.filter((fault) => fault.node === null || fault.node === address);
   const faults = [...own, { name: 'maintenance', node: address } as const];
   const world = worldAt({ ...rest, role, nodes: [node], faults }, [], now);

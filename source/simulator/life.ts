@@ -10,7 +10,7 @@ export interface ServiceRestart {
 }
 
 /** These count from the service's exit. Talos waits 5 s before it restarts a service. */
-export const restartCourse = { started: 5000, healthy: 6000 } as const;
+export const restartDelaysMs = { started: 5000, healthy: 6000 } as const;
 
 /** A service restarts every 6 to 9 minutes, the first one a few minutes after the start. */
 const pace = { first: 120_000, every: 450_000, spread: 90_000 } as const;
@@ -41,6 +41,6 @@ function restartAt(scenario: Scenario, count: number): ServiceRestart {
 /** Returns when a restart next changes the cluster's responses, in ms since the epoch, or Infinity if never. */
 export function nextLifeMoment(scenario: Scenario, after: number): number {
   const near = restarts(scenario, after + pace.first + pace.every + pace.spread).slice(-3);
-  const moments = near.flatMap(({ at }) => [at, at + restartCourse.started, at + restartCourse.healthy]);
+  const moments = near.flatMap(({ at }) => [at, at + restartDelaysMs.started, at + restartDelaysMs.healthy]);
   return Math.min(...moments.filter((moment) => moment > after), Number.POSITIVE_INFINITY);
 }

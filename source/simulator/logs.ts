@@ -3,7 +3,7 @@ import { containersOf } from './containers.ts';
 import { eventsOf } from './events.ts';
 import type { FaultName } from './fault-catalogue.ts';
 import { type LogLine, memoryKillLines } from './kernel-lines.ts';
-import { restartCourse } from './life.ts';
+import { restartDelaysMs } from './life.ts';
 import {
   criLine,
   extensionLogGenerator,
@@ -189,7 +189,7 @@ function silencesOf(world: World, { node }: NodeState, service: string): readonl
   const away = stretches(history, 'rebooting', node.address);
   const restarted = world.restarts
     .filter((restart) => restart.address === node.address && restart.service === service)
-    .map(({ at }) => ({ from: at, to: at + restartCourse.started }));
+    .map(({ at }) => ({ from: at, to: at + restartDelaysMs.started }));
   return [...failed, ...booting, ...away, ...restarted];
 }
 

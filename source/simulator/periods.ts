@@ -8,11 +8,11 @@ import {
   type Stretch,
 } from './actions.ts';
 import type { ConfigureAction, LifeCycleMoment } from './bare/configure.ts';
-import { type ConfigurationStanding, cutsOff, standingsOf } from './configurations.ts';
+import { cutsOff, type NodeConfigurationState, standingsOf } from './configurations.ts';
 import { declaredMembers, membersAfter } from './etcd-members.ts';
 import type { ActiveFault, FaultName } from './fault-catalogue.ts';
 import { holds, resolveFault } from './faults.ts';
-import { descentCourse, rebootCourse, withBoots } from './power.ts';
+import { expandPowerDown, expandReboot, withBoots } from './power.ts';
 import { findNode, type Scenario } from './scenario.ts';
 import { kubeletFaults } from './service-actions.ts';
 
@@ -25,7 +25,7 @@ function faultsOf(active: ApplyAction | null): readonly FaultName[] {
 }
 
 /** Sets and clears faults as the node's configuration changes. A boot clears some, so they are set again. */
-function effectsOf(node: string, standings: readonly ConfigurationStanding[]): readonly FaultAction[] {
+function effectsOf(node: string, standings: readonly NodeConfigurationState[]): readonly FaultAction[] {
   return standings.flatMap(({ at, active }, index) => {
     const now = faultsOf(active);
     const before = faultsOf(standings[index - 1]?.active ?? null);
@@ -63,11 +63,13 @@ type Happening = FaultAction | ForfeitAction | LifeCycleMoment;
 /** Returns the actions and their scheduled consequences, which may be in the future, sorted by time. */
 export function timeline(scenario: Scenario, recorded: readonly Action[]): readonly Happening[] {
   const { startedAt, faults } = scenario;
-  const fromStart = faults.flatMap(({ name, node }) => course(scenario, { at: startedAt, fault: name, node }));
+  const fromStart = faults.flatMap(({ name, node }) =>
+    expandRebootingFault(scenario, { at: startedAt, fault: name, node }),
+  );
   const added = recorded.flatMap((action): readonly Happening[] => {
-    if (isOfFault(action)) return [action, ...course(scenario, action)];
-    if ('reboot' in action) return rebootCourse(action);
-    if ('descent' in action) return descentCourse(action);
+    if (isOfFault(action)) return [action, ...expandRebootingFault(scenario, action)];
+    if ('reboot' in action) return expandReboot(action);
+    if ('descent' in action) return expandPowerDown(action);
     if ('service' in action) return kubeletFaults(action);
     if ('configured' in action) return firstBoot(action, scenario);
     if ('bootstrapped' in action) return [action, { ...action, at: action.at + joining * scenario.pace }];
@@ -122,7 +124,7 @@ function isMoment(action: Action): action is ForfeitAction | LifeCycleMoment {
 }
 
 /** Returns the later phases of a `rebooting` fault, or nothing for any other action. */
-function course(scenario: Scenario, action: FaultAction): readonly FaultAction[] {
+function expandRebootingFault(scenario: Scenario, action: FaultAction): readonly FaultAction[] {
   if ('clear' in action || action.fault !== 'rebooting') return [];
   const resolved = resolveFault(scenario, { name: action.fault, node: action.node });
   if ('problem' in resolved) return [];

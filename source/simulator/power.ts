@@ -17,7 +17,7 @@ const set = (at: number, fault: FaultName, node: string): FaultAction => ({ at, 
 const clear = (at: number, name: FaultName, node: string): FaultAction => ({ at, clear: name, node });
 
 /** Returns the fault actions of a power-down that either leaves the machine off or hangs forever. */
-export function descentCourse({ at, node, descent, off }: DescentAction): readonly FaultAction[] {
+export function expandPowerDown({ at, node, descent, off }: DescentAction): readonly FaultAction[] {
   const begins = set(at, stageOf[descent], node);
   if (off === null) return [begins];
   return [begins, set(at + off, 'powered-off', node), ...endOfStages(at + off, node)];
@@ -31,7 +31,7 @@ function endOfStages(at: number, node: string): readonly FaultAction[] {
  * Returns the fault actions of a reboot. As recorded, a rebooting machine refuses connections, whereas a dead one has
  * no route.
  */
-export function rebootCourse(action: RebootAction): readonly FaultAction[] {
+export function expandReboot(action: RebootAction): readonly FaultAction[] {
   const { at, node, reboot, descent = 'reboot' } = action;
   const [away, booting, running] = [action.away, action.booting, action.running].map((after) => at + after) as [
     number,

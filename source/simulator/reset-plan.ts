@@ -4,7 +4,7 @@ import { rebootAction } from './await-reboot.ts';
 import { type Call, withCurrentWorld } from './call.ts';
 import { findRemovalBlocker } from './commands/etcd-changes.ts';
 import { partitionsOf } from './disks.ts';
-import type { ResetCourse } from './down-lines.ts';
+import type { ResetSequenceOptions } from './down-lines.ts';
 import { drainInNode, takes as drainTakes } from './drain.ts';
 import { etcdData } from './etcd-members.ts';
 import { holds } from './faults.ts';
@@ -48,7 +48,7 @@ export function refusalOf(flags: PowerFlags, { node, installed }: NodeState): st
 
 /** The outcome of a reset that the node has accepted. */
 interface ResetPlan {
-  readonly course: ResetCourse;
+  readonly course: ResetSequenceOptions;
   readonly reboots: boolean;
   /** The labels of the partitions that are empty afterwards. */
   readonly wiped: readonly string[];

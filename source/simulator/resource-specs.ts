@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { type ConfigurationStanding, configuredWith } from './configurations.ts';
+import { configuredWith, type NodeConfigurationState } from './configurations.ts';
 import { holds } from './faults.ts';
 import { memoryUse, processorTime, reading } from './kernel.ts';
 import type { SimulatedNode } from './scenario.ts';
@@ -25,12 +25,12 @@ export function sinceBoot(state: NodeState, id: string | number, spec: unknown):
 /** Returns when an activated or saved configuration last changed the selected value since boot. */
 export function changeOf(
   { bootedAt, standings }: Pick<NodeState, 'bootedAt' | 'standings'>,
-  valueIn: (standing: ConfigurationStanding) => unknown,
+  valueIn: (configState: NodeConfigurationState) => unknown,
 ): Change {
-  const moments = standings.flatMap((standing, at) => {
+  const moments = standings.flatMap((configState, at) => {
     const before = standings[at - 1];
-    const isNew = before !== undefined && !isDeepStrictEqual(valueIn(standing), valueIn(before));
-    return isNew && standing.at > bootedAt ? [standing.at] : [];
+    const isNew = before !== undefined && !isDeepStrictEqual(valueIn(configState), valueIn(before));
+    return isNew && configState.at > bootedAt ? [configState.at] : [];
   });
   return { version: 1 + moments.length, at: moments.at(-1) ?? bootedAt };
 }

@@ -186,7 +186,7 @@ function machineConfigurations(state: NodeState, world: World): readonly Resourc
     .filter(([id]) => id === 'v1alpha1' || !isOld)
     .map(([id, which]) => ({
       id,
-      change: changeOf(state, (standing) => standing[which]),
+      change: changeOf(state, (configState) => configState[which]),
       spec: machineConfiguration(world, state, which),
     }));
 }

@@ -1,6 +1,6 @@
 import type { Action, FaultAction, ServiceAction, ServiceVerb } from './actions.ts';
 import { crashEvent, healthyMessage, startedAgain } from './services.ts';
-import type { ServiceCourse, ServiceEvent } from './world-state.ts';
+import type { ServiceEvent, ServiceTransition } from './world-state.ts';
 
 /** A started service takes this long to become healthy or to fail. */
 export const serviceTakes = { healthy: 3000, failed: 1000 } as const;
@@ -15,17 +15,17 @@ export function serviceCourses(
   address: string,
   from: number,
   now: number,
-): readonly ServiceCourse[] {
+): readonly ServiceTransition[] {
   return actions
     .filter(isOfService)
     .filter(({ node, at }) => node === address && at > from && at <= now)
     .map((action, index, all) => {
       const next = all.slice(index + 1).find(({ service }) => service === action.service);
-      return courseOf(action, now, next?.at ?? Number.POSITIVE_INFINITY);
+      return toServiceTransition(action, now, next?.at ?? Number.POSITIVE_INFINITY);
     });
 }
 
-function courseOf(action: ServiceAction, now: number, until: number): ServiceCourse {
+function toServiceTransition(action: ServiceAction, now: number, until: number): ServiceTransition {
   const { at, service, verb, ending, settles } = action;
   const stopped = verb === 'start' ? [] : stopEvents(action);
   const started = verb === 'stop' ? [] : startEvents(action);

@@ -1,7 +1,7 @@
-import { restartCourse } from './life.ts';
+import { restartDelaysMs } from './life.ts';
 import type { SimulatedNode } from './scenario.ts';
 import { seeded } from './seeded.ts';
-import type { NodeState, ServiceCourse, ServiceEvent } from './world-state.ts';
+import type { NodeState, ServiceEvent, ServiceTransition } from './world-state.ts';
 
 export interface SimulatedService {
   readonly id: string;
@@ -172,7 +172,7 @@ function laterEvents(state: NodeState, id: string, now: number): readonly Servic
 function withoutCommands(
   state: NodeState,
   id: string,
-  courses: readonly ServiceCourse[],
+  courses: readonly ServiceTransition[],
   now: number,
 ): readonly ServiceEvent[] {
   const { restart, kubeletChangedAt, kubeletFailed } = state;
@@ -231,8 +231,8 @@ export function recoveryEvents(at: number): readonly ServiceEvent[] {
 export function restartEvents({ node }: NodeState, id: string, at: number): readonly ServiceEvent[] {
   return [
     crashEvent(id, at, 255),
-    startedAgain(node.address, id, at + restartCourse.started),
-    { state: 'Running', message: healthyMessage, at: at + restartCourse.healthy },
+    startedAgain(node.address, id, at + restartDelaysMs.started),
+    { state: 'Running', message: healthyMessage, at: at + restartDelaysMs.healthy },
   ];
 }
 

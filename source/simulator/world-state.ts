@@ -1,5 +1,5 @@
 import type { Action, Period, PullAction, ServiceAction, Stretch } from './actions.ts';
-import type { ConfigurationStanding } from './configurations.ts';
+import type { NodeConfigurationState } from './configurations.ts';
 import type { EtcdState } from './etcd-members.ts';
 import type { ActiveFault, FaultName } from './fault-catalogue.ts';
 import type { Reachability } from './faults.ts';
@@ -31,7 +31,7 @@ export interface ServiceEvent {
 }
 
 /** A start, stop or restart of a service, with its outcome. */
-export interface ServiceCourse {
+export interface ServiceTransition {
   readonly service: string;
   /** The time is in ms since the epoch. */
   readonly at: number;
@@ -51,7 +51,7 @@ export interface NodeState {
   /** The same as `node`, but without the configurations that were applied to it. */
   readonly declared: SimulatedNode;
   /** The node's configurations so far, oldest first. */
-  readonly standings: readonly ConfigurationStanding[];
+  readonly standings: readonly NodeConfigurationState[];
   readonly releases: Releases;
   /** The scenario's hostname, or a malicious one while the `garbage` fault is active. */
   readonly hostname: string;
@@ -67,7 +67,7 @@ export interface NodeState {
   /** Whether the machine is running while some of its static pods are still starting. */
   readonly podsStart: boolean;
   /** The starts, stops and restarts of services since the boot, oldest first. */
-  readonly serviceCourses: readonly ServiceCourse[];
+  readonly serviceCourses: readonly ServiceTransition[];
   /** The latest automatic restart of a crashed service since the boot. */
   readonly restart: ObservedRestart | null;
   /** Whether the load and memory use vary over time. */

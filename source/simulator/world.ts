@@ -5,12 +5,12 @@ import { etcdState, restoredAt, unhealthyTimes } from './etcd-members.ts';
 import type { FaultName } from './fault-catalogue.ts';
 import { holds, type Reachability, reachability } from './faults.ts';
 import { installed } from './installed.ts';
-import { restartCourse, restarts, type ServiceRestart } from './life.ts';
+import { restartDelaysMs, restarts, type ServiceRestart } from './life.ts';
 import { periods, stretches } from './periods.ts';
 import { releasesOf } from './releases.ts';
 import type { Scenario, SimulatedNode } from './scenario.ts';
 import { serviceCourses } from './service-actions.ts';
-import type { Change, NodeState, ObservedRestart, ServiceCourse, World } from './world-state.ts';
+import type { Change, NodeState, ObservedRestart, ServiceTransition, World } from './world-state.ts';
 
 /** The world is cached because many calls request it for the same time. */
 let last: { readonly declared: Scenario; readonly world: World } | null = null;
@@ -155,7 +155,7 @@ function nodeState(original: SimulatedNode, past: Past): NodeState {
     machineStatusChange: change(bootedAt, [
       ...changes('service-failed', 'booting', 'rebooting', 'shutting-down', 'resetting'),
       ...restartChanges(past, address, bootedAt),
-      ...courseChanges(courses, past.now),
+      ...listTransitionTimes(courses, past.now),
       ...[podsAt, ...etcdUnhealthy.flatMap(({ from, to }) => [from, to])].filter(
         (at) => at > bootedAt && at <= past.now,
       ),
@@ -236,15 +236,15 @@ function lastRestart({ restarts: all, now }: Past, address: string, bootedAt: nu
   const last = all.findLast((restart) => restart.address === address && restart.at > bootedAt);
   if (!last) return null;
   const age = now - last.at;
-  if (age >= restartCourse.healthy) return { ...last, phase: 'healthy' };
-  return { ...last, phase: age >= restartCourse.started ? 'started' : 'waiting' };
+  if (age >= restartDelaysMs.healthy) return { ...last, phase: 'healthy' };
+  return { ...last, phase: age >= restartDelaysMs.started ? 'started' : 'waiting' };
 }
 
 /** Each restart changes the machine's status twice: to unready, and back to ready. */
 function restartChanges({ restarts: all, now }: Past, address: string, bootedAt: number): readonly number[] {
   return all
     .filter((restart) => restart.address === address && restart.at > bootedAt)
-    .flatMap(({ at }) => [at, at + restartCourse.healthy].filter((moment) => moment <= now));
+    .flatMap(({ at }) => [at, at + restartDelaysMs.healthy].filter((moment) => moment <= now));
 }
 
 /** etcd is only stopped in order to leave the cluster, so its transitions are dropped once it has rejoined. */
@@ -252,7 +252,7 @@ function coursesSince(
   bootedAt: number,
   { actions, history, faults, now }: Past,
   address: string,
-): readonly ServiceCourse[] {
+): readonly ServiceTransition[] {
   const own = history.at(-1)?.members.find((one) => one.address === address);
   const isMember = own?.state === 'member' && !holds(faults, 'etcd-lost', address);
   const all = serviceCourses(actions, address, bootedAt, now);
@@ -260,7 +260,7 @@ function coursesSince(
 }
 
 /** A start makes the machine unready and then ready again. A stop leaves it unready. */
-function courseChanges(courses: readonly ServiceCourse[], now: number): readonly number[] {
+function listTransitionTimes(courses: readonly ServiceTransition[], now: number): readonly number[] {
   return courses.flatMap(({ at, settledAt }) => [at, settledAt].filter((moment) => moment <= now));
 }
 

@@ -1,7 +1,7 @@
 import type { ActionRequest } from '../domain/actions/types.ts';
 import { timeSince } from '../domain/age.ts';
 import { bytesText } from '../domain/bytes.ts';
-import { fragmentationOf, type MemberStanding, type MemberView, pickMemberToQuery } from '../domain/etcd-members.ts';
+import { type EtcdMemberHealth, fragmentationOf, type MemberView, pickMemberToQuery } from '../domain/etcd-members.ts';
 import {
   adviceOnAlarm,
   alarmAdvice,
@@ -21,7 +21,7 @@ import type { Report, ReportSection, View } from './view.ts';
 import { unknown } from './words.ts';
 
 /** The glyph, colour and label are redundant, so that each works without the others. */
-const standings: Readonly<Record<MemberStanding, readonly [glyph: string, tone: SheetTone]>> = {
+const standings: Readonly<Record<EtcdMemberHealth, readonly [glyph: string, tone: SheetTone]>> = {
   healthy: ['●', 'good'],
   unhealthy: ['✖', 'bad'],
   'not known': ['?', 'warning'],

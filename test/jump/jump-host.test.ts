@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { expect, it } from 'vitest';
-import { controlPathIn, makeControlFolder, standingControlPath } from '../../source/jump/jump-host.ts';
+import { controlPathIn, findLiveControlSocket, makeControlFolder } from '../../source/jump/jump-host.ts';
 
 it('is the connection of the next talos-tui to the same jump host, and of no other', () => {
   const parent = mkdtempSync(path.join(tmpdir(), 'talos-tui-test-'));
@@ -13,13 +13,13 @@ it('is the connection of the next talos-tui to the same jump host, and of no oth
     return socket;
   };
   const own = connect(host);
-  expect(standingControlPath(own)).toBe(own);
+  expect(findLiveControlSocket(own)).toBe(own);
   rmSync(path.dirname(own), { recursive: true });
   connect({ ...host, destination: 'kim@other' });
-  expect(standingControlPath(own)).toBeNull();
+  expect(findLiveControlSocket(own)).toBeNull();
   const next = connect(host);
-  expect(standingControlPath(own)).toBe(next);
+  expect(findLiveControlSocket(own)).toBe(next);
   // With the user's last session its folder for such things goes.
   rmSync(parent, { recursive: true });
-  expect(standingControlPath(own)).toBeNull();
+  expect(findLiveControlSocket(own)).toBeNull();
 });

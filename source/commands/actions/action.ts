@@ -86,7 +86,7 @@ function reportProgress(actions: ActionsSource, { target: { name }, prompter }: 
     lastPrinted = lines.join();
     void prompter.say(lines);
   };
-  prompter.setStanding(linesNow);
+  prompter.setStatusLines(linesNow);
   const timer = setInterval(() => {
     if (Date.now() - prompter.printedAt() >= silenceMs) void prompter.say(linesNow());
   }, silenceMs / 10);

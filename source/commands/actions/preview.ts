@@ -126,7 +126,7 @@ export function previewJson({ kind }: RequestedChange, { name, address }: Action
 }
 
 /** Prints lines and asks the user for confirmation. */
-export interface Prompter extends Pick<Dialogue, 'say' | 'printedAt' | 'setStanding'> {
+export interface Prompter extends Pick<Dialogue, 'say' | 'printedAt' | 'setStatusLines'> {
   /**
    * Resolves when the user has typed the name, or immediately if it was given with `--yes`.
    * @param purpose - e.g. "reboot it"

@@ -89,7 +89,7 @@ function answersOf(
     isUnattended: true,
     say: prompter.say,
     printedAt: prompter.printedAt,
-    setStanding: prompter.setStanding,
+    setStatusLines: prompter.setStatusLines,
     openKey: () => key,
     close() {
       key = null;

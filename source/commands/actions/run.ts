@@ -37,7 +37,7 @@ export function openScriptPrompter(shutdown: Shutdown): Prompter {
       await print(plainText(lines));
     },
     printedAt: () => printedAt,
-    setStanding: () => {},
+    setStatusLines: () => {},
     confirm: async () => {},
     request: async () => null,
   };
@@ -51,7 +51,7 @@ export function openTerminalPrompter(shutdown: Shutdown): Prompter {
   return {
     say: dialogue.say,
     printedAt: dialogue.printedAt,
-    setStanding: dialogue.setStanding,
+    setStatusLines: dialogue.setStatusLines,
     async confirm(name, purpose) {
       questions += 1;
       await dialogue.ask({

@@ -1,4 +1,4 @@
-import type { ChangeStanding } from '../../domain/apply/change.ts';
+import type { ConfigChangeStatus } from '../../domain/apply/change.ts';
 import { placeText } from '../../domain/drift/difference.ts';
 import { removalsIn, staysOn } from '../../domain/power/apply.ts';
 import type { PowerPlan } from '../../domain/power/types.ts';
@@ -17,16 +17,16 @@ import type { ApplyRequest } from './command.ts';
 import { planLines, readPlan } from './plan.ts';
 
 /** Explains which unread data blocks the change. Returns null if everything was read. */
-const missingOf = (standing: ChangeStanding | undefined): string | null =>
-  standing?.kind === 'blocked' && standing.isUnread ? standing.reason : null;
+const missingOf = (changeStatus: ConfigChangeStatus | undefined): string | null =>
+  changeStatus?.kind === 'blocked' && changeStatus.isUnread ? changeStatus.reason : null;
 
-const removedFrom = (standing: ChangeStanding | undefined): readonly string[] =>
-  standing?.kind === 'ready' ? removalsIn(standing.change).map(placeText) : [];
+const removedFrom = (changeStatus: ConfigChangeStatus | undefined): readonly string[] =>
+  changeStatus?.kind === 'ready' ? removalsIn(changeStatus.change).map(placeText) : [];
 
 /** The fields are listed in docs/dev/json.md. */
 function planJson(
   { nodes, checks, verdict, request: { task } }: PowerPlan,
-  changes: Readonly<Record<string, ChangeStanding>>,
+  changes: Readonly<Record<string, ConfigChangeStatus>>,
   outlook: KubernetesOutlook | null,
   shown: (command: PlannedCommand) => string,
 ): string {
@@ -44,8 +44,8 @@ function planJson(
       missing: missingOf(changes[address]),
       command: command && shown(command),
     })),
-    stays: Object.entries(changes).flatMap(([node, standing]) => {
-      const places = staysOn(standing);
+    stays: Object.entries(changes).flatMap(([node, changeStatus]) => {
+      const places = staysOn(changeStatus);
       return places.length > 0 ? [{ node, places }] : [];
     }),
     checks: checks.map(({ id, status, summary, findings }) => ({

@@ -1,4 +1,4 @@
-import type { ChangeStanding } from '../../domain/apply/change.ts';
+import type { ConfigChangeStatus } from '../../domain/apply/change.ts';
 import { kubernetesVersionOf, talosVersionOf } from '../../domain/node-facts.ts';
 import type { PowerCheck, PowerPlan, PowerRequest } from '../../domain/power/types.ts';
 import type { PlannedCommand } from '../../domain/preflight/plan.ts';
@@ -22,7 +22,7 @@ interface ReadPlan {
   readonly request: PowerRequest;
   readonly plan: PowerPlan;
   /** The status of each node's new configuration, by address. */
-  readonly changes: Readonly<Record<string, ChangeStanding>>;
+  readonly changes: Readonly<Record<string, ConfigChangeStatus>>;
   /** This is null unless Kubernetes is being upgraded. */
   readonly outlook: KubernetesOutlook | null;
 }

@@ -20,7 +20,7 @@ export function keepTalking(prompter: RecoveryPrompter): HeartbeatPrompter {
   const timer = setInterval(() => {
     if (!isAsking && Date.now() - Math.max(activeAt, prompter.printedAt()) >= silenceMs) void prompter.say(lines());
   }, 1000);
-  prompter.setStanding(lines);
+  prompter.setStatusLines(lines);
 
   async function asking<T>(answer: () => Promise<T>): Promise<T> {
     isAsking = true;

@@ -9,10 +9,10 @@ import type { Dialogue } from '../shared/dialogue.ts';
 import type { Question, TypedAnswer } from '../shared/question.ts';
 import { nextLines } from './next-lines.ts';
 import { type Intent, type RunChoiceWanted, type RunQuestion, runQuestion, standOf } from './run-question.ts';
-import { createTrialReminder, signOfLife, standingLines } from './standing-lines.ts';
+import { createTrialReminder, fullRunStatusLines, signOfLife } from './standing-lines.ts';
 
 /** Prints a run's progress and provides the answers to its questions. */
-export interface RunDialogue extends Pick<Dialogue, 'say' | 'printedAt' | 'setStanding' | 'openKey' | 'close'> {
+export interface RunDialogue extends Pick<Dialogue, 'say' | 'printedAt' | 'setStatusLines' | 'openKey' | 'close'> {
   /** `meaning` says what each answer does, so that a dialogue can answer without the user. */
   open(question: Question, onAnswer: (answer: TypedAnswer) => void, meaning: RunQuestion): void;
   /** If true, questions are answered immediately, so no line says that the run is waiting for an answer. */
@@ -69,7 +69,7 @@ export function followRun({ dialogue, run, shown, blockedEvictions, now }: RunFl
       clearTimeout(reportTimer ?? undefined);
       unsubscribe();
       dialogue.close();
-      dialogue.setStanding(() => []);
+      dialogue.setStatusLines(() => []);
       resolve(end);
     };
 
@@ -148,7 +148,7 @@ export function followRun({ dialogue, run, shown, blockedEvictions, now }: RunFl
       reportTrial(run.getState(), now());
       if (now() - dialogue.printedAt() >= silenceMs) void dialogue.say(signOfLife(run.getState(), moment()));
     }, statusCheckIntervalMs);
-    dialogue.setStanding(() => standingLines(run.getState(), moment()));
+    dialogue.setStatusLines(() => fullRunStatusLines(run.getState(), moment()));
     show();
   });
 }

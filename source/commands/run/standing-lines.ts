@@ -82,7 +82,7 @@ const durationsOf = ({ state, turns }: RunProgress): readonly number[] =>
   );
 
 /** These lines are printed when the user presses Enter on an empty line. */
-export function standingLines(view: RunView, moment: Moment): readonly string[] {
+export function fullRunStatusLines(view: RunView, moment: Moment): readonly string[] {
   if (view.kind === 'looking') return ['looking for an unfinished upgrade'];
   const run = runOf(view);
   if (!run) return 'words' in view ? [view.words] : [];

@@ -114,7 +114,7 @@ export interface Dialogue {
   /** Resolves with the answer. The promise never resolves if another question replaces this one. */
   ask(question: Question): Promise<TypedAnswer>;
   /** Sets the lines to print when the user presses Enter on an empty line. */
-  setStanding(standing: () => readonly string[]): void;
+  setStatusLines(getStatusLines: () => readonly string[]): void;
   /** Returns the time at which a line was last printed, in ms. */
   printedAt(): number;
   /** Ignores all further input. */
@@ -147,7 +147,7 @@ const quoted = (line: string): string => {
 
 export function createDialogue({ source, write, onEnd, now }: DialogueOptions): Dialogue {
   let current: Open | null = null;
-  let standing: () => readonly string[] = () => [];
+  let getStatusLines: () => readonly string[] = () => [];
   /** This is the question that was printed last, or null once it has been answered. */
   let shown: Question | null = null;
   let hasShownMenu = false;
@@ -185,7 +185,7 @@ export function createDialogue({ source, write, onEnd, now }: DialogueOptions): 
       const dropped = `${lines.length} lines came at once and were dropped, because pasting does not work.`;
       void print([dropped, ...promptAgain()]);
     } else if (line.trim() === '') {
-      void print([...standing(), ...promptAgain()]);
+      void print([...getStatusLines(), ...promptAgain()]);
     } else if (tag === null || tag !== current) {
       const reason = current === null ? 'there was no question' : 'it came before the question';
       void print([`Dropped ${quoted(line)}: ${reason}.`, ...promptAgain()]);
@@ -229,8 +229,8 @@ export function createDialogue({ source, write, onEnd, now }: DialogueOptions): 
           resolve(given);
         });
       }),
-    setStanding(next) {
-      standing = next;
+    setStatusLines(next) {
+      getStatusLines = next;
     },
     printedAt: () => printedAt,
     stop() {

@@ -22,13 +22,13 @@ import {
 } from './part.ts';
 import type { ActionStep } from './types.ts';
 
-interface Standing {
+interface LeadershipStatus {
   readonly leader: MemberCondition | null;
   /** All members except the one on this node, in etcd's order. */
   readonly others: readonly MemberCondition[];
 }
 
-function standingOf(input: PlanInput, memberId: string): Standing {
+function getLeadershipStatus(input: PlanInput, memberId: string): LeadershipStatus {
   const known = knownEtcd(input);
   const members = 'reason' in known ? [] : known.members;
   return {
@@ -37,7 +37,11 @@ function standingOf(input: PlanInput, memberId: string): Standing {
   };
 }
 
-function findLeadershipBlockers({ leader, others }: Standing, memberId: string, name: string): readonly string[] {
+function findLeadershipBlockers(
+  { leader, others }: LeadershipStatus,
+  memberId: string,
+  name: string,
+): readonly string[] {
   if (leader === null) return ['the etcd leader is unknown; wait until one is elected'];
   if (leader.id !== memberId) return [`the etcd leader is ${leader.name}, not ${name}`];
   if (others.length === 0) return [`${name} is the only etcd member, so no other can become leader`];
@@ -49,7 +53,7 @@ function findLeadershipBlockers({ leader, others }: Standing, memberId: string, 
  * Talos moves leadership to the first other member in etcd's list, whatever its state (internal/pkg/etcd,
  * ForfeitLeadership).
  */
-function warningsOfLeader({ others: [heir] }: Standing): readonly string[] {
+function warningsOfLeader({ others: [heir] }: LeadershipStatus): readonly string[] {
   if (!heir || (heir.healthy && !heir.learner)) return [];
   const reason = heir.learner ? 'is a learner' : heir.reason;
   return [`the next leader would be ${heir.name}, which ${reason}, so this may fail`];
@@ -62,7 +66,7 @@ export function planLeadership(input: PlanInput, address: string): ActionStep {
   if (node === null) return unknownNode(key, 'etcd on', address);
   const name = nodeName(node);
   const { own, blocked } = ownMember(input, node);
-  const standing = own && standingOf(input, own.member.id);
+  const leadership = own && getLeadershipStatus(input, own.member.id);
   return actionStep({
     key,
     address,
@@ -75,9 +79,9 @@ export function planLeadership(input: PlanInput, address: string): ActionStep {
     blocked: [
       ...forbidden(input, 'etcd forfeit leadership'),
       ...blocked,
-      ...(own && standing ? findLeadershipBlockers(standing, own.member.id, name) : []),
+      ...(own && leadership ? findLeadershipBlockers(leadership, own.member.id, name) : []),
     ],
-    warnings: standing ? warningsOfLeader(standing) : [],
+    warnings: leadership ? warningsOfLeader(leadership) : [],
     word: getStepConfirmationWord(input, node),
   });
 }

@@ -29,7 +29,7 @@ export interface NodeChange {
 /** The talosctl command that updates the manifests after a Kubernetes upgrade, or the reason there is none. */
 export type Manifests = { readonly command: readonly string[] } | { readonly problem: string };
 
-export type ChangeStanding =
+export type ConfigChangeStatus =
   | { readonly kind: 'reading' }
   /** The node needs no new configuration, or there is none for it. */
   | {

@@ -107,7 +107,7 @@ export const deployStateTexts: Readonly<Record<Situation, DeployStateText>> = {
  * The state of etcd on a control plane; null for a worker or if unknown. `waiting`: for the bootstrap or the other members; `learner`: it
  * has joined them, and does not count for quorum yet; `timed out`: it has stopped waiting, and accepts a bootstrap but joins nobody.
  */
-export type EtcdStanding = 'waiting' | 'timed out' | 'learner' | 'running' | null;
+export type EtcdJoinState = 'waiting' | 'timed out' | 'learner' | 'running' | null;
 
 /** The current state of a machine in the deployment. */
 export interface DeployedMachine {
@@ -117,7 +117,7 @@ export interface DeployedMachine {
   readonly situation: Situation;
   /** Talos reports that everything on the machine is running. */
   readonly isReady: boolean;
-  readonly etcd: EtcdStanding;
+  readonly etcd: EtcdJoinState;
   /** The user chose to continue without this machine. */
   readonly isLeftOut: boolean;
 }

@@ -1,4 +1,4 @@
-import { applyCommand, type ChangeStanding, type Method, type NodeChange, trialWith } from '../apply/change.ts';
+import { applyCommand, type ConfigChangeStatus, type Method, type NodeChange, trialWith } from '../apply/change.ts';
 import { podsChangedBy } from '../apply/derived.ts';
 import { talosTuiLine } from '../command-line.ts';
 import type { Difference } from '../drift/difference.ts';
@@ -19,24 +19,24 @@ const maxListedNodes = 5;
 /** This limits the list of fields that stay on a node. The JSON output has all of them. */
 const maxListedFields = 12;
 
-const reading: ChangeStanding = { kind: 'reading' };
+const reading: ConfigChangeStatus = { kind: 'reading' };
 
 /** Returns the status of a node's new configuration. */
-export const changeOn = ({ survey }: PlanInput, address: string): ChangeStanding =>
+export const changeOn = ({ survey }: PlanInput, address: string): ConfigChangeStatus =>
   survey.changes?.[address] ?? reading;
 
 /** Returns the paths of the fields that only the node has, and that it keeps. */
-export function staysOn(standing: ChangeStanding): readonly string[] {
-  if (standing.kind === 'ready') return standing.change.stays ?? [];
-  return (standing.kind === 'left out' && standing.stays) || [];
+export function staysOn(status: ConfigChangeStatus): readonly string[] {
+  if (status.kind === 'ready') return status.change.stays ?? [];
+  return (status.kind === 'left out' && status.stays) || [];
 }
 
 export const removalsIn = ({ differences }: NodeChange): readonly Difference[] =>
   differences.filter(({ folder }) => folder === undefined);
 
 export function methodOn(input: PlanInput, address: string): Method | null {
-  const standing = changeOn(input, address);
-  return standing.kind === 'ready' ? standing.change.method : null;
+  const status = changeOn(input, address);
+  return status.kind === 'ready' ? status.change.method : null;
 }
 
 /** Returns true if the task applies a configuration without a reboot. Only a staged one needs a reboot. */
@@ -48,15 +48,15 @@ export function stopsApiServer(input: PlanInput, task: PowerTask, { record }: Go
   const role = roleOfNode(record);
   if (role === 'worker' || (task.kind === 'apply' && task.upgrade)) return false;
   if (!staysUp(input, task, record.address)) return true;
-  const standing = changeOn(input, record.address);
-  return standing.kind === 'ready' && podsChangedBy(standing.change, role).includes('control plane');
+  const status = changeOn(input, record.address);
+  return status.kind === 'ready' && podsChangedBy(status.change, role).includes('control plane');
 }
 
 function trialOn(input: PlanInput, { trial }: ApplyTask, address: string): number {
-  const standing = changeOn(input, address);
+  const status = changeOn(input, address);
   const node = input.nodes.find((one) => one.address === address);
-  if (standing.kind !== 'ready' || !node) return trial;
-  return trialWith(trial, podsChangedBy(standing.change, roleOfNode(node)));
+  if (status.kind !== 'ready' || !node) return trial;
+  return trialWith(trial, podsChangedBy(status.change, roleOfNode(node)));
 }
 
 /** Returns null while the new configuration is not ready. */
@@ -76,10 +76,10 @@ const ways: Readonly<Record<Method, (task: ApplyTask) => string>> = {
 
 /** Returns a sentence on how the configuration is applied, followed by one for each change. */
 export function applyDoes(input: PlanInput, task: ApplyTask, address: string): readonly string[] {
-  const standing = changeOn(input, address);
-  if (standing.kind !== 'ready') return [];
-  const { lines, method } = standing.change;
-  const { length } = removalsIn(standing.change);
+  const status = changeOn(input, address);
+  if (status.kind !== 'ready') return [];
+  const { lines, method } = status.change;
+  const { length } = removalsIn(status.change);
   const removals = length === 0 ? '' : ` (${counted(length, 'removal')})`;
   const trial = trialOn(input, task, address);
   const methodText = `${ways[method]({ ...task, trial })}${trial > task.trial ? ' (a static pod needs this long)' : ''}`;
@@ -102,21 +102,21 @@ export function configurationFindings(
   going: readonly Going[],
 ): readonly Finding[] {
   const standings = addresses.map((address) => ({ address, standing: changeOn(input, address) }));
-  const left = standings.flatMap(({ address, standing }) =>
-    standing.kind === 'left out' ? [{ address, reason: standing.reason }] : [],
+  const left = standings.flatMap(({ address, standing: status }) =>
+    status.kind === 'left out' ? [{ address, reason: status.reason }] : [],
   );
-  const kept = standings.flatMap(({ address, standing }) => {
-    const stays = staysOn(standing);
+  const kept = standings.flatMap(({ address, standing: status }) => {
+    const stays = staysOn(status);
     const named = joinFirst(stays, maxListedFields);
     return stays.length > 0 ? [{ address, reason: `not in the folder, and stays: ${named}` }] : [];
   });
   const own = going.flatMap(({ record: { address }, name }): readonly Finding[] => {
-    const standing = changeOn(input, address);
-    if (standing.kind === 'blocked') {
-      return [finding('blocked', `${name}: ${standing.reason}`, standing.remedy, { address })];
+    const status = changeOn(input, address);
+    if (status.kind === 'blocked') {
+      return [finding('blocked', `${name}: ${status.reason}`, status.remedy, { address })];
     }
-    if (standing.kind !== 'ready') return [];
-    return standing.change.notes.map((note) => finding('warning', `${name}: ${note}`, null, { address }));
+    if (status.kind !== 'ready') return [];
+    return status.change.notes.map((note) => finding('warning', `${name}: ${note}`, null, { address }));
   });
   return [
     ...own,

@@ -15,10 +15,10 @@ import { comesBack, type PowerTask } from './types.ts';
 
 /** A plan considers all parts of the upgrade, but the check before a step considers only that step's part. */
 export function drainsForKubelet(input: PlanInput, task: PowerTask, { record }: Going): boolean {
-  const standing = changeOn(input, record.address);
-  if (task.kind !== 'apply' || !task.upgrade || standing.kind !== 'ready') return false;
+  const state = changeOn(input, record.address);
+  if (task.kind !== 'apply' || !task.upgrade || state.kind !== 'ready') return false;
   const { upgrade } = task;
-  const parts = upgrade.part ? [upgrade.part] : partsIn(standing.change.differences);
+  const parts = upgrade.part ? [upgrade.part] : partsIn(state.change.differences);
   return parts.some((part) => isDrainedFor({ ...upgrade, part }));
 }
 

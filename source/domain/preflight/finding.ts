@@ -81,8 +81,8 @@ export function checkFrom<Id extends string>(
   const status = statusOf(findings, reading !== null, isNeeded);
   const [first] = findings.filter((one) => one.status === 'blocked' && !one.isOverridden);
   const named = first ?? findings[0];
-  const standing = status === 'skipped' ? skipped : passed;
-  const summary = status === 'reading' ? `reading ${reading}` : (named?.reason ?? standing);
+  const defaultSummary = status === 'skipped' ? skipped : passed;
+  const summary = status === 'reading' ? `reading ${reading}` : (named?.reason ?? defaultSummary);
   return {
     id,
     title,

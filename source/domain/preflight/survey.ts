@@ -1,4 +1,4 @@
-import type { ChangeStanding } from '../apply/change.ts';
+import type { ConfigChangeStatus } from '../apply/change.ts';
 import type { Pending } from '../drift/node-drift.ts';
 import type { HealthReport } from '../health/types.ts';
 import type { PastChange } from '../history.ts';
@@ -256,7 +256,7 @@ export interface Survey {
   /** The keys are node addresses. An entry is valid only for its `image`; another image must be pulled again. */
   readonly pulls: Readonly<Record<string, { readonly image: string; readonly pull: Pull }>>;
   /** These are the new configurations by address. Only plans that apply a configuration have them. */
-  readonly changes?: Readonly<Record<string, ChangeStanding>>;
+  readonly changes?: Readonly<Record<string, ConfigChangeStatus>>;
   /** If a Kubernetes upgrade is planned, these are its findings about the whole cluster and the user's folder. */
   readonly upgradeFindings?: readonly Finding[];
   /** The Kubernetes upgrade repairs the failed API servers of the control planes with these addresses. */

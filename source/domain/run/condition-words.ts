@@ -1,5 +1,5 @@
 import { otherDefault } from './health.ts';
-import type { Course, HeadingWithDetails } from './kinds/kind.ts';
+import type { ConditionHistory, HeadingWithDetails } from './kinds/kind.ts';
 import { actions, kinds } from './kinds.ts';
 import { taskAt } from './turn.ts';
 import type { Condition, RunNode, RunState, RunTask } from './types.ts';
@@ -11,7 +11,7 @@ export interface ConditionText {
 }
 
 /** This records how the node got into its condition. */
-interface ConditionContext extends Partial<Course> {
+interface ConditionContext extends Partial<ConditionHistory> {
   /** This is the kind of the node's step. The default is an upgrade. */
   readonly task?: RunTask['kind'];
   /** This is true if talosctl reported success. */
@@ -28,10 +28,13 @@ const labels: Partial<Readonly<Record<Condition, string>>> = {
 export const conditionLabel = (condition: Condition): string => labels[condition] ?? condition;
 
 /** `noun` names the task, e.g. "reboot". */
-type ConditionDescriber = (node: RunNode, course: Course, noun: string) => HeadingWithDetails;
+type ConditionDescriber = (node: RunNode, history: ConditionHistory, noun: string) => HeadingWithDetails;
 
 /** Only the boot loader's default shows whether Talos rolled back or somebody chose the old entry for one boot. */
-function rolledBack({ fromVersion, toVersion }: RunNode, { action, installed, seen }: Course): HeadingWithDetails {
+function rolledBack(
+  { fromVersion, toVersion }: RunNode,
+  { action, installed, seen }: ConditionHistory,
+): HeadingWithDetails {
   if (action === 'rollback') return [`Rolled back to ${fromVersion}, as chosen.`];
   if (otherDefault(seen) !== null) {
     return [

@@ -105,8 +105,8 @@ export function kubernetesSteps<Node extends { readonly address: string }>(
   survey: Survey,
 ): readonly { readonly node: Node; readonly part: KubernetesPart }[] {
   const differencesOn = ({ address }: Node) => {
-    const standing = survey.changes?.[address];
-    return standing?.kind === 'ready' ? standing.change.differences : [];
+    const status = survey.changes?.[address];
+    return status?.kind === 'ready' ? status.change.differences : [];
   };
   const isBack = nodes.some((node) => goesBack(differencesOn(node)));
   const steps = (isBack ? kubernetesParts.toReversed() : kubernetesParts).flatMap((part) =>

@@ -235,7 +235,10 @@ function factsOfEtcd(
 }
 
 /** The next session compares the cluster with these notes. A fact that is already noted keeps its note. */
-export function standingFacts(observation: ClusterMoment, notes: readonly TimelineNote[]): readonly TimelineNote[] {
+export function buildBaselineNotes(
+  observation: ClusterMoment,
+  notes: readonly TimelineNote[],
+): readonly TimelineNote[] {
   if (observation.problem !== null) return [];
   const { of } = notesByMachine(notes, observation.nodes);
   return [

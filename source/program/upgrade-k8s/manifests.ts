@@ -37,7 +37,7 @@ interface ManifestsJob {
   readonly guide: ManifestsGuide;
 }
 
-interface Standing {
+interface ManifestsStatus {
   readonly input: ManifestsInput;
   /** This is the result of {@link manifestsCommand}: the command, or the reason that it may not run. */
   readonly command: ReturnType<typeof manifestsCommand>;
@@ -84,7 +84,7 @@ function hasFailed(setup: ClusterSetup, state: ClusterState): boolean {
 }
 
 /** Returns null while the control plane components differ in version, since an upgrade is then unfinished. */
-async function readStanding({ engine, setup, upgrade }: ManifestsJob): Promise<Standing | null> {
+async function readManifestsStatus({ engine, setup, upgrade }: ManifestsJob): Promise<ManifestsStatus | null> {
   const { store, surveyStore, feed, client } = engine;
   const { read, unread, older, reporter } = await readControlPlanes(engine);
   const [version, ...others] = new Set(read.map((one) => one.version));
@@ -121,7 +121,7 @@ async function readStanding({ engine, setup, upgrade }: ManifestsJob): Promise<S
 function checkedRunner(job: ManifestsJob, offered: readonly string[]) {
   const { engine, guide } = job;
   return async (words: readonly string[], timeoutMs: number): Promise<string | null> => {
-    const { command = null, target, input } = (await readStanding(job)) ?? {};
+    const { command = null, target, input } = (await readManifestsStatus(job)) ?? {};
     if (command && 'instead' in command) {
       await guide.say(command.instead);
       return null;
@@ -146,9 +146,9 @@ function checkedRunner(job: ManifestsJob, offered: readonly string[]) {
  */
 export async function offerManifests(job: ManifestsJob, after: 'Kubernetes' | 'Talos'): Promise<ManifestsEnd> {
   const { engine, setup, guide } = job;
-  const standing = await readStanding(job);
-  if (standing === null || (after === 'Talos' && standing.input.older.length === 0)) return 'not due';
-  const { input, command, target } = standing;
+  const status = await readManifestsStatus(job);
+  if (status === null || (after === 'Talos' && status.input.older.length === 0)) return 'not due';
+  const { input, command, target } = status;
   if (command === null) return 'current';
   if ('instead' in command || target?.program !== setup.settings.talosctlPath) {
     await guide.say('instead' in command ? command.instead : manifestLines(input));

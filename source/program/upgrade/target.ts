@@ -56,6 +56,7 @@ export function readTarget(
   const image = typed.image ?? configured.installerImage;
   if (named !== null) return { target: { version: named, image }, note: null };
   if (typed.image !== null && fromTag !== null) return { target: { version: fromTag, image }, note: null };
-  const standing = configured.to === null ? null : versionFrom(configured.to, 'upgrade.to in config.json', releases);
-  return { target: { version: standing ?? fromTag, image }, note: null };
+  const configuredVersion =
+    configured.to === null ? null : versionFrom(configured.to, 'upgrade.to in config.json', releases);
+  return { target: { version: configuredVersion ?? fromTag, image }, note: null };
 }

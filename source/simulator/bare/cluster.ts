@@ -4,7 +4,7 @@ import { versionOf } from '../releases.ts';
 import type { BareMachine, Scenario, SimulatedNode } from '../scenario.ts';
 import type { BootstrapAction, ConfigureAction } from './configure.ts';
 import { extensionsOf } from './machines.ts';
-import { standingOf } from './standing.ts';
+import { getBareMachineStatus } from './standing.ts';
 
 interface Member {
   readonly machine: BareMachine;
@@ -22,8 +22,8 @@ export function clusterAt(scenario: Scenario, actions: readonly Action[], now: n
   const { bare } = scenario;
   if (bare === undefined) return scenario;
   const configured = bare.flatMap((machine): readonly Member[] => {
-    const standing = standingOf(machine, actions, now);
-    return standing.stage === 'configured' ? [{ machine, ...standing }] : [];
+    const status = getBareMachineStatus(machine, actions, now);
+    return status.stage === 'configured' ? [{ machine, ...status }] : [];
   });
   const bootstraps = actions.filter(isBootstrap).filter(({ at }) => at <= now);
   const authority = scenario.authority ?? newest(configured, bootstraps);

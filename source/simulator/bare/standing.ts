@@ -5,12 +5,16 @@ import type { World } from '../world-state.ts';
 import type { ConfigureAction } from './configure.ts';
 
 /** Says how far a machine has got in joining a cluster. */
-export type BareStanding =
+export type BareMachineStatus =
   | { readonly stage: 'other' | 'member' | 'waiting'; readonly lostDisk: string | null }
   | { readonly stage: 'installing' | 'away' }
   | { readonly stage: 'configured'; readonly action: ConfigureAction; readonly bootedAt: number };
 
-export function standingOf({ node, kind }: BareMachine, actions: readonly Action[], now: number): BareStanding {
+export function getBareMachineStatus(
+  { node, kind }: BareMachine,
+  actions: readonly Action[],
+  now: number,
+): BareMachineStatus {
   const own = actions.filter(
     (action): action is ConfigureAction => 'configured' in action && action.node === node.address && action.at <= now,
   );
@@ -28,7 +32,7 @@ export function outsideOf({ scenario, actions, faults, now }: World, name: strin
   if (!machine) return 'no-route';
   const broken = reachability(faults, name);
   if (broken !== 'answers') return broken;
-  const { stage } = standingOf(machine, actions, now);
+  const { stage } = getBareMachineStatus(machine, actions, now);
   if (stage === 'away' || stage === 'other') return 'refused';
   return stage === 'waiting' ? 'maintenance' : 'stranger';
 }

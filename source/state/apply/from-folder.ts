@@ -1,4 +1,4 @@
-import type { ChangeStanding } from '../../domain/apply/change.ts';
+import type { ConfigChangeStatus } from '../../domain/apply/change.ts';
 import { neededUpgrade, selectDifferences, valueChanges } from '../../domain/apply/differences.ts';
 import { withOwnAt, withOwnSecrets, withOwnValues } from '../../domain/apply/own-values.ts';
 import { talosTuiLine } from '../../domain/command-line.ts';
@@ -23,7 +23,7 @@ import { rewrite as convertedText, findRewriteBlocker } from '../../talosctl/par
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { compareNode, matchedNode } from '../drift/compare-nodes.ts';
 
-export type NotReady = Exclude<ChangeStanding, { readonly kind: 'ready' }>;
+export type NotReady = Exclude<ConfigChangeStatus, { readonly kind: 'ready' }>;
 
 /** A node's new configuration text, with notes on what it does not apply. */
 export interface NewText {

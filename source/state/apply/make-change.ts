@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import pLimit from 'p-limit';
-import type { ChangeStanding } from '../../domain/apply/change.ts';
+import type { ConfigChangeStatus } from '../../domain/apply/change.ts';
 import { clusterNetworkNotes } from '../../domain/apply/cluster-network.ts';
 import { methodOf } from '../../domain/apply/differences.ts';
 import { compareConfigurations } from '../../domain/drift/compare.ts';
@@ -121,7 +121,7 @@ type Documents = readonly ConfigurationDocument[];
 
 /** A new configuration that can be sent to its node. */
 export interface MadeChange {
-  readonly standing: Extract<ChangeStanding, { readonly kind: 'ready' }>;
+  readonly standing: Extract<ConfigChangeStatus, { readonly kind: 'ready' }>;
   /** The whole configuration. It contains secrets, so it must only be sent to the node. */
   readonly text: string;
   readonly replacement: Replacement;
@@ -186,7 +186,7 @@ const takesAway = ({ folder, node, path }: Difference): boolean =>
   folder === undefined || (typeof path.at(-1) === 'object' && node !== undefined && typeof node !== 'object');
 
 /** Returns the changes that a new configuration makes, or the reason why there is nothing to apply. */
-export function makeChange(input: ChangeInput): MadeChange | Exclude<ChangeStanding, { readonly kind: 'ready' }> {
+export function makeChange(input: ChangeInput): MadeChange | Exclude<ConfigChangeStatus, { readonly kind: 'ready' }> {
   const { text, kept, inForm = kept, talosVersion, notes, stays, upgrade, publicKeyOf } = input;
   const read = readDocuments(text);
   if (!('documents' in read)) {

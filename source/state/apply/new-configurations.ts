@@ -192,10 +192,10 @@ export function createNewConfigurations(options: NewConfigurationsOptions): NewC
   const { surveyStore } = options;
   const texts = new Map<string, string>();
   const put = (address: string, made: MadeChange | NotReady): void => {
-    const standing = 'standing' in made ? made.standing : made;
+    const status = 'standing' in made ? made.standing : made;
     updateSurvey(surveyStore, (survey) => ({
       ...survey,
-      changes: { ...survey.changes, [address]: standing },
+      changes: { ...survey.changes, [address]: status },
     }));
   };
 

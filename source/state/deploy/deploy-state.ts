@@ -2,7 +2,7 @@ import type { BareMachine } from '../../domain/deploy/machine.ts';
 import {
   type DeployedMachine,
   type DeployStep,
-  type EtcdStanding,
+  type EtcdJoinState,
   nextStep,
   type Situation,
   type WithTalosconfig,
@@ -20,7 +20,7 @@ export interface MemberObservation {
   readonly isReady: boolean;
   /** A condition that blocks readiness and will not clear by itself, or null if none is known. */
   readonly waitsFor: UnmetCondition | null;
-  readonly etcd: EtcdStanding;
+  readonly etcd: EtcdJoinState;
 }
 
 /** The last observed state of a machine. */

@@ -2,7 +2,7 @@ import type { StoreApi } from 'zustand/vanilla';
 import { isAlike } from '../../domain/address.ts';
 import { hasGivenUpJoining } from '../../domain/bootstrap.ts';
 import {
-  type EtcdStanding,
+  type EtcdJoinState,
   type Situation,
   situationAfter,
   situationOf,
@@ -47,7 +47,7 @@ const responses: Partial<Record<FailureKind, WithTalosconfig>> = {
   refused: 'refused',
 };
 
-function etcdOf(services: readonly Service[] | undefined): EtcdStanding {
+function etcdOf(services: readonly Service[] | undefined): EtcdJoinState {
   const etcd = services?.find(({ id }) => id === 'etcd');
   if (!etcd) return null;
   if (hasGivenUpJoining(etcd)) return 'timed out';
@@ -63,7 +63,7 @@ export function createMembers(client: Pick<Client, 'readFact' | 'act'>): Members
     signal,
   });
 
-  async function standingOf(address: string, services: readonly Service[] | undefined, how: Via) {
+  async function readEtcdState(address: string, services: readonly Service[] | undefined, how: Via) {
     const etcd = etcdOf(services);
     if (etcd !== 'running') voters.delete(address);
     if (etcd !== 'running' || voters.has(address)) return etcd;
@@ -91,7 +91,7 @@ export function createMembers(client: Pick<Client, 'readFact' | 'act'>): Members
         stage: status.stage,
         isReady: status.stage === 'running' && status.ready && crashed === null,
         waitsFor: waitsFor(status) ?? crashed,
-        etcd: await standingOf(address, services.values.get(address), how),
+        etcd: await readEtcdState(address, services.values.get(address), how),
       };
     },
     async bootstrap(address, signal, others) {

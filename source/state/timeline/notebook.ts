@@ -19,7 +19,7 @@ export interface Notebook {
 const renewMs = 24 * 60 * 60_000;
 
 /** These notes describe a state, so they are retained even when older than the timeline. */
-const standing: readonly TimelineNote['kind'][] = ['boot', 'log', 'kubelet', 'leader', 'members'];
+const stateNoteKinds: readonly TimelineNote['kind'][] = ['boot', 'log', 'kubelet', 'leader', 'members'];
 
 export function openNotebook(folder: string, now: () => number): Notebook {
   const name = `${new Date(now()).toISOString().slice(0, 10)}-${randomUUID().slice(0, 8)}`;
@@ -54,7 +54,7 @@ export function openNotebook(folder: string, now: () => number): Notebook {
     save() {
       if (isSaved) return null;
       for (const [key, note] of own) {
-        if (!standing.includes(note.kind) && now() - lastMomentOf(note) > timelineMs) own.delete(key);
+        if (!stateNoteKinds.includes(note.kind) && now() - lastMomentOf(note) > timelineMs) own.delete(key);
       }
       try {
         writeNotes(folder, name, [...own.values()]);

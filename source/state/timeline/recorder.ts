@@ -8,7 +8,7 @@ import { hasBooted } from '../../domain/node.ts';
 import { type TimelineInput, timelineEntries, unexpectedBoots } from '../../domain/timeline/entries.ts';
 import type { KnownBoot } from '../../domain/timeline/known-boots.ts';
 import { notesOf, withoutPartialWatches } from '../../domain/timeline/notes.ts';
-import { type ClusterMoment, standingFacts, type Watching, watchSpells } from '../../domain/timeline/observe.ts';
+import { buildBaselineNotes, type ClusterMoment, type Watching, watchSpells } from '../../domain/timeline/observe.ts';
 import type { Timeline } from '../../domain/timeline/types.ts';
 import { selectHealthByKey } from '../changes/tell-changes.ts';
 import type { ClusterState } from '../cluster.ts';
@@ -101,7 +101,7 @@ function openRecord(options: RecorderOptions, store: StoreApi<Timeline>) {
     watching = next;
     // A CLI command records no period, because one moment says nothing about the time around it.
     if (isLive) book.add([{ ...next.watch, ...(only && { only }) }, ...next.open.values(), ...ended]);
-    return book.add(standingFacts(moment, book.all())) || hasChanged;
+    return book.add(buildBaselineNotes(moment, book.all())) || hasChanged;
   }
 
   function publish(isLive: boolean, isReading: boolean): Timeline {

@@ -13,16 +13,16 @@ import { keyLines } from '../text/key-lines.ts';
 import { blank, hanging, type Line, lineOf, piece, statusGlyphs, type Tone } from '../text/lines.ts';
 import { wheelAt } from '../text/progress.ts';
 import {
-  type ActionStanding,
-  actionStanding,
+  type ActionStepStatus,
+  actionStatusGlyphs,
   actionStatusLabels,
+  actionStatusTones,
   capital,
   describeActionProgress,
+  getActionStepStatus,
   logOfStep,
   openRequest,
   type StepAt,
-  standingGlyphs,
-  standingTones,
   stepAtCursor,
   stepAtTurn,
   stepsOf,
@@ -79,7 +79,7 @@ function refusedLines(input: DetailsInput): readonly Line[] {
   ];
 }
 
-const lines: Readonly<Record<ActionStanding, (input: DetailsInput) => readonly Line[]>> = {
+const lines: Readonly<Record<ActionStepStatus, (input: DetailsInput) => readonly Line[]>> = {
   waiting: (input) => [
     lineOf(' Waiting for its turn. It is checked first, and you confirm it.', 'dim'),
     ...items(input.at.step.blocked, statusGlyphs.warning, input.columns, 'warning'),
@@ -117,7 +117,7 @@ const lines: Readonly<Record<ActionStanding, (input: DetailsInput) => readonly L
 };
 
 function stepDetails(screen: Screen, at: StepAt, columns: number): readonly Line[] {
-  return lines[actionStanding(at)]({ screen, at, columns });
+  return lines[getActionStepStatus(at)]({ screen, at, columns });
 }
 
 const gap = '  ';
@@ -139,17 +139,17 @@ function timeText({ progress: { startedAt, endedAt, state } }: StepAt, now: numb
 function rowsOf(steps: readonly StepAt[], now: number): readonly Line[] {
   const width = (texts: readonly string[]): number => Math.max(0, ...texts.map(displayWidth));
   const nameWidth = Math.min(maxNameWidth, width(steps.map(({ step }) => step.name)));
-  const statusWidth = width(steps.map((at) => actionStatusLabels[actionStanding(at)]));
+  const statusWidth = width(steps.map((at) => actionStatusLabels[getActionStepStatus(at)]));
   const times = steps.map((at) => timeText(at, now));
   const timeWidth = width(times);
   return steps.map((at, index) => {
-    const standing = actionStanding(at);
-    const tone = standingTones[standing];
+    const status = getActionStepStatus(at);
+    const tone = actionStatusTones[status];
     const time = timeWidth === 0 ? '' : `${toWidth(times[index] ?? '', timeWidth, 'right')}${gap}`;
     return [
-      piece(`${standingGlyphs[standing] ?? wheelAt(now)} `, tone),
+      piece(`${actionStatusGlyphs[status] ?? wheelAt(now)} `, tone),
       piece(`${padEnd(clipMiddle(at.step.name, nameWidth), nameWidth)}${gap}`, tone === 'dim' ? 'plain' : tone),
-      piece(`${toWidth(actionStatusLabels[standing], statusWidth)}${gap}${time}`, tone),
+      piece(`${toWidth(actionStatusLabels[status], statusWidth)}${gap}${time}`, tone),
       piece(steps.length > 1 ? (at.progress.words ?? '') : '', 'dim'),
     ];
   });
@@ -164,15 +164,15 @@ function getStepQuestion(state: ActionState | null): ConfirmQuestion | null {
 function nextLine(screen: Screen, state: ActionState, columns: number): readonly Line[] {
   const turn = stepAtTurn(state);
   if (!turn) return [lineOf(' Enter goes back.', 'dim')];
-  const standing = actionStanding(turn);
+  const status = getActionStepStatus(turn);
   if (screen.cluster().readOnly) return [lineOf(' this context is read-only', 'warning')];
   const isOnly = state.plan.steps.length === 1;
-  if (standing === 'refused' || standing === 'failed') {
+  if (status === 'refused' || status === 'failed') {
     if (isOnly) return [lineOf(' Esc goes back.', 'dim')];
     const ways = `${userKey('retry', 'r')} retries, ${userKey('skip', 's')} skips, Esc cancels the rest`;
     return hanging(' ', `${turn.step.name}: ${ways}`, columns, 'bold');
   }
-  if (standing !== 'confirming') {
+  if (status !== 'confirming') {
     const escapeHint = isActionInProgress(state)
       ? 'goes back; the action continues'
       : 'cancels; nothing has started yet';
@@ -201,8 +201,8 @@ function content(screen: Screen, columns: number): PageContent {
   }
   const steps = stepsOf(state);
   // With a single step, its row already shows the request's status.
-  const standing = steps.length === 1 ? [] : [describeActionProgress(state)];
-  const title = [capital(state.plan.title), clusterTitle(screen), ...standing].join(' · ');
+  const status = steps.length === 1 ? [] : [describeActionProgress(state)];
+  const title = [capital(state.plan.title), clusterTitle(screen), ...status].join(' · ');
   return {
     head: [lineOf(` ${title}`, 'bold'), ...nextLine(screen, state, columns)],
     rows: rowsOf(steps, nowOf(screen)),

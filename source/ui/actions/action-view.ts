@@ -58,14 +58,14 @@ export function logOfStep(screen: Screen): { readonly address: string; readonly 
 }
 
 /** The status shown to the user. A step that was not allowed counts as refused rather than failed. */
-export type ActionStanding = ActionProgress['state'] | 'refused';
+export type ActionStepStatus = ActionProgress['state'] | 'refused';
 
-export function actionStanding({ step, progress }: StepAt): ActionStanding {
+export function getActionStepStatus({ step, progress }: StepAt): ActionStepStatus {
   const isRefused = progress.state === 'failed' && step.blocked.length > 0;
   return isRefused ? 'refused' : progress.state;
 }
 
-export const actionStatusLabels: Readonly<Record<ActionStanding, string>> = {
+export const actionStatusLabels: Readonly<Record<ActionStepStatus, string>> = {
   waiting: 'waiting',
   checking: 'checking',
   confirming: 'waiting for confirmation',
@@ -78,7 +78,7 @@ export const actionStatusLabels: Readonly<Record<ActionStanding, string>> = {
 };
 
 /** A status with null shows the spinner. */
-export const standingGlyphs: Readonly<Record<ActionStanding, string | null>> = {
+export const actionStatusGlyphs: Readonly<Record<ActionStepStatus, string | null>> = {
   waiting: '·',
   checking: null,
   confirming: '?',
@@ -90,7 +90,7 @@ export const standingGlyphs: Readonly<Record<ActionStanding, string | null>> = {
   skipped: '–',
 };
 
-export const standingTones: Readonly<Record<ActionStanding, Tone>> = {
+export const actionStatusTones: Readonly<Record<ActionStepStatus, Tone>> = {
   waiting: 'dim',
   checking: 'plain',
   confirming: 'bold',
@@ -108,7 +108,7 @@ export const capital = (text: string): string => text.slice(0, 1).toUpperCase() 
 function describeOutcomes(state: ActionState): string {
   const counts = new Map<string, number>();
   for (const at of stepsOf(state)) {
-    const how = at.progress.state === 'waiting' ? 'not started' : actionStatusLabels[actionStanding(at)];
+    const how = at.progress.state === 'waiting' ? 'not started' : actionStatusLabels[getActionStepStatus(at)];
     counts.set(how, (counts.get(how) ?? 0) + 1);
   }
   return [...counts].map(([how, count]) => `${count} ${how}`).join(', ');
@@ -120,7 +120,7 @@ export function describeActionProgress(state: ActionState): string {
   const turn = stepAtTurn(state);
   if (turn) {
     const place = all.length > 1 ? `${turn.index + 1} of ${all.length} · ` : '';
-    return `${place}${actionStatusLabels[actionStanding(turn)]}`;
+    return `${place}${actionStatusLabels[getActionStepStatus(turn)]}`;
   }
   const isDone = all.length > 0 && all.every(({ progress }) => progress.state === 'done');
   return isDone ? 'done' : describeOutcomes(state);
@@ -132,7 +132,7 @@ export function actionHeaderText(state: ActionState | null): { readonly text: st
   const turn = stepAtTurn(state);
   if (!turn) return { text: `${state.plan.title}: ${describeActionProgress(state)}`, short: state.plan.title };
   const short = `${state.plan.title} ${turn.index + 1}/${state.plan.steps.length}`;
-  return { text: `${short}: ${turn.step.name} · ${actionStatusLabels[actionStanding(turn)]}`, short };
+  return { text: `${short}: ${turn.step.name} · ${actionStatusLabels[getActionStepStatus(turn)]}`, short };
 }
 
 /** Adapts the action page to the guard that drops keys typed before the user could have read a question. */

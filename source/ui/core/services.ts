@@ -8,9 +8,9 @@ import { type Line, lineOf, piece } from '../text/lines.ts';
 import type { Screen } from './screen.ts';
 
 /** `over` means that the service has finished or is not needed on this node. */
-type Standing = 'up' | 'down' | 'over';
+type ServiceStatus = 'up' | 'down' | 'over';
 
-export function serviceStanding(service: Service): Standing {
+export function getServiceStatus(service: Service): ServiceStatus {
   const { up, total } = countServices([service]);
   if (total === 0) return 'over';
   return up === 1 ? 'up' : 'down';
@@ -18,8 +18,8 @@ export function serviceStanding(service: Service): Standing {
 
 /** Puts the services that are down first, and keeps talosctl's order otherwise. */
 export const orderServices = memoize((services: readonly Service[]): readonly Service[] => [
-  ...services.filter((service) => serviceStanding(service) === 'down'),
-  ...services.filter((service) => serviceStanding(service) !== 'down'),
+  ...services.filter((service) => getServiceStatus(service) === 'down'),
+  ...services.filter((service) => getServiceStatus(service) !== 'down'),
 ]);
 
 /**
@@ -31,7 +31,7 @@ export function serviceIndex(ordered: readonly Service[], chosen: string | null)
   if (!first) return -1;
   const at = ordered.findIndex(({ id }) => id === chosen);
   if (at >= 0) return at;
-  if (serviceStanding(first) === 'down') return 0;
+  if (getServiceStatus(first) === 'down') return 0;
   return Math.max(
     0,
     ordered.findIndex(({ id }) => id === 'kubelet'),
@@ -47,16 +47,16 @@ const roomForEvents = 44;
 
 /** Returns e.g. "● running, healthy" or "▲ failed · exit code 1", in exactly `columns` columns. */
 export function stateLine(service: Service, columns: number): Line {
-  const standing = serviceStanding(service);
+  const status = getServiceStatus(service);
   const health = service.state === 'Running' ? healthSuffixes[service.health] : '';
-  const state = `${glyphs[standing]} ${formatServiceState(service)}${health}`;
+  const state = `${glyphs[status]} ${formatServiceState(service)}${health}`;
   // The event of a running service only says that it has started, or has passed its health check.
-  const isNews = standing === 'down' || (columns >= roomForEvents && standing === 'over');
+  const isNews = status === 'down' || (columns >= roomForEvents && status === 'over');
   const event = isNews ? lastEventOf(service) : '';
   const text = toWidth(event === '' ? state : `${state} · ${event}`, columns);
-  if (standing === 'down') return lineOf(text, 'warning');
+  if (status === 'down') return lineOf(text, 'warning');
   return [
-    piece(text.slice(0, 1), standing === 'up' ? 'passed' : 'dim'),
+    piece(text.slice(0, 1), status === 'up' ? 'passed' : 'dim'),
     piece(text.slice(1, state.length)),
     piece(text.slice(state.length), 'dim'),
   ];

@@ -31,7 +31,7 @@ function linesOf(file: DeployFile, columns: number): readonly Line[] {
   ];
 }
 
-const standing = (file: DeployFile): readonly [string, Tone] => {
+const describeFileStatus = (file: DeployFile): readonly [string, Tone] => {
   if (isNew(file)) return ['new', 'passed'];
   return isChanged(file) ? ['replaces your file', 'warning'] : ['unchanged', 'dim'];
 };
@@ -65,7 +65,7 @@ function content(screen: Screen, columns: number): PageContent {
       ...hanging(' ', describeSideEffects(source, choices), columns, 'dim'),
     ],
     rows: files.map((one) => {
-      const [message, tone] = standing(one);
+      const [message, tone] = describeFileStatus(one);
       return [piece(padEnd(one.file, width)), piece(message, tone)];
     }),
     keys: files.map((one) => one.file),

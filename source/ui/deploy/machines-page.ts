@@ -110,7 +110,7 @@ const introduction = () => [
 ];
 
 /** Returns the row's status text and tone, and any warning beyond the usual explanation of the situation. */
-function standingOf(state: DeployState, address: string): readonly [string, Tone, warning: string | null] {
+function getMachineStatus(state: DeployState, address: string): readonly [string, Tone, warning: string | null] {
   const situation = state.seen[address]?.situation;
   const machine = state.machines[address];
   if (!situation) return ['connecting', 'reading', null];
@@ -125,7 +125,7 @@ function standingOf(state: DeployState, address: string): readonly [string, Tone
 
 function rowOf(state: DeployState, address: string): Line {
   const machine = state.machines[address];
-  const [text, tone] = standingOf(state, address);
+  const [text, tone] = getMachineStatus(state, address);
   const isReading = !machine && state.seen[address]?.situation === 'waiting';
   return [
     piece(toWidth(address, addressWidth)),
@@ -145,7 +145,7 @@ function content(screen: Screen, columns: number): PageContent {
   }
   const one = seen[address];
   const machine = machines[address];
-  const [, , warning] = standingOf(state, address);
+  const [, , warning] = getMachineStatus(state, address);
   return {
     head,
     rows: addresses.map((each) => rowOf(state, each)),

@@ -52,7 +52,7 @@ function giveUpContent({ record }: DeployState, columns: number): PageContent {
   };
 }
 
-function standing(
+function getMachineStatus(
   { situation, isReady, isLeftOut, etcd }: DeployedMachine,
   member: MemberObservation | null,
 ): [string, Tone] {
@@ -117,7 +117,7 @@ function content(screen: Screen, columns: number): PageContent {
     head: [...progressLines(phases, screen.now(), columns, 0), blank],
     rows: machines.map((machine) => {
       const one = seen[machine.address];
-      const [statusText, tone] = one ? standing(machine, one.member) : ['connecting', 'reading' as const];
+      const [statusText, tone] = one ? getMachineStatus(machine, one.member) : ['connecting', 'reading' as const];
       const role = machine.role === 'controlplane' ? 'control plane' : 'worker';
       return [
         piece(toWidth(machine.hostname, nameWidth)),

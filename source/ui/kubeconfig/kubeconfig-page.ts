@@ -30,7 +30,7 @@ import {
 
 export const valueAtCursor = (screen: Screen): string => settingAtCursor(screen)?.value ?? '';
 
-function standing(
+function describeStatus(
   { isReading, failure, look }: KubeconfigState,
   isWritten: boolean,
   isTyping: boolean,
@@ -116,7 +116,7 @@ function content(screen: Screen, columns: number): PageContent {
   const { written, problem } = screen.view.getState().kubeconfig;
   const [message, tone] =
     problem === null
-      ? standing(files, written !== null, pageView(screen, 'kubeconfig').field !== null)
+      ? describeStatus(files, written !== null, pageView(screen, 'kubeconfig').field !== null)
       : ([`${statusGlyphs.blocked} not written`, 'blocked'] as const);
   return {
     head: [lineOf(` Kubeconfig · ${clusterTitle(screen)}`, 'bold'), [piece(` ${sanitizeLine(message)}`, tone)]],

@@ -35,7 +35,7 @@ function stepped(order: LogOrder, from: LinePlace, steps: number): LinePlace | u
   return (-steps >= toTheFirst ? first : order.before(from, -steps).at(-1)) ?? from;
 }
 
-interface Standing {
+interface PausedViewport {
   readonly top: LinePlace;
   readonly cursor: LinePlace;
   readonly places: readonly LinePlace[];
@@ -45,12 +45,12 @@ interface Standing {
  * Computes what a paused log shows, or null if it has no lines. If a filter, new row heights or a resize moved the
  * cursor off the screen, it is centred again. If they left free space, earlier lines fill it.
  */
-function standingOf(
+function resolvePausedViewport(
   order: LogOrder,
   pause: LogPause,
   { rows, heightOf }: WindowSize,
   isSameOrder: boolean,
-): Standing | null {
+): PausedViewport | null {
   const cursor = nearest(order, pause.cursor);
   if (!cursor) return null;
   const at = (place: LinePlace | null) => {
@@ -89,8 +89,8 @@ export function createLogReader(options: LookerOptions): LogReader {
 
   const numberOf = numbering();
 
-  const standing = (order: LogOrder, pause: LogPause, size: WindowSize): Standing | null =>
-    standingOf(order, pause, size, numberOf(order) === pause.seen.order);
+  const getViewport = (order: LogOrder, pause: LogPause, size: WindowSize): PausedViewport | null =>
+    resolvePausedViewport(order, pause, size, numberOf(order) === pause.seen.order);
 
   /** Counts the lines since the pause. A filter that was set later only counts from then on. */
   function arrivedSince(order: LogOrder, seen: LineCountsAtPause): number {
@@ -105,13 +105,13 @@ export function createLogReader(options: LookerOptions): LogReader {
     const { pause } = view;
     if (!pause) return { places: followed.places(order, size), cursor: null, unseen: 0 };
     followed.leave();
-    const { places, cursor } = standing(order, pause, size) ?? { places: [], cursor: null };
+    const { places, cursor } = getViewport(order, pause, size) ?? { places: [], cursor: null };
     const arrived = arrivedSince(order, pause.seen);
     return { places, cursor, unseen: unseenOf(order, arrived, places.at(-1)) };
   }
 
   function topNow({ pause }: LogView, order: LogOrder, size: WindowSize): LinePlace | undefined {
-    return pause ? standing(order, pause, size)?.top : followed.places(order, size)[0];
+    return pause ? getViewport(order, pause, size)?.top : followed.places(order, size)[0];
   }
 
   function getLineCounts({ pause }: LogView, order: LogOrder): LineCountsAtPause {

@@ -7,7 +7,7 @@ import { isSilent, type NodeRecord } from '../../domain/node.ts';
 import { andMore } from '../../domain/words.ts';
 import { clip, clipMiddle, displayWidth, fitParts, toWidth, wrapWords } from '../../text/width.ts';
 import { contactText } from '../../views/words.ts';
-import { serviceStanding, servicesNotice } from '../core/services.ts';
+import { getServiceStatus, servicesNotice } from '../core/services.ts';
 import { healthTones } from '../core/theme.ts';
 import { glyphs, type NodeCells, percent, unknownCell } from '../format/cells.ts';
 import { bitRateText } from '../format/graph.ts';
@@ -170,7 +170,7 @@ function problemLines({ node, planned, columns }: CardInput, rows: number): read
 function servicesLine({ node, planned, columns }: CardInput): Line {
   const label = piece('services  ', 'dim');
   const services = lastValue(node.facts.services);
-  const up = (services ?? []).filter((service) => serviceStanding(service) === 'up');
+  const up = (services ?? []).filter((service) => getServiceStatus(service) === 'up');
   // The line above already gives the reason and the start time.
   if (contactText(node) !== null && (node.contact.state !== 'waiting' || services === null)) {
     return [label, piece(services ? `last known: ${up.length} healthy` : 'unknown', 'dim')];

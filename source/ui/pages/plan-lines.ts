@@ -34,7 +34,7 @@ export function findingsAtNode({ checks }: Plan, address: string): readonly Find
 }
 
 /** Returns a label such as "✖ 1 blocked" or "▲ 2 warnings", which is empty if there are no findings. */
-export function standingOf(findings: readonly Finding[]): Verdict {
+export function summarizeNodeFindings(findings: readonly Finding[]): Verdict {
   const blocked = findings.filter(({ status, isOverridden }) => status === 'blocked' && !isOverridden).length;
   if (blocked > 0) return { text: `${statusGlyphs.blocked} ${blocked} blocked`, tone: 'blocked' };
   if (findings.length === 0) return { text: '', tone: 'plain' };

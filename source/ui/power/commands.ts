@@ -182,12 +182,8 @@ export function targetOfUpgrade(screen: Screen): UpgradeTarget | null {
   if (power?.request.task.kind !== 'apply') return null;
   const { changes = {} } = screen.upgrade.survey.getState();
   const found = power.request.addresses.map((address) => {
-    const standing = changes[address];
-    return standing?.kind === 'ready'
-      ? standing.change.upgrade
-      : standing?.kind === 'left out'
-        ? standing.upgrade
-        : undefined;
+    const status = changes[address];
+    return status?.kind === 'ready' ? status.change.upgrade : status?.kind === 'left out' ? status.upgrade : undefined;
   });
   return found.find((target) => target !== undefined) ?? null;
 }

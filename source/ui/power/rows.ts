@@ -4,7 +4,7 @@ import { displayWidth, toWidth } from '../../text/width.ts';
 import type { Screen } from '../core/screen.ts';
 import { fitNames, roleText } from '../format/cells.ts';
 import { pageView } from '../pages/commands.ts';
-import { standingOf } from '../pages/plan-lines.ts';
+import { summarizeNodeFindings } from '../pages/plan-lines.ts';
 import { formatCheckRows, formatFoldedRow, isFolded, listUnfolded } from '../text/check-lines.ts';
 import { type Line, piece, statusGlyphs } from '../text/lines.ts';
 import { optionsOf, type PowerOption } from './options.ts';
@@ -45,8 +45,8 @@ function optionRows({ request, abilities }: PowerNow): readonly PowerRow[] {
   }));
 }
 
-function standing(plan: PowerPlan, address: string): Line {
-  const { text, tone } = standingOf(findingsAbout(plan, address));
+function findingCountLine(plan: PowerPlan, address: string): Line {
+  const { text, tone } = summarizeNodeFindings(findingsAbout(plan, address));
   return text === '' ? [] : [piece(`${text}${gap}`, tone)];
 }
 
@@ -78,7 +78,7 @@ function nodeRows({ plan, request }: PowerNow, columns: number): readonly PowerR
       line: [
         piece(`${order}${gap}${toWidth(names[index] ?? '', width)}${gap}${role}`),
         // With a single node, the checks below give the same information.
-        ...(nodes.length === 1 ? [] : standing(plan, node.address)),
+        ...(nodes.length === 1 ? [] : findingCountLine(plan, node.address)),
         piece(isApply ? changesOf(plan, node) : (node.place ?? ''), 'dim'),
       ],
     };

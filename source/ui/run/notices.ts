@@ -38,8 +38,8 @@ export function describeRunForHeader(view: RunView): string | null {
   if (isInFinalCheck(state)) return `${noun}: final check`;
   const name = nodeAtTurn(view)?.name ?? '';
   const isUnfinished = state.phase === 'failed' && turnOf(state)?.own.condition === 'on its way';
-  const standing = isUnfinished ? 'not finished; choose what to do next' : phaseLabels[state.phase];
-  return `${noun} ${Math.min(state.at + 1, state.plan.nodes.length)}/${state.plan.nodes.length}: ${name} · ${standing}`;
+  const status = isUnfinished ? 'not finished; choose what to do next' : phaseLabels[state.phase];
+  return `${noun} ${Math.min(state.at + 1, state.plan.nodes.length)}/${state.plan.nodes.length}: ${name} · ${status}`;
 }
 
 /**

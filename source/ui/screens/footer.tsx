@@ -29,7 +29,7 @@ interface Item {
   readonly isUrgent: boolean;
 }
 
-export interface FooterStanding {
+export interface FooterKeyStatus {
   readonly canAct: boolean;
   readonly isUrgent: boolean;
   /** The current footer label, or null for none. It defaults to the binding's label. */
@@ -45,7 +45,7 @@ function rankOf({ name = '', keys }: Binding, isUrgent: boolean): number {
 /** If two keys have the same label, only the first is listed. */
 function itemsOf(
   focus: Focus,
-  standing: (binding: Binding) => FooterStanding,
+  getStatus: (binding: Binding) => FooterKeyStatus,
   all: readonly Binding[],
 ): readonly Item[] {
   const usedLabels = new Set<string | null>();
@@ -53,7 +53,7 @@ function itemsOf(
     const { keys, footer, footerNow, focus: owners } = binding;
     // Keys of other pages are skipped early, because checking their availability can be slow or impossible.
     if ((footer === null && !footerNow) || !owners.includes(focus) || usedLabels.has(footer)) return [];
-    const { canAct, isUrgent, footer: now = footer } = standing(binding);
+    const { canAct, isUrgent, footer: now = footer } = getStatus(binding);
     if (!canAct || now === null || usedLabels.has(now)) return [];
     usedLabels.add(footer ?? now).add(now);
     const [key = ''] = keys;
@@ -66,10 +66,10 @@ function itemsOf(
 export function footerLine(
   focus: Focus,
   columns: number,
-  standing: (binding: Binding) => FooterStanding,
+  getStatus: (binding: Binding) => FooterKeyStatus,
   all: readonly Binding[] = bindings,
 ): Line {
-  const items = itemsOf(focus, standing, all);
+  const items = itemsOf(focus, getStatus, all);
   const byRank = items.toSorted((a, b) => a.rank - b.rank);
   const fitting = new Set<Item>();
   let room = columns - 1;
@@ -167,11 +167,11 @@ export function Footer({ screen, columns, colours }: FooterProps): ReactElement 
   if (open) return <FieldLine field={open} columns={columns} colours={colours} />;
   if (note !== null) return <Text wrap="truncate">{` ${clip(note, columns - 2)}`}</Text>;
   const shownFilter = focus === 'table' && filter !== '' ? ` filter: ${filter} (esc clears it)  ` : '';
-  const standing = ({ unavailable, urgent, footerNow }: Binding): FooterStanding => ({
+  const getStatus = ({ unavailable, urgent, footerNow }: Binding): FooterKeyStatus => ({
     canAct: !unavailable?.(screen),
     isUrgent: urgent?.(screen) === true,
     footer: footerNow?.(screen),
   });
-  const keys = footerLine(focus, columns - displayWidth(shownFilter), standing, screen.bindings);
+  const keys = footerLine(focus, columns - displayWidth(shownFilter), getStatus, screen.bindings);
   return <KeysLine filter={shownFilter} keys={keys} columns={columns} />;
 }

@@ -98,7 +98,7 @@ function leave(screen: Screen): void {
 }
 
 /** Returns the glyph, text and tone for a node's collection status. */
-function standing(part: SupportPart | undefined): readonly [string, string, Tone] {
+function describeNodeStatus(part: SupportPart | undefined): readonly [string, string, Tone] {
   if (!part) return ['', 'not collected yet', 'dim'];
   const { collected, state, progress } = part;
   if (state === 'waiting') return ['', 'waiting', 'dim'];
@@ -128,7 +128,7 @@ function rowsOf(screen: Screen): readonly Line[] {
   const names = fitNames(nodes, maxNameWidth);
   const width = Math.max(...[...settings.map(({ label }) => label), ...names].map(displayWidth));
   const states = nodes.map(({ address, name }, at) => {
-    const [glyph, text, tone] = standing(partOf(screen, address));
+    const [glyph, text, tone] = describeNodeStatus(partOf(screen, address));
     const state = [glyph, sanitizeLine(text)].filter(Boolean).join(' ');
     return [piece(toWidth(names[at] ?? name, width)), piece(`  ${state}`, tone)];
   });

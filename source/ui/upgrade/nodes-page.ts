@@ -9,7 +9,7 @@ import { cursorIndex } from '../core/view-state.ts';
 import { fitNames, roleText, unknownCell } from '../format/cells.ts';
 import { pageView } from '../pages/commands.ts';
 import type { PageContent } from '../pages/page.ts';
-import { findingLines, findingsAtNode, standingOf, stepLines } from '../pages/plan-lines.ts';
+import { findingLines, findingsAtNode, stepLines, summarizeNodeFindings } from '../pages/plan-lines.ts';
 import { type ColumnLayout, cellText, columnGap, placeColumns } from '../text/columns.ts';
 import { quieted } from '../text/commands.ts';
 import { hanging, type Line, labelled, paragraphs, piece, statusGlyphs } from '../text/lines.ts';
@@ -123,7 +123,7 @@ function rowsOf(plan: Plan, room: number): readonly Line[] {
   const images = plan.nodes.map(imageTexts);
   const installersDiffer = new Set(images.flatMap(({ installer }) => installer || [])).size > 1;
   const rows = plan.nodes.map((node, index) => {
-    const stands = standingOf(findingsAtNode(plan, node.address));
+    const stands = summarizeNodeFindings(findingsAtNode(plan, node.address));
     const { image = '', installer = '' } = images[index] ?? {};
     const cells = [
       node.part === 'upgrade' ? String(index + 1) : unknownCell,

@@ -180,7 +180,7 @@ export async function openRestoreLab(
         say: (lines: readonly MessageLine[]) =>
           tell(lines.map((line) => (typeof line === 'string' ? line : `command: ${line.command}`)).join('\n')),
         printedAt: () => saidAt,
-        setStanding: () => {},
+        setStatusLines: () => {},
         confirm: (name: string, purpose: string) => tell(`Type ${name} to ${purpose}`),
         async request(wanted: string, without: string) {
           await tell(`Type 1 to ${without}, or ${wanted}`);

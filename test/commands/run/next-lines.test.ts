@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { nextLines } from '../../../source/commands/run/next-lines.ts';
-import { signOfLife, standingLines } from '../../../source/commands/run/standing-lines.ts';
+import { fullRunStatusLines, signOfLife } from '../../../source/commands/run/standing-lines.ts';
 import { plainLine } from '../../../source/commands/shared/dialogue.ts';
 import { advance, begin } from '../../../source/domain/run/machine.ts';
 import type { ProgressStep } from '../../../source/domain/run/progress.ts';
@@ -186,7 +186,7 @@ describe('where a run stands', () => {
     const state = working().state();
     const drain = step('drain', { state: 'running', startedAt: at - 14 * second });
     const view = reported(state, [step('pull', { state: 'done' }), drain]);
-    const lines = standingLines(view, { at, blocked: [] }).map(plainLine);
+    const lines = fullRunStatusLines(view, { at, blocked: [] }).map(plainLine);
     expect(lines.slice(0, 3)).toEqual(['m1mac is being upgraded', 'intel: waiting', 'pi: waiting']);
     expect(lines).toContain('m1mac: drain since 14 s');
     expect(signOfLife(view, { at, blocked: [] })).toEqual(['m1mac: drain since 14 s']);
@@ -207,7 +207,7 @@ describe('where a run stands', () => {
       'drain: default/web has been waiting for 1 min: disruption budget default/web allows no eviction',
     );
     expect(lines.join('\n')).not.toContain('soon');
-    expect(standingLines(view, { at, blocked }).join('\n')).toContain('Wait: ');
+    expect(fullRunStatusLines(view, { at, blocked }).join('\n')).toContain('Wait: ');
   });
 
   it('gives no sign of life while it waits for the user', () => {
@@ -231,7 +231,7 @@ it('has harmless words for whatever happens, also with hostile names', () => {
       const now = ours(state, { step: state.step ? followed(state) : null });
       const lines = [
         ...nextLines(before, now, at),
-        ...standingLines(now, { at, blocked: [] }),
+        ...fullRunStatusLines(now, { at, blocked: [] }),
         ...signOfLife(now, { at, blocked: [] }),
       ].map(plainLine);
       for (const line of lines) {

@@ -37,7 +37,7 @@ describe('an answer', () => {
 
   it('is no empty line: that says where it stands, and asks again', async () => {
     const { open, type, answers, lines, dialogue } = openTerminal();
-    dialogue.setStanding(() => ['intel: drain since 10 s']);
+    dialogue.setStatusLines(() => ['intel: drain since 10 s']);
     open();
     await type('');
     await type('  ');

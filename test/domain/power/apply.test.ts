@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { ChangeStanding } from '../../../source/domain/apply/change.ts';
+import type { ConfigChangeStatus } from '../../../source/domain/apply/change.ts';
 import { applyDoes, configurationFindings } from '../../../source/domain/power/apply.ts';
 import type { ApplyTask } from '../../../source/domain/power/types.ts';
 import type { PlanInput } from '../../../source/domain/preflight/plan.ts';
@@ -8,7 +8,7 @@ import { makeNode } from '../../helpers/nodes.ts';
 const task: ApplyTask = { kind: 'apply', source: 'folder', trial: 120, kubernetes: false };
 const [ryzen, intel] = ['192.168.1.101', '192.168.1.102'] as const;
 
-const inputWith = (changes: Readonly<Record<string, ChangeStanding>>) =>
+const inputWith = (changes: Readonly<Record<string, ConfigChangeStatus>>) =>
   ({
     nodes: [makeNode(ryzen, { hostname: 'ryzen' }), makeNode(intel, { hostname: 'intel' })],
     survey: { changes },

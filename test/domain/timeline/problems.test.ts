@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { timelineEntries } from '../../../source/domain/timeline/entries.ts';
 import type { TimelineNote } from '../../../source/domain/timeline/notes.ts';
-import { standingFacts, type Watching, watchSpells } from '../../../source/domain/timeline/observe.ts';
+import { buildBaselineNotes, type Watching, watchSpells } from '../../../source/domain/timeline/observe.ts';
 import { selectLiveProblems } from '../../../source/state/findings.ts';
 import { selectEtcd, selectNodes } from '../../../source/state/selectors.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
@@ -51,7 +51,7 @@ it('notes the etcd leader once, even if another one was noted before the clock w
   const moment = { nodes: homelabNodes, etcd: selectEtcd(state), members: null, problem: null };
   const machine = { id: null, name: 'other', address: '192.168.1.9' };
   const future: TimelineNote = { kind: 'leader', machine, at: readAt + 7_200_000 };
-  const first = standingFacts({ ...moment, at: readAt }, [future]);
-  const second = standingFacts({ ...moment, at: readAt + 1000 }, [future, ...first]);
+  const first = buildBaselineNotes({ ...moment, at: readAt }, [future]);
+  const second = buildBaselineNotes({ ...moment, at: readAt + 1000 }, [future, ...first]);
   expect(second.find(({ kind }) => kind === 'leader')?.at).toBe(readAt);
 });

@@ -69,7 +69,7 @@ interface LastPrintedPlan {
   plan: Plan | null;
 }
 
-function standingOf({ plan }: LastPrintedPlan): readonly string[] {
+function preflightStatusLines({ plan }: LastPrintedPlan): readonly string[] {
   if (!plan) return [];
   const reading = readingOf(plan);
   return [reading.length > 0 ? `still loading: ${reading.join(', ')}` : planVerdict(plan).text];
@@ -85,7 +85,7 @@ interface Watch {
 function watchChecks({ dialogue, upgrade, cluster }: Planning, choices: Choices, printed: LastPrintedPlan): Watch {
   const { promise: known, resolve } = Promise.withResolvers<void>();
   let timer: NodeJS.Timeout | null = null;
-  const life = setInterval(() => void dialogue.say(standingOf(printed)), lifeMs);
+  const life = setInterval(() => void dialogue.say(preflightStatusLines(printed)), lifeMs);
   const deadline = setTimeout(() => {
     void dialogue.say(['some requests timed out']);
     clearInterval(life);
@@ -105,14 +105,14 @@ function watchChecks({ dialogue, upgrade, cluster }: Planning, choices: Choices,
     timer ??= setTimeout(printChanges, gatherMs);
   };
   const unsubscribes = [upgrade.survey.subscribe(onChange), cluster.subscribe(onChange)];
-  dialogue.setStanding(() => standingOf(printed));
+  dialogue.setStatusLines(() => preflightStatusLines(printed));
   printChanges();
   return {
     known,
     stop() {
       for (const one of [timer, life, deadline]) clearTimeout(one ?? undefined);
       for (const unsubscribe of unsubscribes) unsubscribe();
-      dialogue.setStanding(() => []);
+      dialogue.setStatusLines(() => []);
     },
   };
 }

@@ -122,7 +122,7 @@ async function connect(options: PlainOptions): Promise<Choices | null> {
   const name = lastValue(clusterName) ?? context;
   const unfinished = run.unfinished(name);
   await dialogue.say([`connecting to ${name}`, ...(unfinished === null ? [] : [unfinished])]);
-  dialogue.setStanding(() => [`still connecting to ${name}`, ...nodeLines(options).slice(0, maxPrintedNodes)]);
+  dialogue.setStatusLines(() => [`still connecting to ${name}`, ...nodeLines(options).slice(0, maxPrintedNodes)]);
   run.open();
   const runLookup = waitForRunLookup(run);
   const choosing = upgrade.commandLine?.() ?? Promise.resolve(upgrade.defaults);
@@ -138,7 +138,7 @@ async function connect(options: PlainOptions): Promise<Choices | null> {
     if (isHopeless) throw new AppError('unavailable', 'no node responds', 'see the lines above');
     await runLookup;
   }
-  dialogue.setStanding(() => []);
+  dialogue.setStatusLines(() => []);
   return run.getState().kind === 'none' ? choosing : null;
 }
 

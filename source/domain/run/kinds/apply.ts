@@ -84,7 +84,7 @@ export function isApplied({ own: { before, seen, condition } }: Turn): boolean {
   return condition === 'not as planned' && wanted !== undefined && active === wanted && disk === wanted;
 }
 
-export interface ApplyStanding {
+export interface ApplyCommandStatus {
   readonly action: Action;
   /** This is null while talosctl may still be running. */
   readonly end: StepEnd | null;
@@ -98,7 +98,7 @@ interface Judged {
   readonly isMember: boolean;
   /** If true, the run drained the node for this step, so the cordon is its own. */
   readonly isDrained?: boolean;
-  readonly step: ApplyStanding;
+  readonly step: ApplyCommandStatus;
 }
 
 /** This identifies a configuration. If the disk is unreadable (before Talos 1.10), its content is inferred. */
@@ -126,7 +126,7 @@ export function verdictOfApply(judged: Judged): StepVerdict {
 }
 
 /** Describes how somebody else has changed the configuration and what that means, or returns null. */
-function othersChange({ method }: Replacement, used: Place, kept: Place, step: ApplyStanding): string | null {
+function othersChange({ method }: Replacement, used: Place, kept: Place, step: ApplyCommandStatus): string | null {
   const isOnTrial = method === 'trial' && step.action === 'apply';
   // Any permanent change made during a trial builds on the trial, and so writes it to the disk.
   if (used === 'new' && kept === 'new' && isOnTrial && step.end !== null) {
@@ -142,7 +142,7 @@ function othersChange({ method }: Replacement, used: Place, kept: Place, step: A
 }
 
 /** Only a successful permanent change writes to the disk. */
-function assumedDisk({ method }: Replacement, { action, end }: ApplyStanding): Place {
+function assumedDisk({ method }: Replacement, { action, end }: ApplyCommandStatus): Place {
   const isWritten = action !== 'apply' || method !== 'trial';
   return isWritten && isCodeZero(end) ? 'new' : 'old';
 }
@@ -159,7 +159,7 @@ function settled({ before, now, isMember, isDrained }: Judged, { method }: Repla
 }
 
 /** Any other command stops the trial's timer, even if that command is refused. */
-function onTrial({ action, end, isTrialOver }: ApplyStanding): StepVerdict {
+function onTrial({ action, end, isTrialOver }: ApplyCommandStatus): StepVerdict {
   if (end === null) return waiting('on its way', []);
   const isEndless = isTrialOver || (action !== 'apply' && !isCodeZero(end));
   return isEndless
@@ -179,7 +179,7 @@ function staged({ before, now, step: { action, end } }: Judged): StepVerdict {
   return { condition: 'staged', reasons: ['it has not rebooted'], isFinal: end.kind === 'code' };
 }
 
-function unchanged({ action, end, isTrialOver }: ApplyStanding): StepVerdict {
+function unchanged({ action, end, isTrialOver }: ApplyCommandStatus): StepVerdict {
   if (end === null) return waiting('on its way', []);
   // After a failed apply, the configuration counts as reverted only if its trial is known to be over.
   if (action === 'apply' && !isCodeZero(end) && !isTrialOver) {

@@ -44,7 +44,7 @@ export interface Judged<Task extends RunTask = RunTask> extends Turn {
 export type HeadingWithDetails = readonly [heading: string, ...sentences: string[]];
 
 /** This records how a node got into its condition. */
-export interface Course {
+export interface ConditionHistory {
   /** This is the last action that was started on the node. */
   readonly action: Action;
   /** This says what the last upgrade left on the disk. */
@@ -82,7 +82,7 @@ export interface Kind<Task extends RunTask = RunTask> extends ActionInfo {
   mayRollBack?(state: RunState, turn: Turn): boolean;
   readonly repairs?: { readonly [Name in Action]?: Repair };
   /** These override the default texts of conditions that mean something else for this kind. */
-  readonly says?: { readonly [Name in Condition]?: (node: RunNode, course: Course) => HeadingWithDetails };
+  readonly says?: { readonly [Name in Condition]?: (node: RunNode, history: ConditionHistory) => HeadingWithDetails };
 }
 
 export type Task = Pick<RunPlan, 'task' | 'step' | 'clusterName' | 'nodes'>;

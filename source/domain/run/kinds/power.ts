@@ -88,7 +88,7 @@ export const resetKind: Kind<Of<'reset'>> = {
   staysAway: (task) => !comesBack(task),
 };
 
-export interface PowerStanding {
+export interface PowerCommandStatus {
   /** This is null while talosctl may still be running. */
   readonly end: StepEnd | null;
   /** This is true if the server refused the command before anything started. */
@@ -102,7 +102,7 @@ interface PowerJudged {
   readonly now: Observation;
   /** This is true if the node has an etcd member. */
   readonly isMember: boolean;
-  readonly step: PowerStanding;
+  readonly step: PowerCommandStatus;
 }
 
 /** The verdict is based on the node's current state. talosctl's report counts only if the node is down. */

@@ -84,7 +84,7 @@ export interface Expected {
   readonly isMember: boolean;
 }
 
-export interface StepStanding {
+export interface UpgradeCommandStatus {
   /** This is null while talosctl may still be running. */
   readonly end: StepEnd | null;
   readonly installed: Installed;
@@ -94,7 +94,12 @@ export interface StepStanding {
  * The verdict is based on the node's current state, never on talosctl's report, because talosctl prints "post check
  * passed" even if Talos went back to the old system (cozystack/talm#175).
  */
-export function verdictOf(before: Before, expected: Expected, now: Observation, step: StepStanding): StepVerdict {
+export function verdictOf(
+  before: Before,
+  expected: Expected,
+  now: Observation,
+  step: UpgradeCommandStatus,
+): StepVerdict {
   if (!now.answers) return notResponding(now);
   const rebooted = hasRebooted(before, now);
   if (rebooted === true) return afterBoot(before, expected, now, step);
@@ -106,7 +111,12 @@ export function verdictOf(before: Before, expected: Expected, now: Observation, 
   return withoutBoot(before, expected, now, { ...step, end: step.end });
 }
 
-function afterBoot(before: Before, expected: Expected, now: Observation, { installed }: StepStanding): StepVerdict {
+function afterBoot(
+  before: Before,
+  expected: Expected,
+  now: Observation,
+  { installed }: UpgradeCommandStatus,
+): StepVerdict {
   const ailments = [...ailmentsOf(before, expected, now), ...cordonReasons(before, now)];
   if (now.version === null) return waiting('not well', ['its version is unknown', ...ailments]);
   const isFinal = now.stage === 'running';
@@ -170,7 +180,7 @@ function withoutBoot(
   before: Before,
   expected: Expected,
   now: Observation,
-  step: StepStanding & { readonly end: StepEnd },
+  step: UpgradeCommandStatus & { readonly end: StepEnd },
 ): StepVerdict {
   const ailments = ailmentsOf(before, expected, now);
   const reasons = [...ailments, ...cordonReasons(before, now)];

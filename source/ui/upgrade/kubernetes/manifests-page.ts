@@ -45,7 +45,7 @@ function answerHintLines(
 }
 
 /** Shows the open question, the work in progress or the result. */
-function standingLines(screen: Screen, columns: number): readonly Line[] {
+function statusLines(screen: Screen, columns: number): readonly Line[] {
   const { question, work, end } = progressOf(screen);
   if (question) return answerHintLines(question, pageView(screen, 'manifests').field !== null, columns);
   if (work) {
@@ -67,7 +67,7 @@ function content(screen: Screen, columns: number): PageContent {
   const head = [
     lineOf(' Manifests of kube-proxy, CoreDNS and the network', 'bold'),
     blank,
-    ...standingLines(screen, columns),
+    ...statusLines(screen, columns),
   ];
   return {
     head,

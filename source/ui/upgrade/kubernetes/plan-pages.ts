@@ -13,7 +13,7 @@ import { fitNames, roleText } from '../../format/cells.ts';
 import { choiceDetails, choiceLines } from '../../pages/choice-rows.ts';
 import { pageView } from '../../pages/commands.ts';
 import type { PageContent } from '../../pages/page.ts';
-import { findingLines, standingOf } from '../../pages/plan-lines.ts';
+import { findingLines, summarizeNodeFindings } from '../../pages/plan-lines.ts';
 import { optionsOf, type PowerOption } from '../../power/options.ts';
 import { findingsAbout } from '../../power/plan.ts';
 import { type ColumnLayout, cellText, columnGap, placeColumns } from '../../text/columns.ts';
@@ -56,7 +56,7 @@ function nodeRows(screen: Screen, now: KubernetesNow, columns: number): readonly
   const steps = Map.groupBy(stepsOf(screen, now), ({ node }) => node);
   const isReading = checks.some(({ id, status }) => id === 'configuration' && status === 'reading');
   const rows = nodes.map((node, index) => {
-    const { text, tone } = standingOf(findingsAbout(now.plan, node.address));
+    const { text, tone } = summarizeNodeFindings(findingsAbout(now.plan, node.address));
     const parts = (steps.get(node) ?? []).map(({ part }) => partNames[part]).join(', ');
     const rest = [
       ...(text === '' ? [] : [piece(`${text}  `, tone)]),
@@ -73,8 +73,8 @@ function nodeRows(screen: Screen, now: KubernetesNow, columns: number): readonly
 }
 
 function nodeDetails(screen: Screen, now: KubernetesNow, node: PowerNode, columns: number): readonly Line[] {
-  const standing = screen.upgrade.survey.getState().changes?.[node.address];
-  const differences = standing?.kind === 'ready' ? standing.change.differences : [];
+  const changeState = screen.upgrade.survey.getState().changes?.[node.address];
+  const differences = changeState?.kind === 'ready' ? changeState.change.differences : [];
   const width = Math.max(...Object.values(partNames).map(displayWidth)) + 1;
   const images = kubernetesParts.flatMap((part) => {
     const change = differences.find((one) => partsIn([one]).includes(part));

@@ -1,22 +1,22 @@
 import { describe, expect, it } from 'vitest';
 import type { Method } from '../../../../source/domain/apply/change.ts';
-import { type ApplyStanding, verdictOfApply } from '../../../../source/domain/run/kinds/apply.ts';
+import { type ApplyCommandStatus, verdictOfApply } from '../../../../source/domain/run/kinds/apply.ts';
 import type { Before, Observation, StepEnd } from '../../../../source/domain/run/types.ts';
 import { beforeApply, bootedWith, has } from '../apply-lab.ts';
 import { exit, silent } from '../run-lab.ts';
 
 const unknown: StepEnd = { kind: 'unknown' };
-const applied: ApplyStanding = { action: 'apply', end: exit(0), isTrialOver: false };
-const applying: ApplyStanding = { ...applied, end: null };
-const refused: ApplyStanding = { ...applied, end: exit(1) };
-const lost: ApplyStanding = { ...applied, end: unknown };
-const over: ApplyStanding = { ...applied, isTrialOver: true };
-const kept: ApplyStanding = { ...applied, action: 'keep' };
-const notKept: ApplyStanding = { ...kept, end: exit(1) };
-const rebooted: ApplyStanding = { ...applied, action: 'reboot' };
-const notRebooted: ApplyStanding = { ...rebooted, end: exit(1) };
+const applied: ApplyCommandStatus = { action: 'apply', end: exit(0), isTrialOver: false };
+const applying: ApplyCommandStatus = { ...applied, end: null };
+const refused: ApplyCommandStatus = { ...applied, end: exit(1) };
+const lost: ApplyCommandStatus = { ...applied, end: unknown };
+const over: ApplyCommandStatus = { ...applied, isTrialOver: true };
+const kept: ApplyCommandStatus = { ...applied, action: 'keep' };
+const notKept: ApplyCommandStatus = { ...kept, end: exit(1) };
+const rebooted: ApplyCommandStatus = { ...applied, action: 'reboot' };
+const notRebooted: ApplyCommandStatus = { ...rebooted, end: exit(1) };
 
-const verdict = (now: Observation, step: ApplyStanding, before: Before) =>
+const verdict = (now: Observation, step: ApplyCommandStatus, before: Before) =>
   verdictOfApply({ before, now, isMember: true, step });
 
 describe('what a node has active and on its disk', () => {

@@ -1,22 +1,22 @@
 import { describe, expect, it } from 'vitest';
 import type { ApplyTask, PowerTask } from '../../../../source/domain/power/types.ts';
-import { type PowerStanding, verdictOfPower } from '../../../../source/domain/run/kinds/power.ts';
+import { type PowerCommandStatus, verdictOfPower } from '../../../../source/domain/run/kinds/power.ts';
 import type { Observation, StepEnd } from '../../../../source/domain/run/types.ts';
 import { reboot, reset, resetVar, rollback, shutdown } from '../power-lab.ts';
 import { before, exit, newVersion, rolledBack, silent, unchanged, upgraded } from '../run-lab.ts';
 
 const unknown: StepEnd = { kind: 'unknown' };
-const ended: PowerStanding = { end: exit(0), isRefused: false, isSequenceDone: false };
-const running: PowerStanding = { ...ended, end: null };
-const reported: PowerStanding = { ...running, isSequenceDone: true };
-const lost: PowerStanding = { ...ended, end: unknown };
-const refused: PowerStanding = { ...ended, end: exit(1), isRefused: true };
+const ended: PowerCommandStatus = { end: exit(0), isRefused: false, isSequenceDone: false };
+const running: PowerCommandStatus = { ...ended, end: null };
+const reported: PowerCommandStatus = { ...running, isSequenceDone: true };
+const lost: PowerCommandStatus = { ...ended, end: unknown };
+const refused: PowerCommandStatus = { ...ended, end: exit(1), isRefused: true };
 
 /** With another boot, and all well. */
 const back: Observation = rolledBack;
 const gone: Observation = { ...silent, member: 'gone' };
 
-function verdict(task: PowerTask, now: Observation, step: PowerStanding, was = before) {
+function verdict(task: PowerTask, now: Observation, step: PowerCommandStatus, was = before) {
   return verdictOfPower(
     { ...(task as Exclude<PowerTask, ApplyTask>), overrides: [] },
     { before: was, now, isMember: true, step },
@@ -135,7 +135,7 @@ it('waits where nothing tells whether it has booted', () => {
 });
 
 describe('one that has come half the way', () => {
-  const failed: PowerStanding = { ...ended, end: exit(1) };
+  const failed: PowerCommandStatus = { ...ended, end: exit(1) };
 
   it.each([
     ['its member has left', { ...unchanged, member: 'gone' }, reset, 'its etcd member is gone'],

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { hasRebooted } from '../../../../source/domain/run/health.ts';
-import { type Expected, type StepStanding, verdictOf } from '../../../../source/domain/run/kinds/upgrade.ts';
+import { type Expected, type UpgradeCommandStatus, verdictOf } from '../../../../source/domain/run/kinds/upgrade.ts';
 import type { Before, Condition, Observation } from '../../../../source/domain/run/types.ts';
 import { before, exit, newVersion, oldVersion, rolledBack, silent, unchanged, upgraded } from '../run-lab.ts';
 
@@ -10,9 +10,9 @@ const expected: Expected = {
   extensions: ['amd-ucode'],
   isMember: true,
 };
-const runs: StepStanding = { end: null, installed: 'not known' };
-const ended = (installed: StepStanding['installed']): StepStanding => ({ end: exit(1), installed });
-const killed = (installed: StepStanding['installed']): StepStanding => ({
+const runs: UpgradeCommandStatus = { end: null, installed: 'not known' };
+const ended = (installed: UpgradeCommandStatus['installed']): UpgradeCommandStatus => ({ end: exit(1), installed });
+const killed = (installed: UpgradeCommandStatus['installed']): UpgradeCommandStatus => ({
   end: { kind: 'unknown' },
   installed,
 });
@@ -22,7 +22,7 @@ interface Row {
   readonly now: Observation;
   readonly was?: Partial<Before>;
   readonly wanted?: Partial<Expected>;
-  readonly step?: StepStanding;
+  readonly step?: UpgradeCommandStatus;
   readonly condition: Condition;
   readonly isFinal: boolean;
   readonly reason?: string;
