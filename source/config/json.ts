@@ -1,5 +1,5 @@
 /** The first error in a JSON text. `line` and `column` start at 1, and the column counts characters. */
-export interface JsonMistake {
+export interface JsonErrorDetails {
   readonly line: number;
   readonly column: number;
   /** Describes what is wrong and what was expected. */
@@ -137,16 +137,16 @@ class JsonReader {
 }
 
 class JsonSyntaxError extends Error {
-  readonly mistake: JsonMistake;
+  readonly mistake: JsonErrorDetails;
 
-  constructor(mistake: JsonMistake) {
-    super(mistake.what);
-    this.mistake = mistake;
+  constructor(details: JsonErrorDetails) {
+    super(details.what);
+    this.mistake = details;
   }
 }
 
 /** The error never quotes the text, because it might contain a secret. */
-export function parseJson(source: string): { value: unknown } | { problem: JsonMistake } {
+export function parseJson(source: string): { value: unknown } | { problem: JsonErrorDetails } {
   try {
     return { value: new JsonReader(source).document() };
   } catch (error) {

@@ -41,7 +41,7 @@ function clashes(own: OwnKeys): ReadonlyMap<string, ReadonlySet<string | null>> 
 }
 
 /** Returns an [action, message] pair for each custom key that cannot be used. */
-export function keyMistakes(own: OwnKeys): readonly (readonly [string, string])[] {
+export function listCustomKeyErrors(own: OwnKeys): readonly (readonly [string, string])[] {
   const others = clashes(own);
   return Object.entries(own).flatMap(([name, key]) => {
     const found = `found "${key}", which`;

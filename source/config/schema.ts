@@ -8,7 +8,7 @@ import {
   jumpDestinationPattern,
   jumpModes,
 } from './names.ts';
-import { actionNames, keyMistakes, readKey } from './own-keys.ts';
+import { actionNames, listCustomKeyErrors, readKey } from './own-keys.ts';
 
 /** `rule` describes the pattern in words, for editors, error messages and the documentation. */
 function matching(pattern: RegExp, rule: string) {
@@ -244,7 +244,7 @@ const ownKey = z
   .transform((text) => readKey(text) ?? text);
 
 const keys = z.partialRecord(z.enum(actionNames), ownKey).superRefine((own, context) => {
-  for (const [name, message] of keyMistakes(own)) {
+  for (const [name, message] of listCustomKeyErrors(own)) {
     context.addIssue({ code: 'custom', path: [name], message, params: { isExplained: true } });
   }
 });

@@ -1,6 +1,6 @@
 import { createHash, X509Certificate } from 'node:crypto';
 import { parseDocument } from 'yaml';
-import { yamlMistake } from '../text/decode.ts';
+import { describeYamlError } from '../text/decode.ts';
 import { AppError } from '../text/errors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import { checkContextName, didYouMean, showValue } from './names.ts';
@@ -154,8 +154,8 @@ export function contextsOf(source: string): readonly string[] | null {
 
 function parseYaml(path: string, source: string): unknown {
   const document = parseDocument(source, { prettyErrors: false, logLevel: 'silent' });
-  const [mistake] = document.errors;
-  if (mistake) throw notReadable(path, yamlMistake(source, mistake));
+  const [yamlError] = document.errors;
+  if (yamlError) throw notReadable(path, describeYamlError(source, yamlError));
   try {
     return document.toJS();
   } catch {

@@ -22,7 +22,7 @@ const isNamed = ({ sources }: Pick<NodeRecord, 'sources'>): boolean => sources.s
  * Builds the failure to show if no endpoint works, from the first endpoint's `failure`. `tried` lists the configured
  * endpoints, and is empty if the failure is not about an endpoint.
  */
-export function endpointTrouble(
+export function explainEndpointFailure(
   failure: Failure,
   tried: readonly string[],
   nodes: readonly Pick<NodeRecord, 'sources'>[],

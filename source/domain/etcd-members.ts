@@ -74,8 +74,8 @@ function assessFromOwnStatus(node: NodeRecord, { summary }: Known): MemberAssess
   }
   const status = freshStatus(node);
   if (status === null) return hasNoEtcdYet(node) ? notStarted : silent;
-  const trouble = status.errors[0] ?? (status.leaderId === null ? 'sees no leader' : null);
-  return trouble === null ? { standing: 'not known', reason: 'responds' } : { standing: 'unhealthy', reason: trouble };
+  const problem = status.errors[0] ?? (status.leaderId === null ? 'sees no leader' : null);
+  return problem === null ? { standing: 'not known', reason: 'responds' } : { standing: 'unhealthy', reason: problem };
 }
 
 /** Assesses a control plane that is missing from a successfully read member list. */

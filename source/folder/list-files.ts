@@ -2,7 +2,7 @@ import { type Dirent, type FSWatcher, watch } from 'node:fs';
 import { readdir, realpath, stat } from 'node:fs/promises';
 import path from 'node:path';
 import type { ConfigurationDocument } from '../domain/drift/difference.ts';
-import type { FolderMistake } from '../domain/drift/drift-state.ts';
+import type { FolderFileError } from '../domain/drift/drift-state.ts';
 import type { LineFinder } from '../talosctl/parse/configuration-documents.ts';
 import { explainError } from '../text/file-words.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
@@ -17,7 +17,7 @@ export interface ListedFile {
 }
 
 type FileList =
-  | { readonly files: readonly ListedFile[]; readonly mistakes: readonly FolderMistake[] }
+  | { readonly files: readonly ListedFile[]; readonly mistakes: readonly FolderFileError[] }
   | { readonly problem: string };
 
 /** These hidden files are read at the top of a folder, because templates get values from them. */
@@ -51,7 +51,7 @@ export async function listFiles(
 ): Promise<FileList> {
   const top = await realpath(root);
   const files: ListedFile[] = [];
-  const mistakes: FolderMistake[] = [];
+  const mistakes: FolderFileError[] = [];
   const visited = new Set<string>([top]);
   let entries = 0;
 

@@ -1,6 +1,6 @@
 import { parse, stringify } from 'yaml';
 import { type Difference, fixOf } from '../domain/drift/difference.ts';
-import type { FolderMistake, MissingPart } from '../domain/drift/drift-state.ts';
+import type { FolderFileError, MissingPart } from '../domain/drift/drift-state.ts';
 import { valueAt } from '../domain/drift/facts-of.ts';
 import { type Fields, isFields } from '../domain/fields.ts';
 import { userKey } from '../domain/own-keys.ts';
@@ -49,9 +49,9 @@ export function likelyTarget(file: string): PatchTarget | null {
 }
 
 /** Returns true if a path that could not be listed may contain patches. */
-export const mayHavePatches = ({ file }: FolderMistake): boolean => patchTargetOf(`${file}/any`) !== undefined;
+export const mayHavePatches = ({ file }: FolderFileError): boolean => patchTargetOf(`${file}/any`) !== undefined;
 
-export const unknownTarget = (file: string): FolderMistake => ({
+export const unknownTarget = (file: string): FolderFileError => ({
   file,
   line: null,
   reason:
@@ -179,7 +179,7 @@ function nextStep(message: string, unknownField: string | null): string | undefi
 }
 
 /** @param reason - talosctl's error message */
-export function refusedPatch(patch: PatchFile, reason: string, unknownField: string | null): FolderMistake {
+export function refusedPatch(patch: PatchFile, reason: string, unknownField: string | null): FolderFileError {
   const message = reason.replace(/^error parsing config JSON patch: /, '');
   const next = nextStep(message, unknownField);
   return {

@@ -1,5 +1,5 @@
 import type { ConfigurationDocument } from '../domain/drift/difference.ts';
-import type { FolderMistake, FolderNote, MissingPart } from '../domain/drift/drift-state.ts';
+import type { FolderFileError, FolderNote, MissingPart } from '../domain/drift/drift-state.ts';
 import type { RunProgram } from '../talosctl/child.ts';
 import { readDocuments } from '../talosctl/parse/configuration-documents.ts';
 import type { GoodFile } from './list-files.ts';
@@ -8,7 +8,7 @@ import { isGood, type ReadFile } from './read-files.ts';
 import type { Renderer } from './renderer.ts';
 import type { Given } from './running.ts';
 import { decrypt, hasSignature } from './sops.ts';
-import { allowIt, correctIt, isOfTalos, missingBy, mistakeText, thenAgain } from './whole.ts';
+import { allowIt, correctIt, formatFolderError, isOfTalos, missingBy, thenAgain } from './whole.ts';
 import { type PlainFolder, readValues, type SecretsFile } from './written-values.ts';
 
 const isFields = (value: unknown): value is Readonly<Record<string, unknown>> =>
@@ -27,7 +27,7 @@ export const withProblem = (file: ReadFile): SecretsFile =>
         documents: [],
         lineOf: () => null,
         isJsonPatch: false,
-        problem: mistakeText(file.mistake),
+        problem: formatFolderError(file.mistake),
       };
 
 /** An unreadable secrets file is recognised by its name. It may be locked, e.g. by git-crypt. */
@@ -41,7 +41,7 @@ export const brokenSecrets = (files: readonly ReadFile[]): ReadFile | undefined 
 export function plainFolder(
   path: string,
   files: readonly ReadFile[],
-  unlisted: readonly FolderMistake[] = [],
+  unlisted: readonly FolderFileError[] = [],
 ): PlainFolder | null {
   const patches: PatchFile[] = [];
   const lost = unlisted.filter(mayHavePatches);

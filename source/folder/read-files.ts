@@ -1,13 +1,13 @@
 import { stat } from 'node:fs/promises';
 import { readTextFile } from '../config/read-file.ts';
-import type { FolderMistake } from '../domain/drift/drift-state.ts';
+import type { FolderFileError } from '../domain/drift/drift-state.ts';
 import { lazyLineFinder, readDocuments } from '../talosctl/parse/configuration-documents.ts';
 import { withPlainLines } from '../talosctl/parse/editable-configuration.ts';
 import type { GoodFile, ListedFile } from './list-files.ts';
 import { patchTargetOf, readJsonPatch } from './patches.ts';
 
 export interface BrokenFile extends ListedFile {
-  readonly mistake: FolderMistake;
+  readonly mistake: FolderFileError;
   /** This is true if the file looks like a complete configuration rather than, say, a template. */
   readonly isLikely: boolean;
 }

@@ -4,7 +4,7 @@ import { isGuessed } from '../domain/drift/assignment.ts';
 import type { ConfigurationDocument, Difference } from '../domain/drift/difference.ts';
 import type {
   FolderConfiguration,
-  FolderMistake,
+  FolderFileError,
   FolderNote,
   FolderPlace,
   MissingPart,
@@ -115,7 +115,7 @@ function guessIn({ assignments }: PlainFolder): MissingPart | null {
 
 interface Made {
   readonly entry: FolderConfiguration;
-  readonly refused: FolderMistake | null;
+  readonly refused: FolderFileError | null;
 }
 
 interface Job {

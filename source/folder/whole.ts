@@ -2,7 +2,7 @@ import path from 'node:path';
 import { talosTuiLine } from '../domain/command-line.ts';
 import { compareConfigurations } from '../domain/drift/compare.ts';
 import type { ConfigurationDocument, Difference } from '../domain/drift/difference.ts';
-import type { FolderConfiguration, FolderMistake, FolderPlace, MissingPart } from '../domain/drift/drift-state.ts';
+import type { FolderConfiguration, FolderFileError, FolderPlace, MissingPart } from '../domain/drift/drift-state.ts';
 import { type ConfigurationFacts, factsOf, valueAt } from '../domain/drift/facts-of.ts';
 import { withLayers } from '../domain/drift/layers.ts';
 import { userKey } from '../domain/own-keys.ts';
@@ -67,11 +67,11 @@ function lineInWhole(file: Text, difference: Difference): number {
 
 export interface Entries {
   readonly entries: readonly FolderConfiguration[];
-  readonly mistakes: readonly FolderMistake[];
+  readonly mistakes: readonly FolderFileError[];
   readonly given: readonly string[];
 }
 
-export const mistakeText = ({ file, line, reason }: FolderMistake): string =>
+export const formatFolderError = ({ file, line, reason }: FolderFileError): string =>
   `${file}${line === null ? '' : `, line ${line}`}: ${reason}`;
 
 /** This names no key, because CLI commands print it too. */
@@ -86,8 +86,8 @@ export const allowKeys = (): string => `${userKey('compare', 'c')}, then ${userK
 export const allowIt = (program: string): string =>
   `Allow ${program}: press ${allowKeys()}, or run ${talosTuiLine('trust', '--folder')}.`;
 
-export const missingBy = (mistake: FolderMistake): MissingPart => ({
-  reason: mistakeText(mistake),
+export const missingBy = (mistake: FolderFileError): MissingPart => ({
+  reason: formatFolderError(mistake),
   next: mistake.next ?? correctIt,
   reportedAt: mistake.file,
 });
@@ -110,7 +110,7 @@ function brokenEntry({ file, mistake }: BrokenFile): FolderConfiguration {
   return withoutDocuments({
     file,
     role: role === 'controlplane' || role === 'worker' ? role : null,
-    problem: mistakeText(mistake),
+    problem: formatFolderError(mistake),
   });
 }
 
@@ -199,7 +199,7 @@ function mayBeFor(target: PatchTarget | null, { file, hostname, role, addresses 
 export function withPatchesBeside(
   whole: Entries,
   files: readonly ReadFile[],
-  unlisted: readonly FolderMistake[],
+  unlisted: readonly FolderFileError[],
   isFor: (file: string, entry: FolderConfiguration) => boolean | undefined,
 ): Entries {
   const patches = files.filter(

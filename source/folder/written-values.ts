@@ -3,7 +3,7 @@ import path from 'node:path';
 import { stringify } from 'yaml';
 import type { Assignments } from '../domain/drift/assignment.ts';
 import type { Difference } from '../domain/drift/difference.ts';
-import type { FolderConfiguration, FolderMistake, FolderPlace } from '../domain/drift/drift-state.ts';
+import type { FolderConfiguration, FolderFileError, FolderPlace } from '../domain/drift/drift-state.ts';
 import type { GoodFile } from './list-files.ts';
 import type { PatchFile } from './patches.ts';
 import { isGood, type ReadFile } from './read-files.ts';
@@ -27,7 +27,7 @@ interface ReadValues {
   /** This is null if the file is missing or unreadable. */
   readonly file: GoodFile | null;
   readonly values: WrittenValues;
-  readonly mistakes: readonly FolderMistake[];
+  readonly mistakes: readonly FolderFileError[];
 }
 
 /** Reads the values from `cluster.yaml`, if the folder has that file. */
@@ -101,8 +101,8 @@ export interface PlainFolder {
   readonly secrets: SecretsFile;
   readonly patches: readonly PatchFile[];
   /** This is set if a patch cannot be read or has an unknown target, so that no configuration is complete. */
-  readonly lost: FolderMistake | null;
-  readonly mistakes: readonly FolderMistake[];
+  readonly lost: FolderFileError | null;
+  readonly mistakes: readonly FolderFileError[];
   /** These are the cluster values that the folder defines. */
   readonly written: WrittenValues;
   /** This is the file that defines those values, if there is one. */

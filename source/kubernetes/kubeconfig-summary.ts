@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { type Document, parseDocument } from 'yaml';
 import * as z from 'zod';
 import type { FileSummary, Offered } from '../domain/kubeconfig/types.ts';
-import { yamlMistake } from '../text/decode.ts';
+import { describeYamlError } from '../text/decode.ts';
 import { AppError } from '../text/errors.ts';
 import { readKubeconfig } from './kubeconfig.ts';
 
@@ -85,7 +85,7 @@ export function parseFile(text: string): Document {
   const [error] = document.errors;
   if (!error) return document;
   if (error.code === 'MULTIPLE_DOCS') throw unusableFile('has several YAML documents');
-  throw unusableFile(yamlMistake(text, error));
+  throw unusableFile(describeYamlError(text, error));
 }
 
 /** Returns the document's data. Throws an AppError `configuration` if it is not a kubeconfig. */

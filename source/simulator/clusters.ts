@@ -140,7 +140,7 @@ export function livedInFleet(now: number): Scenario {
       ...(notUpgraded.includes(node.hostname) && { talosVersion: 'v1.13.0' }),
       ...(tuned.includes(node.hostname) && { sysctls: { 'net.core.somaxconn': '65535' } }),
     })),
-    faults: troubles,
+    faults: fleetFaults,
   };
 }
 
@@ -148,7 +148,7 @@ const notUpgraded: readonly string[] = ['worker-061', 'worker-290', 'worker-345'
 
 const tuned: readonly string[] = ['worker-088', 'worker-311'];
 
-const troubles: readonly Fault[] = [
+const fleetFaults: readonly Fault[] = [
   { name: 'cordoned', node: 'worker-042' },
   { name: 'service-failed', node: 'worker-117' },
   { name: 'not-ready', node: 'worker-233' },

@@ -11,7 +11,7 @@ async function main(argv: readonly string[]): Promise<number> {
   if (!directory) return complain(`${folderVariable} is not set: this program is started by talos-tui --demo`);
   const scenario = openFolder(directory);
   if (!scenario) return complain(`there is no practice cluster in ${directory}`);
-  if (argv[0] === 'serve') return serve(directory, scenario, diskTrouble);
+  if (argv[0] === 'serve') return serve(directory, scenario, describeDiskError);
   try {
     return await execute(argv, {
       ...inFolder(directory, scenario, process.env.TALOSCONFIG),
@@ -21,12 +21,12 @@ async function main(argv: readonly string[]): Promise<number> {
       pause: createPause(directory),
     });
   } catch (error) {
-    return complain(diskTrouble(error));
+    return complain(describeDiskError(error));
   }
 }
 
 /** Formats a file system error, such as a full disk, as Go does. Any other error is a bug and is rethrown. */
-function diskTrouble(error: unknown): string {
+function describeDiskError(error: unknown): string {
   const { syscall, path, message } = error as NodeJS.ErrnoException;
   const reason = /^E[A-Z]+: ([^,]+),/.exec(message)?.[1];
   if (syscall === undefined || reason === undefined) throw error;

@@ -43,14 +43,14 @@ function makeWorld(declared: Scenario, actions: readonly Action[], now: number):
   };
 }
 
-const troubles: readonly FaultName[] = [
+const disruptiveFaults: readonly FaultName[] = [
   ...(['service-failed', 'booting', 'rebooting', 'node-down'] as const),
   ...(['shutting-down', 'resetting', 'powered-off', 'maintenance'] as const),
 ];
 
 function isDisturbed(history: readonly Period[], { at, address }: ServiceRestart): boolean {
   const faults = history.findLast((period) => period.at <= at)?.faults ?? [];
-  return troubles.some((name) => holds(faults, name, address));
+  return disruptiveFaults.some((name) => holds(faults, name, address));
 }
 
 const farBehind = 48_213;

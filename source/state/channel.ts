@@ -43,7 +43,7 @@ export interface ChannelEvents {
   /** This is called whenever an endpoint responds. */
   onAnswer(): void;
   /** This is called if none of the tried endpoints responds. An empty list means that talosctl itself failed. */
-  onTrouble(failure: Failure, tried: readonly string[]): void;
+  onFailure(failure: Failure, tried: readonly string[]): void;
 }
 
 /** Adds failover to the client: if an endpoint fails, the read is repeated through the next one. */
@@ -57,7 +57,7 @@ export function createChannel(client: Client, endpoints: Endpoints, events: Chan
     }
     // Neither a node nor an endpoint responded, so talosctl itself failed here.
     const local = [...reading.errors.values()].find((error) => hereKinds.includes(error.kind));
-    if (local && isVital) events.onTrouble(local, []);
+    if (local && isVital) events.onFailure(local, []);
   }
 
   /** Returns whether the endpoint itself appears to have failed, rather than a node behind it. */
@@ -83,7 +83,7 @@ export function createChannel(client: Client, endpoints: Endpoints, events: Chan
       first ??= reading;
     }
     if (!first) throw new Error('no endpoint available');
-    if (first.endpointFailure) events.onTrouble(first.endpointFailure, candidates);
+    if (first.endpointFailure) events.onFailure(first.endpointFailure, candidates);
     return first;
   }
 

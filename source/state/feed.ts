@@ -1,4 +1,4 @@
-import { endpointTrouble } from '../domain/endpoint-trouble.ts';
+import { explainEndpointFailure } from '../domain/endpoint-trouble.ts';
 import type { Failure } from '../domain/failure.ts';
 import type { KubernetesMachine, Member } from '../domain/kubernetes-nodes.ts';
 import type { Client } from '../talosctl/client.ts';
@@ -96,7 +96,7 @@ function assemble(options: FeedOptions): Parts {
       const parked = contacts.takeParked();
       if (parked.length > 0) void rollCall.call(parked);
     },
-    onTrouble: (failure, tried) => update(store, (state) => withTrouble(state, failure, tried)),
+    onFailure: (failure, tried) => update(store, (state) => withEndpointFailure(state, failure, tried)),
   });
   const arrivals = createArrivals((addresses) => void readArrived(addresses));
   const prober = createProber({
@@ -199,8 +199,8 @@ function unaskedNodes({ nodes }: ClusterState): readonly string[] {
   return nodes.ids.filter((id) => nodes.byId[id]?.contact.state === 'unasked');
 }
 
-function withTrouble(state: ClusterState, failure: Failure, tried: readonly string[]): ClusterState {
-  const { kind, message, hint } = endpointTrouble(failure, tried, selectNodes(state.nodes));
+function withEndpointFailure(state: ClusterState, failure: Failure, tried: readonly string[]): ClusterState {
+  const { kind, message, hint } = explainEndpointFailure(failure, tried, selectNodes(state.nodes));
   const isSame = state.trouble?.message === message && state.trouble.hint === hint;
   return isSame ? state : { ...state, trouble: { kind, message, hint } };
 }

@@ -1,8 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import { hostOf } from '../domain/address.ts';
-import type { Trouble } from '../domain/doctor/causes.ts';
+import type { CauseWithEffects } from '../domain/doctor/causes.ts';
 import { type ExaminedCluster, listProblems } from '../domain/doctor/diagnose.ts';
-import { etcdTroubles } from '../domain/doctor/etcd.ts';
+import { listEtcdMemberProblems } from '../domain/doctor/etcd.ts';
 import type { DoctorFinding } from '../domain/doctor/finding.ts';
 import type { Patient } from '../domain/doctor/patient.ts';
 import { healthWith } from '../domain/finding-kinds.ts';
@@ -59,10 +59,10 @@ const withoutLoad = memoize(({ facts: { cpu, memory, ...facts }, ...node }: Node
   return [{ ...node, cpuPercent: null, shown: null }, facts, cpu.status, isFine || memory];
 });
 
-let last: { readonly from: readonly unknown[]; readonly problems: readonly Trouble[] } | null = null;
+let last: { readonly from: readonly unknown[]; readonly problems: readonly CauseWithEffects[] } | null = null;
 
 /** Returns the problems that the doctor finds without any extra reads, each with its effects. */
-export function selectLiveProblems(state: ClusterState): readonly Trouble[] {
+export function selectLiveProblems(state: ClusterState): readonly CauseWithEffects[] {
   // Most changes of the state are load samples and response times, and the rules take long with many nodes.
   const { etcdMembers, kubernetesNodes, storage, trouble, certificateNotAfter, clock, muted } = state;
   const nodes = selectNodes(state.nodes).map(withoutLoad);
@@ -100,7 +100,7 @@ export const selectUnavailable = (state: ClusterState): readonly Damage[] =>
  * unhealthy, its own reasons take precedence.
  */
 export const selectOtherProblems = memoize((state: ClusterState): readonly DoctorFinding[] => {
-  const ofEtcd = new Set<string>(etcdTroubles(selectEtcd(state)).map(({ name }) => name));
+  const ofEtcd = new Set<string>(listEtcdMemberProblems(selectEtcd(state)).map(({ name }) => name));
   const isShown = ({ name, node }: DoctorFinding): boolean => {
     if (ofEtcd.has(name)) return true;
     const record = node === null ? undefined : state.nodes.byId[node];

@@ -5,13 +5,13 @@ import { sanitizeLine, sanitizeText } from '../text/sanitize.ts';
 import { clip } from '../text/width.ts';
 import type { RunProgram } from './child.ts';
 import type { Program } from './commands.ts';
-import { type ConfigurationMistake, createLineFinder, readDocuments } from './parse/configuration-documents.ts';
+import { type ConfigurationParseError, createLineFinder, readDocuments } from './parse/configuration-documents.ts';
 import { editable } from './parse/editable-configuration.ts';
 import { withPrivateFile } from './private-file.ts';
 
 const maxReasonLength = 300;
 
-interface ValidationMistake extends ConfigurationMistake {
+interface ValidationError extends ConfigurationParseError {
   /** This is true if this talosctl does not know the field or document kind. A newer one might. */
   readonly isUnknown?: boolean;
 }
@@ -72,7 +72,7 @@ const kindIn = (sentence: string): string | null => /\b([A-Z]\w+Config)\b/.exec(
  * @param text - the configuration
  * @param secrets - values to redact from the messages
  */
-export function readValidation(stderr: string, text: string, secrets: readonly string[]): readonly ValidationMistake[] {
+export function readValidation(stderr: string, text: string, secrets: readonly string[]): readonly ValidationError[] {
   const find = createLineFinder(text);
   const hidden = (words: string): string => {
     const masked = secrets
@@ -160,7 +160,7 @@ export async function validateConfiguration(
   text: string,
   platform: string | null,
   { talosctl, run, signal }: ValidationTools,
-): Promise<readonly ValidationMistake[] | { readonly problem: string }> {
+): Promise<readonly ValidationError[] | { readonly problem: string }> {
   const { exitCode, failure, stderr } = await withPrivateFile('configuration.yaml', text, (file) =>
     run({
       file: talosctl.file,
@@ -173,8 +173,8 @@ export async function validateConfiguration(
   );
   if (failure !== null) return { problem: failure.message };
   if (exitCode === 0) return [];
-  const mistakes = readValidation(stderr, text, secretsOf(text));
-  return mistakes.length > 0 ? mistakes : [{ reason: 'talosctl validate refuses it', line: null }];
+  const errors = readValidation(stderr, text, secretsOf(text));
+  return errors.length > 0 ? errors : [{ reason: 'talosctl validate refuses it', line: null }];
 }
 
 export const namesUnknownKind = (stderr: string): boolean => stderr.includes('not registered');

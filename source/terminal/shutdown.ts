@@ -94,7 +94,7 @@ export interface Shutdown {
 /** Every exit goes through this, so that all exits clean up in the same way. */
 export function createShutdown(effects: ShutdownEffects): Shutdown {
   const cleanUps: CleanUp[] = [];
-  const troubles: unknown[] = [];
+  const errors: unknown[] = [];
   let begun: number | null = null;
   /** A scope's clean-up may still be running when the shutdown starts. */
   let partEnd: Promise<unknown> = Promise.resolve();
@@ -103,12 +103,12 @@ export function createShutdown(effects: ShutdownEffects): Shutdown {
   const begin = (reason: Reason) => {
     if (begun === null) {
       begun = performance.now();
-      void partEnd.then(() => end(effects, reason, cleanUps, troubles));
+      void partEnd.then(() => end(effects, reason, cleanUps, errors));
     } else if (isImpatient(reason, performance.now() - begun)) {
       effects.restoreTerminal();
       effects.process.exit(exitCode(reason));
     } else if (reason.kind === 'bug') {
-      troubles.push(reason.error);
+      errors.push(reason.error);
     }
   };
 
@@ -117,10 +117,10 @@ export function createShutdown(effects: ShutdownEffects): Shutdown {
     beginPart() {
       const from = cleanUps.length;
       return async () => {
-        const ended = cleanUpAll(effects, cleanUps.splice(from), troubles);
+        const ended = cleanUpAll(effects, cleanUps.splice(from), errors);
         partEnd = ended;
         // If the screen's clean-up failed, nothing can be shown any more.
-        if ((await ended).has('screen')) begin({ kind: 'bug', error: troubles.at(-1) });
+        if ((await ended).has('screen')) begin({ kind: 'bug', error: errors.at(-1) });
       };
     },
     listen: () =>
@@ -151,7 +151,7 @@ async function end(
   effects: ShutdownEffects,
   reason: Reason,
   cleanUps: readonly CleanUp[],
-  troubles: unknown[],
+  errors: unknown[],
 ): Promise<void> {
   // The shutdown may start in a key handler inside React, where unmounting the tree is unsafe.
   await Promise.resolve();
@@ -161,11 +161,11 @@ async function end(
     return isRestored;
   };
   try {
-    const failed = await cleanUpAll({ restoreTerminal }, cleanUps, troubles);
+    const failed = await cleanUpAll({ restoreTerminal }, cleanUps, errors);
     const screenIsBack = failed.has('screen')
       ? reason.kind === 'quit' && (await restoreLate(restoreTerminal))
       : reason.kind !== 'hangup' && !failed.has('output');
-    for (const message of messages(reason, troubles, effects.debug)) effects.print(message, screenIsBack);
+    for (const message of messages(reason, errors, effects.debug)) effects.print(message, screenIsBack);
   } catch {
     // No message is possible without a terminal.
   } finally {
@@ -187,12 +187,12 @@ async function restoreLate(restoreTerminal: ShutdownEffects['restoreTerminal']):
 async function cleanUpAll(
   effects: Pick<ShutdownEffects, 'restoreTerminal'>,
   cleanUps: readonly CleanUp[],
-  troubles: unknown[],
+  errors: unknown[],
 ): Promise<ReadonlySet<CleanUpPhase>> {
   const failed = new Set<CleanUpPhase>();
   for (const phase of cleanUpPhases) {
     for (const { run } of cleanUps.filter((cleanUp) => cleanUp.phase === phase)) {
-      if (!(await succeeds(phase, run, troubles))) failed.add(phase);
+      if (!(await succeeds(phase, run, errors))) failed.add(phase);
     }
     if (phase === 'screen' && failed.has(phase)) effects.restoreTerminal();
   }
@@ -205,7 +205,7 @@ function listenTo(process: ShutdownProcess, begin: (reason: Reason) => void): vo
   process.on('unhandledRejection', (error) => begin({ kind: 'bug', error }));
 }
 
-async function succeeds(phase: CleanUpPhase, run: () => unknown, troubles: unknown[]): Promise<boolean> {
+async function succeeds(phase: CleanUpPhase, run: () => unknown, errors: unknown[]): Promise<boolean> {
   let timer: NodeJS.Timeout | undefined;
   const limit = new Promise<never>((_, reject) => {
     timer = setTimeout(() => reject(new Error(`Cleaning up (${phase}) took too long.`)), limits[phase]);
@@ -214,7 +214,7 @@ async function succeeds(phase: CleanUpPhase, run: () => unknown, troubles: unkno
     await Promise.race([run(), limit]);
     return true;
   } catch (error) {
-    troubles.push(error);
+    errors.push(error);
     return false;
   } finally {
     clearTimeout(timer);
@@ -227,14 +227,14 @@ function exitCode(reason: Reason): number {
   return reason.kind === 'hangup' ? 128 + constants.signals.SIGHUP : bugExitCode;
 }
 
-function messages(reason: Reason, troubles: readonly unknown[], debug: boolean): string[] {
+function messages(reason: Reason, errors: readonly unknown[], debug: boolean): string[] {
   const lines: string[] = [];
   if (reason.kind === 'quit' && reason.message !== null) lines.push(reason.message);
   if (reason.kind === 'bug') {
     lines.push(`talos-tui stopped because of an internal error: ${describe(reason.error, debug)}`);
     if (!debug) lines.push('Start it with --debug to see where. Please report it.');
   }
-  if (debug) lines.push(...troubles.map((trouble) => `While exiting: ${describe(trouble, debug)}`));
+  if (debug) lines.push(...errors.map((error) => `While exiting: ${describe(error, debug)}`));
   return lines.map(sanitizeText);
 }
 

@@ -48,7 +48,7 @@ const causes: readonly (readonly [RegExp, string])[] = [
  * Describes the error with its line number. The library's own messages are not used because they quote the text, which
  * may contain a secret key.
  */
-export function yamlMistake(
+export function describeYamlError(
   text: string,
   { code, pos }: { readonly code: string; readonly pos: readonly [number, number] },
 ): string {

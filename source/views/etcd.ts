@@ -98,7 +98,7 @@ function versionText({ protocolVersion, storageVersion }: EtcdStatus): string | 
 }
 
 /** Describes what is wrong with a member, and how to fix it. */
-function troubles(view: MemberView, clock: number, all: readonly MemberView[]): readonly Detail[] {
+function memberProblemDetails(view: MemberView, clock: number, all: readonly MemberView[]): readonly Detail[] {
   const { standing, reason, label, status, alarms, silentSince } = view;
   const hasResponded = silentSince !== null && status !== null;
   const since = hasResponded ? `; last seen ${timeSince(silentSince, clock)} ago` : '';
@@ -127,7 +127,10 @@ function detailsOf(view: MemberView, clock: number, all: readonly MemberView[]):
     ['peers', peerHosts.join(', ') || null],
     ['clients', clientHosts.join(', ') || null],
   ];
-  return [...troubles(view, clock, all), ...facts.flatMap(([label, text]) => (text === null ? [] : [{ label, text }]))];
+  return [
+    ...memberProblemDetails(view, clock, all),
+    ...facts.flatMap(([label, text]) => (text === null ? [] : [{ label, text }])),
+  ];
 }
 
 /** @param ownAddress - the address of the node whose tab shows the section */

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { loadConfig, practiceKeys } from '../../source/config/load.ts';
-import { actionNames, keyMistakes, readKey } from '../../source/config/own-keys.ts';
+import { actionNames, listCustomKeyErrors, readKey } from '../../source/config/own-keys.ts';
 import { withOwnKeys } from '../../source/domain/own-keys.ts';
 import { bindings } from '../../source/ui/keys/keymap.ts';
 import { errorOf, put, temporaryPlaces } from './temporary-places.ts';
@@ -55,20 +55,20 @@ describe('own keys', () => {
 
   it('take their keys from actions that came later', () => {
     const own = { 'log-pane': 'o', sort: 'O' };
-    expect(keyMistakes(own)).toEqual([]);
+    expect(listCustomKeyErrors(own)).toEqual([]);
     const keysOf = (name: string) =>
       withOwnKeys(bindings, own).flatMap((row) => (row.name === name && row.focus.includes('table') ? row.keys : []));
     expect([keysOf('cordon'), keysOf('drain'), keysOf('log-pane')]).toEqual([[], [], ['o']]);
   });
 
   it('may be the standard ones', () => {
-    expect(keyMistakes(standard)).toEqual([]);
+    expect(listCustomKeyErrors(standard)).toEqual([]);
     expect(withOwnKeys(bindings, standard)).toEqual(bindings);
   });
 
   it('never take away Escape, Ctrl+C and Ctrl+Z', () => {
     for (const key of ['escape', 'ctrl+c', 'ctrl+z']) {
-      for (const name of actionNames) expect(keyMistakes({ [name]: key })).toHaveLength(1);
+      for (const name of actionNames) expect(listCustomKeyErrors({ [name]: key })).toHaveLength(1);
     }
     const own = Object.fromEntries(actionNames.map((name, at) => [name, `alt+${at}`]));
     const left = withOwnKeys(bindings, own);

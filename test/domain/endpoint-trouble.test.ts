@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { endpointTrouble, failureBehind } from '../../source/domain/endpoint-trouble.ts';
+import { explainEndpointFailure, failureBehind } from '../../source/domain/endpoint-trouble.ts';
 import type { Failure } from '../../source/domain/failure.ts';
 import type { NodeSource } from '../../source/domain/node.ts';
 
@@ -18,7 +18,7 @@ describe('when no endpoint can be used', () => {
       /^set it to 10\.0\.0\.3, without a port/,
     ],
   ])('%o of %j is explained', (failure, tried, message, hint) => {
-    expect(endpointTrouble(failure, tried, [{ sources: ['talosconfig'] }])).toEqual({
+    expect(explainEndpointFailure(failure, tried, [{ sources: ['talosconfig'] }])).toEqual({
       kind: failure.kind,
       message,
       hint: expect.stringMatching(hint),
@@ -26,14 +26,14 @@ describe('when no endpoint can be used', () => {
   });
 
   it('says that no nodes are named: a load balancer is none', () => {
-    const { message, hint } = endpointTrouble(refused, ['10.0.0.9'], [{ sources: ['endpoint'] }]);
+    const { message, hint } = explainEndpointFailure(refused, ['10.0.0.9'], [{ sources: ['endpoint'] }]);
     expect(message).toBe('endpoint 10.0.0.9 not reachable, and no nodes are set: connection refused');
     expect(hint).toContain('set the nodes: --nodes ADDRESS');
   });
 
   it('leaves alone what is not about one endpoint', () => {
     const expired: Failure = { kind: 'certificate-expired', message: 'expired', hint: null };
-    expect(endpointTrouble(expired, ['a', 'b'], [])).toBe(expired);
+    expect(explainEndpointFailure(expired, ['a', 'b'], [])).toBe(expired);
   });
 
   it.each<[string, NodeSource, boolean]>([
@@ -41,7 +41,7 @@ describe('when no endpoint can be used', () => {
     ['10.0.0.9', 'endpoint', true],
     ['10.0.0.9', 'talosconfig', false],
   ])('%s from %s is unknown: %s', (address, source, isUnknown) => {
-    const trouble = endpointTrouble(refused, ['10.0.0.9'], [{ sources: [source] }]);
+    const trouble = explainEndpointFailure(refused, ['10.0.0.9'], [{ sources: [source] }]);
     const state = { trouble, endpoints: ['10.0.0.9:50000'] };
     const expected = isUnknown ? { ...trouble, kind: 'endpoint' } : refused;
     expect(failureBehind(state, { address, sources: [source] }, refused)).toEqual(expected);

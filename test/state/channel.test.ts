@@ -14,24 +14,24 @@ const failing: Runner = {
 };
 
 function open() {
-  const onTrouble = vi.fn();
+  const onFailure = vi.fn();
   const client = createClient(failing);
-  const channel = createChannel(client, createEndpoints([node]), { onAnswer: () => {}, onTrouble });
-  return { channel, client, onTrouble };
+  const channel = createChannel(client, createEndpoints([node]), { onAnswer: () => {}, onFailure });
+  return { channel, client, onFailure };
 }
 
 it('tells of a talosctl that cannot do what the live view lives by', async () => {
-  const { channel, onTrouble } = open();
+  const { channel, onFailure } = open();
   await channel.readFact('machineStatus', [node]);
-  expect(onTrouble).toHaveBeenCalledOnce();
+  expect(onFailure).toHaveBeenCalledOnce();
 });
 
 it('does not take a reading on the side that fails here for the trouble of all', async () => {
-  const { channel, client, onTrouble } = open();
+  const { channel, client, onFailure } = open();
   const { signal } = new AbortController();
   const read = (nodes: readonly string[], via: Parameters<typeof client.readKubeconfig>[2]) =>
     client.readKubeconfig(nodes[0] ?? '', 'file', via);
   const { errors } = await channel.readFromNodes([node], read, { signal });
   expect(errors.get(node)?.message).toContain('/dev/fd/3');
-  expect(onTrouble).not.toHaveBeenCalled();
+  expect(onFailure).not.toHaveBeenCalled();
 });

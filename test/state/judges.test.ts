@@ -11,7 +11,7 @@ import { makePowerPlan } from '../../source/domain/power/make-power-plan.ts';
 import type { Finding } from '../../source/domain/preflight/survey.ts';
 import { disturbancesOf, observeCluster } from '../../source/domain/run/disturbances.ts';
 import { judgeFaults, noteFaults } from '../../source/domain/run/faults.ts';
-import { ailmentsOf, observationOf } from '../../source/domain/run/health.ts';
+import { listHealthProblems, observationOf } from '../../source/domain/run/health.ts';
 import { noteWorkloads, regressionsOf, workloadReadingOf } from '../../source/domain/run/workloads.ts';
 import { watchSpells } from '../../source/domain/timeline/observe.ts';
 import { makePlan } from '../../source/domain/upgrade/make-plan.ts';
@@ -174,7 +174,7 @@ function verdictOn({ cluster, own }: Examined, name: Name): readonly string[] {
   const [before, after] = [patientsOf(healthy.cluster, healthy.own)[index], patientsOf(cluster, own)[index]];
   if (!before || !after) return expect.unreachable();
   return [
-    ...ailmentsOf({ cordoned: false }, { isMember: true }, seen),
+    ...listHealthProblems({ cordoned: false }, { isMember: true }, seen),
     ...regressionsOf(noteWorkloads(readingOf(before.node)), readingOf(record), false).map(({ text }) => text),
     ...judgeFaults(noteFaults(before), after, true).problems,
   ];

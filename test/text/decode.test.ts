@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { parseDocument } from 'yaml';
-import { yamlMistake } from '../../source/text/decode.ts';
+import { describeYamlError } from '../../source/text/decode.ts';
 
 it.each([
   ['a: 1\nb:\n\t- secret', 'is not valid YAML at line 3: indent it with spaces, not tabs'],
@@ -10,5 +10,5 @@ it.each([
   ['a: [secret', 'is not valid YAML at line 1'],
 ])('%j says what is wrong, and nothing of the text', (text, words) => {
   const [error] = parseDocument(text, { prettyErrors: false }).errors;
-  expect(error && yamlMistake(text, error)).toBe(words);
+  expect(error && describeYamlError(text, error)).toBe(words);
 });

@@ -1,5 +1,5 @@
 import type { Settings } from '../../config/settings.ts';
-import { endpointTrouble } from '../../domain/endpoint-trouble.ts';
+import { explainEndpointFailure } from '../../domain/endpoint-trouble.ts';
 import type { NodeRecord } from '../../domain/node.ts';
 import { openClient } from '../../program/client.ts';
 import type { Transport } from '../../program/way.ts';
@@ -21,7 +21,7 @@ export function explainedChannel(
   function explain<T>(reading: Reading<T>): Reading<T> {
     // This failure is returned only after every endpoint has been tried.
     if (!reading.endpointFailure?.certain) return reading;
-    const { message, hint } = endpointTrouble(reading.endpointFailure, endpoints, nodes);
+    const { message, hint } = explainEndpointFailure(reading.endpointFailure, endpoints, nodes);
     const errors = [...reading.errors].map(([node, error]) => [node, { ...error, message, hint }] as const);
     return { ...reading, errors: new Map(errors) };
   }
@@ -49,7 +49,7 @@ function refuse(): never {
 export function openCluster(settings: Settings, transport: Transport, named: readonly string[]): LoggedCluster {
   const { client, stop } = openClient(transport, settings.talosctlPath, () => settings.certificateNotAfter, refuse);
   // No listener is needed, because each reading reports its errors to the caller.
-  const unheard = { onAnswer: () => {}, onTrouble: () => {} };
+  const unheard = { onAnswer: () => {}, onFailure: () => {} };
   const isNamed = named.length > 0 || settings.nodesFrom !== 'none';
   const channel = createChannel(client, createEndpoints(settings.endpoints), unheard);
   let stopped: Promise<void> | null = null;

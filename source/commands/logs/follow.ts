@@ -61,16 +61,16 @@ export interface FollowOptions {
 }
 
 /** One error that affects the same log on one or more nodes. */
-interface Trouble {
+interface LogErrorGroup {
   readonly name: string;
   readonly error: string;
   readonly nodes: readonly string[];
 }
 
 /** Reports why logs cannot be followed at the moment. Each reason is printed once, with all affected nodes. */
-function createTroubles(nodeNames: (address: string) => string, note: (text: string) => void) {
+function createLogErrorReporter(nodeNames: (address: string) => string, note: (text: string) => void) {
   const reported = new Map<string, string>();
-  let untold = new Map<string, Trouble>();
+  let untold = new Map<string, LogErrorGroup>();
 
   function add(source: LogSource, error: string): void {
     const name = shortName(source);
@@ -97,7 +97,7 @@ function createTroubles(nodeNames: (address: string) => string, note: (text: str
 }
 
 /** If no node has ever responded, reports the reason once, because the endpoint may be wrong. */
-function createStartTrouble(store: ClusterStore, note: (text: string) => void): () => void {
+function createStartupErrorReporter(store: ClusterStore, note: (text: string) => void): () => void {
   let isOver = false;
   return () => {
     const { trouble, answeredAt } = store.getState();
@@ -114,14 +114,14 @@ export async function followAll(options: FollowOptions): Promise<void> {
   const { engine, sources, merger, printer, nodeNames, note, signal } = options;
   const { archive, log, logTail } = engine;
   const readyRings = createReadiness();
-  const troubles = createTroubles(nodeNames, note);
-  const reportStartupError = createStartTrouble(engine.store, note);
-  log.subscribe(troubles.look);
+  const errorReporter = createLogErrorReporter(nodeNames, note);
+  const reportStartupError = createStartupErrorReporter(engine.store, note);
+  log.subscribe(errorReporter.look);
   logTail.show(sources);
   for (;;) {
     await pause(collectMs, signal);
     if (signal.aborted) return;
-    troubles.notify();
+    errorReporter.notify();
     reportStartupError();
     const followed = log.getState().sources.flatMap(({ source, status }) => {
       const ring = archive.ring(source);

@@ -150,8 +150,8 @@ async function jobOf(upgrade: WantedUpgrade, setup: ClusterSetup): Promise<Job> 
 
 /** Rejects a target that no cluster could accept, before looking for talosctl. @throws AppError `configuration` */
 function checkTyped({ to, image }: WantedUpgrade): void {
-  const isMistake = to !== null && typedVersion(to, knownReleases) === 'no version';
-  readTarget({ to: isMistake ? to : null, image }, { to: null, installerImage: null }, knownReleases);
+  const isInvalidVersion = to !== null && typedVersion(to, knownReleases) === 'no version';
+  readTarget({ to: isInvalidVersion ? to : null, image }, { to: null, installerImage: null }, knownReleases);
 }
 
 /**

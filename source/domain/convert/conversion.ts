@@ -1,4 +1,4 @@
-import type { FolderMistake, FolderPlace } from '../drift/drift-state.ts';
+import type { FolderFileError, FolderPlace } from '../drift/drift-state.ts';
 import type { FilePlan } from './plan.ts';
 
 /** The edit that the user must make by hand. Both fields are empty for a JSON patch, which must be rewritten. */
@@ -30,7 +30,7 @@ export interface Conversion {
   readonly files: readonly ConvertedFile[];
   /** This covers machines whose files change (even by hand) and machines that talosctl rejects. */
   readonly machines: readonly MachineProof[];
-  readonly mistakes: readonly FolderMistake[];
+  readonly mistakes: readonly FolderFileError[];
   /** These files may contain old-form settings that could not be detected. */
   readonly unexamined: readonly string[];
   /** These assumptions were made because the folder lacks the information. */

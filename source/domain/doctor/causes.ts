@@ -16,7 +16,7 @@ function causesOf(effect: DoctorFinding, places: Places): readonly DoctorFinding
 }
 
 /** A root cause with all of its direct and indirect effects. */
-export interface Trouble {
+export interface CauseWithEffects {
   readonly cause: DoctorFinding;
   readonly follows: readonly DoctorFinding[];
 }
@@ -27,7 +27,7 @@ const byName = (a: DoctorFinding, b: DoctorFinding): number =>
   findingNames.indexOf(a.name) - findingNames.indexOf(b.name);
 
 /** Rank 0 is the most urgent. */
-function urgencyOf({ cause, follows }: Trouble): number {
+function urgencyOf({ cause, follows }: CauseWithEffects): number {
   const isBad = ({ gravity, name }: DoctorFinding): boolean =>
     gravity === 'bad' && name !== 'dns' && name !== 'unknown';
   if (isApart(cause)) return 3;
@@ -39,7 +39,7 @@ function urgencyOf({ cause, follows }: Trouble): number {
  * Lists each finding once, either as a cause or under its root cause. A lost quorum is never listed as an effect. Its
  * causes come first, and it follows them directly.
  */
-export function traceCauses(findings: readonly DoctorFinding[]): readonly Trouble[] {
+export function traceCauses(findings: readonly DoctorFinding[]): readonly CauseWithEffects[] {
   const places = Map.groupBy(
     findings.filter(({ isAlone }) => !isAlone),
     ({ name, node }) => placeOf(name, node),
@@ -57,8 +57,8 @@ export function traceCauses(findings: readonly DoctorFinding[]): readonly Troubl
     .flatMap((quorum) => causesOf(quorum, places))
     .filter(({ gravity }) => gravity === 'bad');
   const ofQuorum = new Set(suspects.map((one) => rootOf(one)));
-  const rankOf = (trouble: Trouble): number =>
-    isQuorum(trouble.cause) ? -1 : ofQuorum.has(trouble.cause) ? -2 : urgencyOf(trouble);
+  const rankOf = (problem: CauseWithEffects): number =>
+    isQuorum(problem.cause) ? -1 : ofQuorum.has(problem.cause) ? -2 : urgencyOf(problem);
   return [...Map.groupBy(findings, (finding) => rootOf(finding))]
     .map(([cause, group]) => ({ cause, follows: group.filter((one) => one !== cause).toSorted(byName) }))
     .toSorted((a, b) => rankOf(a) - rankOf(b) || byName(a.cause, b.cause) || byGravity(a.cause, b.cause));
@@ -71,4 +71,4 @@ export const mayExplain = (notice: DoctorFinding, problem: DoctorFinding): boole
     : problem.node === notice.node && findingKinds[problem.name].causes?.includes(notice.name) === true;
 
 /** A notice counts as a problem once it explains one. */
-export const includesProblem = ({ cause, follows }: Trouble): boolean => [cause, ...follows].some(isProblem);
+export const includesProblem = ({ cause, follows }: CauseWithEffects): boolean => [cause, ...follows].some(isProblem);

@@ -9,7 +9,7 @@ import type { StorageReading } from '../storage/types.ts';
 import type { KnownBoot } from '../timeline/known-boots.ts';
 import { type Access, examineAccess, examineCertificate, issuerIn } from './access.ts';
 import { bootDefaultCheck } from './boot-default.ts';
-import { includesProblem, mayExplain, type Trouble, traceCauses } from './causes.ts';
+import { type CauseWithEffects, includesProblem, mayExplain, traceCauses } from './causes.ts';
 import { changesBefore, type Happening } from './changes-before.ts';
 import { settingsChecks } from './compare.ts';
 import { complaintsCheck, withComplaints } from './complaints.ts';
@@ -219,7 +219,7 @@ const maxNoticesQuoted = 2;
 
 /** @param notices - the notices to quote under the problems that they may explain */
 function groupsOf(
-  troubles: readonly Trouble[],
+  problemChains: readonly CauseWithEffects[],
   notices: readonly DoctorFinding[],
   cluster: ExaminedCluster,
 ): readonly FindingGroup[] {
@@ -228,7 +228,7 @@ function groupsOf(
   const namesOf = (findings: readonly DoctorFinding[]): readonly string[] => [
     ...new Set(findings.flatMap(({ node }) => (node === null ? [] : nameOf(node)))),
   ];
-  const followsOf = new Map(troubles.map(({ cause, follows }) => [cause, follows]));
+  const followsOf = new Map(problemChains.map(({ cause, follows }) => [cause, follows]));
   const about = (same: readonly DoctorFinding[]) => ({
     nodes: namesOf(same),
     addresses: same.flatMap(({ node }) => node ?? []),
@@ -281,19 +281,19 @@ function currentFindings(cluster: ExaminedCluster, all: readonly DoctorFinding[]
 function splitMuted(findings: readonly DoctorFinding[], muted: readonly string[]) {
   const isHidden = (one: DoctorFinding): boolean =>
     isMuted(one, muted) && (!isProblem(one) || muted.includes(muteIdOf(one)));
-  const troubles = traceCauses(findings.filter((one) => !isHidden(one)));
-  const accepted = troubles.filter(({ cause }) => isMuted(cause, muted));
+  const problemChains = traceCauses(findings.filter((one) => !isHidden(one)));
+  const accepted = problemChains.filter(({ cause }) => isMuted(cause, muted));
   const kept = accepted.flatMap(({ follows }) => follows.filter(({ cannotBeMuted }) => cannotBeMuted));
   const hidden = [...findings.filter(isHidden), ...accepted.map(({ cause }) => cause)];
   const counts = [...Map.groupBy(hidden, ({ name }) => name)].map(([name, same]) => [name, same.length]);
   return {
-    open: [...traceCauses(kept), ...troubles.filter((one) => !accepted.includes(one))],
+    open: [...traceCauses(kept), ...problemChains.filter((one) => !accepted.includes(one))],
     counts: Object.fromEntries(counts) as Diagnosis['muted'],
   };
 }
 
 /** Lists only the problems, without log evidence and without grouping them across nodes. */
-export const listProblems = (cluster: ExaminedCluster, muted: readonly string[]): readonly Trouble[] =>
+export const listProblems = (cluster: ExaminedCluster, muted: readonly string[]): readonly CauseWithEffects[] =>
   splitMuted(currentFindings(cluster, findingsOf(checksOfCluster(cluster))).left, muted).open.filter(includesProblem);
 
 /** Returns the cluster's problems, causes first. See `isMuted` for the format of `muted`. */

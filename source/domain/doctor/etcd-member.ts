@@ -7,7 +7,7 @@ import { hasServiceFailed } from '../health.ts';
 import { errorOf, lastValue } from '../loaded.ts';
 import { isSilent, roleOfNode } from '../node.ts';
 import { listed } from '../words.ts';
-import { alarmTrouble, learnerTrouble, type MemberTrouble, memberIllness } from './etcd.ts';
+import { buildAlarmProblem, type EtcdMemberProblem, learnerProblem, memberIllness } from './etcd.ts';
 import { foreignData } from './etcd-data.ts';
 import type { DoctorCheck, DoctorFinding } from './finding.ts';
 import type { Patient } from './patient.ts';
@@ -105,10 +105,10 @@ function joinFinding(patient: Patient, since: number | null): DoctorFinding {
     node: node.address,
     gravity: isLate && since !== null ? 'bad' : 'warning',
     text:
-      since === null ? `its etcd member ${learnerTrouble.says}, without a vote` : 'its etcd has not joined the others',
+      since === null ? `its etcd member ${learnerProblem.says}, without a vote` : 'its etcd has not joined the others',
     next: isLate
       ? 'Check its etcd log, and that it and the other control planes can reach each other on port 2380.'
-      : learnerTrouble.next,
+      : learnerProblem.next,
     opens: since === null ? opens : { tab: 'services' },
     since: begun,
     ...(isLate && since !== null && joinAdvice(patient)),
@@ -132,18 +132,21 @@ function memberFindings(
   const { node, etcd } = patient;
   const preparing = preparesSince(patient);
   const others = etcd.quorum?.held === false ? (etcd.members ?? []).filter(({ healthy }) => !healthy) : [];
-  const about = ({ says, ...trouble }: MemberTrouble, rest: Pick<DoctorFinding, 'key' | 'opens'>): DoctorFinding => ({
-    ...trouble,
+  const about = (
+    { says, ...problem }: EtcdMemberProblem,
+    rest: Pick<DoctorFinding, 'key' | 'opens'>,
+  ): DoctorFinding => ({
+    ...problem,
     ...rest,
     node: node.address,
     gravity: 'bad',
-    text: trouble.name === 'etcd-alarm' ? `etcd ${says}` : `its etcd member ${says}`,
+    text: problem.name === 'etcd-alarm' ? `etcd ${says}` : `its etcd member ${says}`,
   });
   const own = alarms.filter((alarm) => alarm !== 'CORRUPT' || !isCorruptEverywhere(etcd));
   const raised = own.map((alarm) =>
     about(
       {
-        ...alarmTrouble(alarm, role === 'learner' ? null : node.address),
+        ...buildAlarmProblem(alarm, role === 'learner' ? null : node.address),
         ...(alarm === 'NOSPACE' && { run: spaceCommands(etcd) }),
       },
       { key: `etcd:alarm:${alarm}`, opens },
@@ -158,14 +161,14 @@ function memberFindings(
   if (freshStatus(node) !== null && etcd.leaderId === null && !etcd.isPending) return raised;
   // After 30 minutes Talos gives up joining.
   if (awaitsData(node)) return [...raised, { ...joinFinding(patient, 0), since: null }];
-  const trouble = memberIllness(reason, freshStatus(node) !== null);
-  const ill = about(trouble, { key: 'etcd:member', opens: { log: 'etcd' } });
+  const problem = memberIllness(reason, freshStatus(node) !== null);
+  const ill = about(problem, { key: 'etcd:member', opens: { log: 'etcd' } });
   // Talos still reports etcd as healthy, so only our own request was too slow.
   if (errorOf(node.facts.etcdStatus)?.kind === 'timeout' && serviceOf(patient)?.health === 'OK') {
     const text = 'the request for its etcd status timed out';
     return [...raised, { ...ill, name: 'unknown', gravity: 'warning', text, next: tryAgain, witness: [] }];
   }
-  const stranger = { text: trouble.says, next: 'Check its etcd log.' };
+  const stranger = { text: problem.says, next: 'Check its etcd log.' };
   const concerns = others.flatMap(({ address }) => address ?? []);
   return [...raised, { ...ill, ...(!isListed && stranger), since: silentSince, concerns }];
 }

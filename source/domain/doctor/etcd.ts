@@ -38,13 +38,13 @@ export function etcdUnknown(etcd: EtcdSummary): Failure | null {
   return few === null ? null : because(few, 'make every control plane respond first');
 }
 
-export interface MemberTrouble extends Pick<DoctorFinding, 'name' | 'next' | 'run' | 'fix'> {
+export interface EtcdMemberProblem extends Pick<DoctorFinding, 'name' | 'next' | 'run' | 'fix'> {
   readonly name: 'etcd-alarm' | 'etcd-join' | 'etcd-member';
   /** This text follows the member's name, e.g. "is not responding". For an alarm it is e.g. "alarm NOSPACE". */
   readonly says: string;
 }
 
-export const alarmTrouble = (alarm: string, address: string | null): MemberTrouble => ({
+export const buildAlarmProblem = (alarm: string, address: string | null): EtcdMemberProblem => ({
   name: 'etcd-alarm',
   says: `alarm ${alarm}`,
   next: alarmAdvice(alarm),
@@ -52,7 +52,7 @@ export const alarmTrouble = (alarm: string, address: string | null): MemberTroub
     address !== null && { run: talosctlLine('-n', address, 'etcd', 'defrag'), fix: { does: 'defragment' } }),
 });
 
-export const learnerTrouble: MemberTrouble = {
+export const learnerProblem: EtcdMemberProblem = {
   name: 'etcd-join',
   says: 'is a learner',
   next: 'It becomes a voting member on its own once it has caught up.',
@@ -62,33 +62,33 @@ export const learnerTrouble: MemberTrouble = {
  * A member without a status may be gone for good. `remove` is the command to remove it, omitted if its machine
  * responds.
  */
-export function memberIllness(reason: string | null, hasStatus: boolean, remove?: string): MemberTrouble {
+export function memberIllness(reason: string | null, hasStatus: boolean, remove?: string): EtcdMemberProblem {
   const says = (reason ?? 'is not healthy').replace(/^etcdserver: no/, 'sees no');
-  const trouble = { name: 'etcd-member', says } as const;
+  const problem = { name: 'etcd-member', says } as const;
   if (hasStatus) {
-    return { ...trouble, next: 'Wait until it catches up; if it does not, check its log.' };
+    return { ...problem, next: 'Wait until it catches up; if it does not, check its log.' };
   }
   return remove === undefined
-    ? { ...trouble, next: 'Check its etcd log, and that the other members reach its port 2380.' }
-    : { ...trouble, next: 'Bring it back; if its machine is permanently gone, remove it.', run: remove };
+    ? { ...problem, next: 'Check its etcd log, and that the other members reach its port 2380.' }
+    : { ...problem, next: 'Bring it back; if its machine is permanently gone, remove it.', run: remove };
 }
 
 /** A problem with its member and a full sentence, e.g. "etcd member intel is a learner". */
-interface TroubleOfMember extends MemberTrouble {
+interface NamedMemberProblem extends EtcdMemberProblem {
   readonly member: Pick<MemberCondition, 'id' | 'name' | 'address'>;
   readonly sentence: string;
   /** This has the same sentence without the leading "etcd". */
   readonly reason: HealthReason;
 }
 
-function troubleOf(
-  member: TroubleOfMember['member'],
-  trouble: MemberTrouble,
+function nameMemberProblem(
+  member: NamedMemberProblem['member'],
+  problem: EtcdMemberProblem,
   kind: string,
-  text = `member ${member.name} ${trouble.says}`,
-): TroubleOfMember {
+  text = `member ${member.name} ${problem.says}`,
+): NamedMemberProblem {
   return {
-    ...trouble,
+    ...problem,
     member,
     sentence: `etcd ${text}`,
     reason: healthReason(`${member.id} ${kind}`, text),
@@ -96,7 +96,7 @@ function troubleOf(
 }
 
 /** Lists all member problems, alarms first. Every assessment of etcd is based on this list. */
-export function etcdTroubles(etcd: EtcdSummary): readonly TroubleOfMember[] {
+export function listEtcdMemberProblems(etcd: EtcdSummary): readonly NamedMemberProblem[] {
   const { members, alarms } = etcd;
   const all = members ?? [];
   const nameless = (id: string) => ({ id, name: id, address: null });
@@ -107,18 +107,23 @@ export function etcdTroubles(etcd: EtcdSummary): readonly TroubleOfMember[] {
     ...(alarms ?? []).map((raised) => {
       const { alarm, memberId } = raised;
       const member = all.find(({ id }) => id === memberId) ?? nameless(memberId);
-      const trouble = alarmTrouble(alarm, 'learner' in member && member.learner ? null : member.address);
+      const problem = buildAlarmProblem(alarm, 'learner' in member && member.learner ? null : member.address);
       const next = adviceOnAlarm(raised, etcd);
-      return troubleOf(member, { ...trouble, next }, alarm, `${trouble.says} ${alarmPlace(raised, member.name)}`);
+      return nameMemberProblem(
+        member,
+        { ...problem, next },
+        alarm,
+        `${problem.says} ${alarmPlace(raised, member.name)}`,
+      );
     }),
     ...all
       .filter(({ healthy }) => !healthy)
       .map((member) => {
         const { id, reason, problem = 'error' } = member;
         const hasStatus = problem !== 'silent' && problem !== 'not-started';
-        return troubleOf(member, memberIllness(reason, hasStatus, removal(id)), problem);
+        return nameMemberProblem(member, memberIllness(reason, hasStatus, removal(id)), problem);
       }),
-    ...all.filter(({ learner }) => learner).map((member) => troubleOf(member, learnerTrouble, 'learner')),
+    ...all.filter(({ learner }) => learner).map((member) => nameMemberProblem(member, learnerProblem, 'learner')),
   ];
 }
 
@@ -169,7 +174,7 @@ const corruptionOfAll = (): DoctorFinding => ({
 
 /** Reports alarms that belong to no node, because they are cluster-wide or from a removed member. */
 export function clusterAlarmChecks(etcd: EtcdSummary): readonly DoctorCheck[] {
-  const findings = etcdTroubles(etcd)
+  const findings = listEtcdMemberProblems(etcd)
     .filter(({ name, member }) => name === 'etcd-alarm' && member.address === null)
     .map(
       ({ name, next, sentence, member, says }): DoctorFinding => ({

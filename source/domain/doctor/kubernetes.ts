@@ -246,7 +246,7 @@ export interface PodWarning {
 }
 
 /** These rules match API server and kubelet messages about pods that never start. */
-const podTroubles: readonly (readonly [
+const podEventRules: readonly (readonly [
   RegExp,
   Pick<DoctorFinding, 'name' | 'next'>,
   (namespace: string) => string,
@@ -290,7 +290,7 @@ export function podsCheck(warnings: Loaded<readonly PodWarning[]>, now: number):
   const isCurrent = ({ lastAt, object }: PodWarning): boolean =>
     lastAt == null || (now - lastAt < triesAgainMs && !object.startsWith('Pod/'));
   const list = lastValue(warnings)?.filter(isCurrent) ?? null;
-  const findings = podTroubles.flatMap(([pattern, common, text, command]) => {
+  const findings = podEventRules.flatMap(([pattern, common, text, command]) => {
     const byNamespace = Map.groupBy(
       (list ?? []).filter(({ message }) => pattern.test(message)),
       ({ namespace }) => namespace,

@@ -7,7 +7,7 @@ import { errorOf, type Loaded } from '../loaded.ts';
 import { isSilent, type NodeRecord, roleOfNode } from '../node.ts';
 import { quorumOf } from '../quorum.ts';
 import { counted } from '../words.ts';
-import { etcdTroubles } from './etcd.ts';
+import { listEtcdMemberProblems } from './etcd.ts';
 import type { DoctorFinding } from './finding.ts';
 
 /** The data from which the live view assesses the cluster's health. */
@@ -89,7 +89,7 @@ function ofEtcd(view: LiveView, planes: readonly NodeRecord[], findings: readonl
   const isNamed = findings.some(({ name }) => name === 'bootstrap' || name === 'etcd-quorum');
   if (view.etcd.members === null) return isNamed ? [] : unreadEtcd(view, planes);
   const ill = new Set(findings.map(({ node }) => node));
-  const untold = etcdTroubles(view.etcd).filter(
+  const untold = listEtcdMemberProblems(view.etcd).filter(
     ({ name, member: { address } }) => name !== 'etcd-alarm' && (address === null || !ill.has(address)),
   );
   if (isNamed || untold.length === 0) return [];

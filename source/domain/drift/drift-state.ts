@@ -74,7 +74,7 @@ export interface ConversionLine {
   readonly text: string;
 }
 
-export interface FolderMistake {
+export interface FolderFileError {
   /** The path is relative to the folder. */
   readonly file: string;
   /** Lines are numbered from 1. This is null if the error concerns the whole file. */
@@ -85,7 +85,7 @@ export interface FolderMistake {
 }
 
 /** A hint about the folder that is not an error. */
-export interface FolderNote extends FolderMistake {
+export interface FolderNote extends FolderFileError {
   readonly next: string;
 }
 
@@ -101,7 +101,7 @@ export type FolderReading =
       readonly kind: 'read';
       readonly path: string;
       readonly entries: readonly FolderConfiguration[];
-      readonly mistakes: readonly FolderMistake[];
+      readonly mistakes: readonly FolderFileError[];
       readonly given: GivenByNodes;
       /** Some of the `given` values apply to the whole cluster, so they can be written into the folder. */
       readonly lacksValues?: true;

@@ -1,5 +1,5 @@
 import { noApiServer } from '../api-server.ts';
-import { etcdTroubles } from '../doctor/etcd.ts';
+import { listEtcdMemberProblems } from '../doctor/etcd.ts';
 import type { EtcdSummary } from '../etcd.ts';
 import { tooFewRead } from '../etcd.ts';
 import { type Assessment, type HealthReason, type HealthVerdict, healthReason, worst } from '../health.ts';
@@ -23,7 +23,7 @@ export function etcdAssessment(etcd: EtcdSummary): Assessment<EtcdReason> {
   const reasons = [
     ...(etcd.quorum.held ? [] : [ofEtcd(healthReason('quorum', 'has no quorum'))]),
     ...(few === null ? [] : [{ ...healthReason(`read ${etcd.readVoters}`, few), sentence: few }]),
-    ...etcdTroubles(etcd).map(({ reason }) => ofEtcd(reason)),
+    ...listEtcdMemberProblems(etcd).map(({ reason }) => ofEtcd(reason)),
   ];
   if (!etcd.quorum.held) return { health: 'unhealthy', reasons };
   return { health: reasons.length > 0 ? 'degraded' : 'healthy', reasons };

@@ -1,4 +1,4 @@
-import { clusterEtcdCheck, etcdTroubles, etcdUnknown } from '../doctor/etcd.ts';
+import { clusterEtcdCheck, etcdUnknown, listEtcdMemberProblems } from '../doctor/etcd.ts';
 import type { DoctorFinding } from '../doctor/finding.ts';
 import { remedyOf } from '../doctor/finding.ts';
 import type { EtcdSummary } from '../etcd.ts';
@@ -26,19 +26,19 @@ function getMemberTarget(address: string | null, nodes: readonly NodeRecord[]): 
 }
 
 /** Converts the doctor's findings about etcd members into health findings. */
-function troublesOf(
+function memberProblemFindings(
   etcd: EtcdSummary,
   nodes: readonly NodeRecord[],
   names: readonly DoctorFinding['name'][],
 ): readonly HealthFinding[] {
-  return etcdTroubles(etcd)
+  return listEtcdMemberProblems(etcd)
     .filter(({ name }) => names.includes(name))
-    .map(({ name, says, member, ...trouble }) =>
+    .map(({ name, says, member, ...problem }) =>
       healthFinding(
         name === 'etcd-join' ? 'warning' : 'failed',
         `${member.name}: ${says}`,
         name === 'etcd-member' ? getMemberTarget(member.address, nodes) : etcdPage,
-        remedyOf(trouble),
+        remedyOf(problem),
       ),
     );
 }
@@ -75,12 +75,12 @@ export function etcdChecks(etcd: EtcdSummary, nodes: readonly NodeRecord[]): rea
       findings: isReading ? [] : members === null ? unknownFindings(etcd) : findings,
       reading: isReading ? 'reading etcd' : null,
     });
-  const ill = troublesOf(etcd, nodes, ['etcd-member', 'etcd-join']);
+  const ill = memberProblemFindings(etcd, nodes, ['etcd-member', 'etcd-join']);
   const leaderless = leaderId === null ? [healthFinding('failed', 'etcd has no leader', etcdPage)] : [];
   return [
     check('etcd-members', counted(members?.length ?? 0, 'member'), ill),
     check('etcd-quorum', describeQuorum(etcd), quorumFindings(etcd)),
     check('etcd-leader', members?.find(({ id }) => id === leaderId)?.name ?? leaderId ?? '', leaderless),
-    check('etcd-alarms', 'none', troublesOf(etcd, nodes, ['etcd-alarm'])),
+    check('etcd-alarms', 'none', memberProblemFindings(etcd, nodes, ['etcd-alarm'])),
   ];
 }

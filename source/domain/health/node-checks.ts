@@ -58,10 +58,10 @@ function checkNodes(
 }
 
 /** `failure` is set if something prevents every read. */
-export function answersCheck(nodes: readonly NodeRecord[], trouble: Failure | null): HealthCheck {
+export function answersCheck(nodes: readonly NodeRecord[], failure: Failure | null): HealthCheck {
   const titles = { id: 'answers', title: 'nodes respond', passed: `${nodes.length} of ${nodes.length}` };
-  if (trouble) {
-    const findings = [healthFinding('failed', trouble.message, null, trouble.hint)];
+  if (failure) {
+    const findings = [healthFinding('failed', failure.message, null, failure.hint)];
     return concludeCheck({ ...titles, findings, reading: null });
   }
   if (nodes.length > 0) return checkNodes(nodes, { ...titles, look: (node) => [contactCheck({ node })] });

@@ -1,5 +1,5 @@
 import { talosctlLine } from '../command-line.ts';
-import { clusterEtcdCheck, etcdTroubles, etcdUnknown } from '../doctor/etcd.ts';
+import { clusterEtcdCheck, etcdUnknown, listEtcdMemberProblems } from '../doctor/etcd.ts';
 import { remedyOf } from '../doctor/finding.ts';
 import type { EtcdSummary } from '../etcd.ts';
 import { forAll } from './answers.ts';
@@ -24,7 +24,7 @@ function listEtcdProblems(etcd: EtcdSummary): readonly EtcdProblem[] {
   const unknown = etcdUnknown(etcd);
   return [
     ...(unknown ? [{ kind: 'unknown', reason: unknown.message, remedy: unknown.hint } as const] : []),
-    ...etcdTroubles(etcd).map((one) => ({
+    ...listEtcdMemberProblems(etcd).map((one) => ({
       kind: one.name,
       reason: one.sentence,
       remedy: remedyOf(one),

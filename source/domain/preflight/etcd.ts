@@ -1,4 +1,4 @@
-import { etcdTroubles, etcdUnknown } from '../doctor/etcd.ts';
+import { etcdUnknown, listEtcdMemberProblems } from '../doctor/etcd.ts';
 import type { EtcdSummary, MemberCondition } from '../etcd.ts';
 import type { Role } from '../node.ts';
 import { quorumOf } from '../quorum.ts';
@@ -56,7 +56,9 @@ export function findEtcdBlockers(etcd: EtcdSummary, loss: Loss): EtcdBlockers {
   const notCounted = [own?.id, ...loss.down, ...loss.left];
   const ill = isLostBefore(members, loss)
     ? []
-    : etcdTroubles(etcd).filter(({ name, member }) => name === 'etcd-member' && !notCounted.includes(member.id));
+    : listEtcdMemberProblems(etcd).filter(
+        ({ name, member }) => name === 'etcd-member' && !notCounted.includes(member.id),
+      );
   const rest = restOf(members, loss);
   const isOnly = members.filter(({ learner }) => !learner).every((member) => member === own);
   if (own && isOnly) {

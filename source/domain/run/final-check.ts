@@ -1,4 +1,4 @@
-import { etcdTroubles, etcdUnknown } from '../doctor/etcd.ts';
+import { etcdUnknown, listEtcdMemberProblems } from '../doctor/etcd.ts';
 import { lastValue } from '../loaded.ts';
 import { isSilent, nodeName } from '../node.ts';
 import { apiServerProblemText } from '../preflight/api-servers.ts';
@@ -33,7 +33,7 @@ function nodeProblems({ nodes }: PlanInput): readonly ClusterProblem[] {
 function etcdProblems({ etcd }: PlanInput): readonly ClusterProblem[] {
   const unknown = etcdUnknown(etcd);
   if (unknown) return [{ key: 'etcd-unknown', address: null, text: unknown.message }];
-  return etcdTroubles(etcd).map(({ name, member, sentence }) => ({
+  return listEtcdMemberProblems(etcd).map(({ name, member, sentence }) => ({
     key: `${name}/${member.id}`,
     address: member.address,
     text: sentence,

@@ -65,7 +65,7 @@ const conditionsByKind: Partial<Record<WorkloadKind, string>> = {
 };
 
 /** Ignores the cordon and anything that was already broken. An unknown state counts as unhealthy. */
-export function ailmentsOf(
+export function listHealthProblems(
   before: Pick<Before, 'cordoned' | 'workloads'>,
   expected: { readonly isMember: boolean },
   now: Observation,

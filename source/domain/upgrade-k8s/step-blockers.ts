@@ -61,7 +61,7 @@ export function findApiRestartBlocker(
 export const serversToRepair = (to: string, all: readonly ControlPlaneNow[]): readonly ControlPlaneNow[] =>
   all.filter((plane) => plane.server.kind === 'down' && !hasServer(plane, to));
 
-function ailmentsOn({ to, part }: KubernetesUpgrade, plane: ControlPlaneNow): readonly string[] {
+function listControlPlaneProblems({ to, part }: KubernetesUpgrade, plane: ControlPlaneNow): readonly string[] {
   const { name, pods, server } = plane;
   if (pods === undefined || pods.length === 0) return [`the static pods of ${name} cannot be read`];
   const unready = unreadyOf(pods, to);
@@ -90,6 +90,10 @@ export function stepBlockers(
   const restart = node && findApiRestartBlocker(upgrade, all, node);
   return [
     ...all.flatMap((plane) => findVersionBlockers(upgrade, plane)),
-    ...(isBack || isRepair ? (restart ? [restart] : []) : all.flatMap((plane) => ailmentsOn(upgrade, plane))),
+    ...(isBack || isRepair
+      ? restart
+        ? [restart]
+        : []
+      : all.flatMap((plane) => listControlPlaneProblems(upgrade, plane))),
   ];
 }

@@ -99,13 +99,13 @@ export function createJudge({ talosctlFor, run, signal, isQuick }: JudgeTools): 
       : errors.map((one) => ({ ...one, reason: one.reason.replace(/;? ?\(?line \d+.*/, '') }));
   }
 
-  async function mistakesIn(documents: Documents, machine: ConvertedMachine) {
+  async function listErrors(documents: Documents, machine: ConvertedMachine) {
     const result = await validate(documents, machine);
     return 'problem' in result ? [] : result;
   }
 
   const isTooOldFor = async (machine: ConvertedMachine): Promise<boolean> =>
-    isFrom('1.14', machine.version) === true && (await mistakesIn(probe, machine)).some((one) => one.isUnknown);
+    isFrom('1.14', machine.version) === true && (await listErrors(probe, machine)).some((one) => one.isUnknown);
 
   async function filled(one: Case): Promise<Case> {
     const { machine, moved, unread } = one;
@@ -126,11 +126,11 @@ export function createJudge({ talosctlFor, run, signal, isQuick }: JudgeTools): 
 
   async function blame(one: Case, reasons: readonly string[]): Promise<Verdict> {
     const { machine, before, moved, afterOnly, isWritten } = one;
-    const known = (await mistakesIn(before, machine)).map(({ reason }) => reason);
+    const known = (await listErrors(before, machine)).map(({ reason }) => reason);
     const fresh = reasons.find((reason) => !known.includes(reason));
     if (fresh) {
       const isRefused = async (only: readonly string[]): Promise<boolean> =>
-        (await mistakesIn(afterOnly(only), machine)).some(({ reason }) => reason === fresh);
+        (await listErrors(afterOnly(only), machine)).some(({ reason }) => reason === fresh);
       const reason = `talosctl refuses the new form for ${machine.name}: ${fresh}`;
       return { blamed: await firstRefused(moved, isRefused), reason };
     }
@@ -149,7 +149,7 @@ export function createJudge({ talosctlFor, run, signal, isQuick }: JudgeTools): 
     const { machine, after } = one;
     const result = await validate(after, machine);
     if ('problem' in result) return { unchecked: result.problem };
-    if ((await isTooOldFor(machine)) && result.every((mistake) => mistake.isUnknown))
+    if ((await isTooOldFor(machine)) && result.every((error) => error.isUnknown))
       return { unchecked: 'this talosctl is older than 1.14: install a newer one to check the result' };
     const reasons = result.map(({ reason }) => reason);
     return reasons.length === 0 ? { unchecked: null } : blame(one, reasons);

@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { valuesByPlace } from '../../domain/convert/doubts.ts';
 import type { ConvertedMachine } from '../../domain/convert/plan.ts';
 import { assignmentLines, isGuessed, type PatchAnswers } from '../../domain/drift/assignment.ts';
-import type { FolderConfiguration, FolderMistake } from '../../domain/drift/drift-state.ts';
+import type { FolderConfiguration, FolderFileError } from '../../domain/drift/drift-state.ts';
 import { factsOf, valueAt } from '../../domain/drift/facts-of.ts';
 import { type MatchedNode, matchNodes } from '../../domain/drift/match-nodes.ts';
 import { compareVersions } from '../../domain/versions.ts';
@@ -200,7 +200,7 @@ function reportedBy({ name, addresses, role, isForRole }: FormNode, { nodes }: R
  * Finds files that SOPS has encrypted as a whole, keys included. Such a file could also be a kubeconfig, so if there
  * are readable configurations, it only counts if it is named like a configuration.
  */
-function sealedAmong(files: readonly ReadFile[], hasOthers: boolean): readonly FolderMistake[] {
+function sealedAmong(files: readonly ReadFile[], hasOthers: boolean): readonly FolderFileError[] {
   const isSealed = ({ documents }: GoodFile): boolean =>
     documents.some(({ value }) => Object.keys(value).sort().join() === 'data,sops');
   return files

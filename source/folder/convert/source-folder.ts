@@ -1,5 +1,5 @@
 import type { ConvertedMachine, PlannedFile } from '../../domain/convert/plan.ts';
-import type { FolderMistake } from '../../domain/drift/drift-state.ts';
+import type { FolderFileError } from '../../domain/drift/drift-state.ts';
 import type { MatchedNode } from '../../domain/drift/match-nodes.ts';
 
 /** Only the machine itself can report these values. */
@@ -21,6 +21,6 @@ export interface SourceFile extends PlannedFile {
 export interface SourceFolder {
   readonly files: readonly SourceFile[];
   readonly machines: readonly ConvertedMachine[];
-  readonly mistakes: readonly FolderMistake[];
+  readonly mistakes: readonly FolderFileError[];
   readonly guesses?: readonly string[];
 }

@@ -1,4 +1,4 @@
-import type { FolderMistake, FolderNote, FolderPlace } from '../../domain/drift/drift-state.ts';
+import type { FolderFileError, FolderNote, FolderPlace } from '../../domain/drift/drift-state.ts';
 import type { RunningVersions } from '../../domain/drift/node-drift.ts';
 import type { PatchHome } from '../written-values.ts';
 import type { Layer, Subject } from './layer.ts';
@@ -57,7 +57,7 @@ export interface FolderForm {
   readonly nodes: readonly FormNode[];
   readonly program: FormProgram;
   /** These errors are in addition to those of the layers. */
-  readonly mistakes: readonly FolderMistake[];
+  readonly mistakes: readonly FolderFileError[];
   readonly notes: readonly FolderNote[];
   /** Returns where and how to write a patch for one machine, or for all machines if `node` is null. */
   home(node: FormNode | null): PatchHome;

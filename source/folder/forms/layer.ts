@@ -1,5 +1,5 @@
 import type { ConfigurationDocument, Difference } from '../../domain/drift/difference.ts';
-import type { FolderMistake } from '../../domain/drift/drift-state.ts';
+import type { FolderFileError } from '../../domain/drift/drift-state.ts';
 import { factsOf } from '../../domain/drift/facts-of.ts';
 import { type RunningVersions, wantedBy } from '../../domain/drift/node-drift.ts';
 import { isOpenValue } from '../../domain/drift/open-values.ts';
@@ -25,7 +25,7 @@ export interface Layer {
   /** This is the first line inside a loop or inside a condition that cannot be evaluated. */
   readonly undecidedLine?: number;
   readonly lineOf: LineFinder;
-  readonly mistake: FolderMistake | null;
+  readonly mistake: FolderFileError | null;
 }
 
 /** Finds field names both in YAML keys and in the paths of a JSON patch. */

@@ -1,4 +1,4 @@
-import type { FolderMistake, FolderPlace } from '../../domain/drift/drift-state.ts';
+import type { FolderFileError, FolderPlace } from '../../domain/drift/drift-state.ts';
 import { isOpenValue } from '../../domain/drift/open-values.ts';
 import { createLineFinder, readDocuments } from '../../talosctl/parse/configuration-documents.ts';
 import { fillTemplate, fillVariables, variablesOf } from './fill.ts';
@@ -10,7 +10,7 @@ type Path = readonly (string | number)[];
 /** Gives access to a tool's main file, e.g. talconfig.yaml. */
 export interface MainFile {
   readonly file: string;
-  readonly mistake: FolderMistake | null;
+  readonly mistake: FolderFileError | null;
   /** Returns the value at this path, or undefined if there is none. */
   at(...path: Path): unknown;
   /** Returns the value as a string if it is an unencrypted string or number. */

@@ -2,7 +2,7 @@ import path from 'node:path';
 import pLimit from 'p-limit';
 import { readTextFile } from '../../config/read-file.ts';
 import type { ConfigurationDocument } from '../../domain/drift/difference.ts';
-import type { FolderMistake } from '../../domain/drift/drift-state.ts';
+import type { FolderFileError } from '../../domain/drift/drift-state.ts';
 import type { LocalProgram, RunProgram } from '../../talosctl/child.ts';
 import type { Program } from '../../talosctl/commands.ts';
 import { readDocuments } from '../../talosctl/parse/configuration-documents.ts';
@@ -37,7 +37,7 @@ const encryptedFile = ({ files }: Failed): string | undefined => {
 };
 
 /** These rules translate misleading tool messages. The first rule that identifies a file wins. */
-const rules: readonly ((failed: Failed) => FolderMistake | undefined)[] = [
+const rules: readonly ((failed: Failed) => FolderFileError | undefined)[] = [
   (failed) => {
     const file = wantsPassphrase(failed.answer) ? encryptedFile(failed) : undefined;
     return file === undefined ? undefined : { file, line: null, reason: passphraseNeeded, next: `Then ${thenAgain()}` };
@@ -84,7 +84,7 @@ const rules: readonly ((failed: Failed) => FolderMistake | undefined)[] = [
 const lies = /^.*new secrets will be generated.*$/im;
 
 /** Explains why the tool's output cannot be used and which file is at fault. Returns null if it is usable. */
-function explain(answer: CallResult, form: FolderForm, files: FormFiles): FolderMistake | null {
+function explain(answer: CallResult, form: FolderForm, files: FormFiles): FolderFileError | null {
   const lie = lies.exec(answer.stdout)?.[0];
   const failure = getPipelineError(answer) ?? lie;
   if (failure === undefined) return null;
@@ -113,7 +113,7 @@ export interface RenderOutput {
 
 export interface Outputs {
   readonly outputs: readonly RenderOutput[];
-  readonly mistakes: readonly FolderMistake[];
+  readonly mistakes: readonly FolderFileError[];
 }
 
 export interface FormTools {
@@ -167,7 +167,7 @@ async function check(
 ): Promise<Outputs> {
   if (!job.form.program.isUnchecked) return made;
   const { talosctl, run } = tools;
-  const mistakes: FolderMistake[] = [];
+  const mistakes: FolderFileError[] = [];
   for (const { name } of made.outputs) {
     const words = ['validate', '--mode', 'cloud', '--config', path.join(place, `${name}.yaml`)];
     const answer = await run({

@@ -1,5 +1,5 @@
 import { isGuessed } from '../../domain/drift/assignment.ts';
-import type { FolderConfiguration, FolderMistake } from '../../domain/drift/drift-state.ts';
+import type { FolderConfiguration, FolderFileError } from '../../domain/drift/drift-state.ts';
 import { matchNodes } from '../../domain/drift/match-nodes.ts';
 import { withProblem } from '../plain.ts';
 import type { ReadFile } from '../read-files.ts';
@@ -12,7 +12,7 @@ export async function readBeside(
   folder: string,
   whole: Entries,
   files: readonly ReadFile[],
-  unlisted: readonly FolderMistake[],
+  unlisted: readonly FolderFileError[],
   options: HeapOptions,
   signal: AbortSignal,
 ): Promise<Entries> {

@@ -1,7 +1,7 @@
 import path from 'node:path';
 import { type Assignment, isGuessed, type PatchAnswers } from '../../domain/drift/assignment.ts';
 import type { ConfigurationDocument } from '../../domain/drift/difference.ts';
-import type { FolderMistake } from '../../domain/drift/drift-state.ts';
+import type { FolderFileError } from '../../domain/drift/drift-state.ts';
 import { factsOf } from '../../domain/drift/facts-of.ts';
 import { isFields } from '../../domain/fields.ts';
 import { listFiles } from '../list-files.ts';
@@ -96,7 +96,7 @@ function secretsAmong(folder: string, files: readonly ReadFile[]): PlainFolder['
 export async function readPatchFolder(
   folder: string,
   files: readonly ReadFile[],
-  unlisted: readonly FolderMistake[],
+  unlisted: readonly FolderFileError[],
   options: HeapOptions,
   signal: AbortSignal,
 ): Promise<PlainFolder | null> {

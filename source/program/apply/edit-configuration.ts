@@ -6,7 +6,7 @@ import { pendingOn } from '../../state/apply/node-has.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { findConfigReadBlocker } from '../../state/drift/compare-nodes.ts';
 import type { RunProgram } from '../../talosctl/child.ts';
-import type { ConfigurationMistake } from '../../talosctl/parse/configuration-documents.ts';
+import type { ConfigurationParseError } from '../../talosctl/parse/configuration-documents.ts';
 import { editable } from '../../talosctl/parse/editable-configuration.ts';
 import type { PlaceholderSecrets } from '../../talosctl/parse/secret-placeholders.ts';
 import { withSecrets } from '../../talosctl/parse/with-secrets.ts';
@@ -27,7 +27,7 @@ interface Start {
   readonly platform: string | null;
 }
 
-type Mistakes = readonly ConfigurationMistake[];
+type ConfigurationErrors = readonly ConfigurationParseError[];
 
 const ended = (sentence: string): EditResult => ({ kind: 'ended', sentence });
 
@@ -108,20 +108,20 @@ export function createConfigurationEditor({ engine, setup, run, now }: EditorOpt
   }
 
   /** Errors that the node's own configuration also has are ignored, because this talosctl may be older than the node. */
-  async function validate(whole: string, { whole: before, platform }: Start): Promise<Mistakes> {
+  async function validate(whole: string, { whole: before, platform }: Start): Promise<ConfigurationErrors> {
     const tools = { talosctl: setup.program, run, signal };
-    const mistakes = await validateConfiguration(whole, platform, tools);
+    const errors = await validateConfiguration(whole, platform, tools);
     // If talosctl cannot be run, the node will still validate the configuration.
-    if ('problem' in mistakes || mistakes.length === 0) return [];
+    if ('problem' in errors || errors.length === 0) return [];
     const old = await validateConfiguration(before, platform, tools);
-    return mistakes.filter(({ reason }) => 'problem' in old || !old.some((one) => one.reason === reason));
+    return errors.filter(({ reason }) => 'problem' in old || !old.some((one) => one.reason === reason));
   }
 
-  async function check(text: string, start: Start): Promise<Mistakes> {
+  async function check(text: string, start: Start): Promise<ConfigurationErrors> {
     const result = withSecrets(text, start.secrets);
     if ('reason' in result) return [result];
-    const mistakes = await validate(result.text, start);
-    return mistakes.map(({ reason, line }) => ({
+    const errors = await validate(result.text, start);
+    return errors.map(({ reason, line }) => ({
       reason,
       line: line === null ? null : result.lineBefore(line),
     }));
@@ -132,7 +132,7 @@ export function createConfigurationEditor({ engine, setup, run, now }: EditorOpt
     if ('problem' in start) return ended(`cannot edit the configuration of ${name}: ${start.problem}`);
     const file = editFileFor(setup.stateFolder, store.getState(), name);
     const { homeDirectory } = userPlaces();
-    const checkText = (text: string): Promise<Mistakes> => check(text, start);
+    const checkText = (text: string): Promise<ConfigurationErrors> => check(text, start);
     return runEditSession({ file, name, start: start.text, open, now, check: checkText, homeDirectory });
   }
 

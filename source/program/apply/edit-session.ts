@@ -3,7 +3,7 @@ import { rename, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { makePrivateFolder, replaceFile } from '../../config/private-file.ts';
 import { readTextFile } from '../../config/read-file.ts';
-import type { ConfigurationMistake } from '../../talosctl/parse/configuration-documents.ts';
+import type { ConfigurationParseError } from '../../talosctl/parse/configuration-documents.ts';
 import { withPlainLines } from '../../talosctl/parse/editable-configuration.ts';
 import { shownPath, timePart } from '../../text/file-words.ts';
 import type { EditResult, OpenEditor } from '../../ui/core/data-sources.ts';
@@ -32,7 +32,7 @@ const origin = /^#: Begun (\S+) with configuration ([0-9a-f]{16})$/m;
 
 interface Heading {
   readonly name: string;
-  readonly mistakes: readonly ConfigurationMistake[];
+  readonly mistakes: readonly ConfigurationParseError[];
   /** These are extra lines to show in the header. */
   readonly notes: readonly string[];
 }
@@ -93,7 +93,7 @@ export async function forget(file: string): Promise<void> {
   for (const one of [file, `${file}~`]) await rm(one, { force: true });
 }
 
-type Mistakes = readonly ConfigurationMistake[];
+type ConfigurationErrors = readonly ConfigurationParseError[];
 
 interface EditSession {
   readonly file: string;
@@ -103,7 +103,7 @@ interface EditSession {
   readonly start: string;
   readonly open: OpenEditor;
   /** Returns the errors in an edited text. */
-  readonly check: (text: string) => Promise<Mistakes>;
+  readonly check: (text: string) => Promise<ConfigurationErrors>;
   readonly now: () => number;
   /** Paths inside this directory are shown in short form. */
   readonly homeDirectory: string;
@@ -112,7 +112,7 @@ interface EditSession {
 /** Holds what the editor shows next. */
 interface Turn {
   readonly edit: Edit;
-  readonly mistakes: Mistakes;
+  readonly mistakes: ConfigurationErrors;
   readonly notes: readonly string[];
 }
 
@@ -140,7 +140,7 @@ const isUnchanged = (text: string, { start }: EditSession): boolean => text.trim
 type EditEnd = { readonly kind: 'not valid' } | { readonly kind: 'other'; readonly message: string };
 
 /** Names the error that was left in the file, e.g. "canceled: line 9: needs true or false". */
-function describeInvalidEdit(mistakes: Mistakes, line: number): string {
+function describeInvalidEdit(mistakes: ConfigurationErrors, line: number): string {
   const located = mistakes.find((one) => one.line !== null);
   if (!located) return mistakes[0] ? `canceled: ${mistakes[0].reason}` : 'canceled: not valid yet';
   return `canceled: line ${line}: ${located.reason}`;

@@ -80,7 +80,7 @@ function valueAt(value: unknown, path: readonly PropertyKey[]): unknown {
   return path.reduce<unknown>((inner, step) => (inner as Record<PropertyKey, unknown> | null)?.[step], value);
 }
 
-function mistakesOf(issues: readonly z.core.$ZodIssue[], value: unknown): readonly string[] {
+function describeSchemaIssues(issues: readonly z.core.$ZodIssue[], value: unknown): readonly string[] {
   const lines = issues.map(({ path, message }) => {
     const found = valueAt(value, path);
     return `${placeOf(path)}: ${found === undefined ? 'missing' : `found ${showValue(found)}`}, must be ${message}`;
@@ -106,9 +106,9 @@ function contradictions(nodes: readonly OwnNode[]): readonly string[] {
   ];
 }
 
-function refused(file: string, mistakes: readonly string[]): AppError {
+function refused(file: string, errors: readonly string[]): AppError {
   const head = `The snapshot ${sanitizeLine(file)} cannot be used for practice:`;
-  return new AppError('configuration', [head, ...mistakes.map(sanitizeLine)].join('\n'), remedy);
+  return new AppError('configuration', [head, ...errors.map(sanitizeLine)].join('\n'), remedy);
 }
 
 function parsed(file: string, text: string): unknown {
@@ -144,7 +144,7 @@ export async function readOwnCluster(file: string): Promise<OwnCluster> {
   }
   const value = parsed(file, text);
   const checked = snapshot.safeParse(value);
-  if (!checked.success) throw refused(file, mistakesOf(checked.error.issues, value));
+  if (!checked.success) throw refused(file, describeSchemaIssues(checked.error.issues, value));
   const { cluster } = checked.data;
   const nodes = checked.data.nodes.map(ownNode);
   const wrong = contradictions(nodes);

@@ -57,8 +57,8 @@ function getFolderUnreadReason(folder: Exclude<FolderReading, { readonly kind: '
   if (folder.asks) return 'its program is not allowed yet';
   const broken = folder.entries.find(({ problem }) => problem !== undefined);
   if (broken) return `${broken.file}: ${broken.problem}`;
-  const [mistake] = folder.mistakes;
-  return mistake ? `${mistake.file}: ${mistake.reason}` : null;
+  const [firstError] = folder.mistakes;
+  return firstError ? `${firstError.file}: ${firstError.reason}` : null;
 }
 
 /** Warns of removed settings that the next apply of the user's folder would bring back. */

@@ -67,15 +67,15 @@ export function createCheck({ run, programFor }: CheckOptions): CheckText {
     const { talosVersion = null, platform = null } = lastValue(node.facts.version) ?? {};
     const { talosctl, version } = programFor(talosVersion);
     const validate = (one: string) => validateConfiguration(one, platform, { talosctl, run, signal });
-    const mistakes = await validate(text);
-    if ('problem' in mistakes) return { unchecked: mistakes.problem };
+    const errors = await validate(text);
+    if ('problem' in errors) return { unchecked: errors.problem };
     // talosctl stops reading at the first thing that it does not recognise.
-    const unknown = mistakes.find(({ isUnknown }) => isUnknown);
+    const unknown = errors.find(({ isUnknown }) => isUnknown);
     if (unknown && isOlder(version, talosVersion)) return { unchecked: unknown.reason };
-    if (mistakes.length === 0) return null;
+    if (errors.length === 0) return null;
     const before = await validate(kept);
     const old = 'problem' in before ? [] : before;
-    const added = mistakes.find(({ reason }) => !old.some((one) => one.reason === reason));
+    const added = errors.find(({ reason }) => !old.some((one) => one.reason === reason));
     return added ? { problem: added.reason } : null;
   }
 

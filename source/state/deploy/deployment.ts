@@ -78,7 +78,7 @@ export interface Deployment {
   /** Writes the planned files. Returns whether the machines can now be configured. */
   prepare(choices: DeployChoices): Promise<boolean>;
   /** Call this after the user changes something, because the last failure may no longer apply. */
-  forgetTrouble(): void;
+  clearFailure(): void;
   step(): DeployStep;
   configure(address: string): Promise<boolean>;
   bootstrap(address: string): Promise<boolean>;
@@ -219,7 +219,7 @@ export function createDeployment(tools: DeployTools, unfinished: DeployRecord | 
           throw error;
         }
       }),
-    forgetTrouble: () => store.setState({ trouble: null }),
+    clearFailure: () => store.setState({ trouble: null }),
     step: () => deployStepOf(store.getState(), now()),
     async configure(address) {
       const machine = machineOf(address);

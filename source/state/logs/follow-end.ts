@@ -4,7 +4,7 @@ import type { LogSource } from '../../domain/logs/source.ts';
 import { type ClassifiedFailure, readErrors } from '../../talosctl/failures.ts';
 import type { StreamEnd } from '../../talosctl/runner.ts';
 
-export interface FollowTrouble {
+export interface LogInterruption {
   /** One sentence that says what failed and what happens next. */
   readonly error: string;
   /** This is true if retrying soon is pointless, because nothing is broken. */
@@ -22,7 +22,10 @@ const brokenOff = /error reading from server: (?:EOF|read tcp)|unexpected EOF/;
 /** talosctl prints this notice when it is stopped. */
 const notice = /^Signal received/;
 
-function troubleOf(failure: Failure | ClassifiedFailure | null, { address, kind, name }: LogSource): FollowTrouble {
+function toLogInterruption(
+  failure: Failure | ClassifiedFailure | null,
+  { address, kind, name }: LogSource,
+): LogInterruption {
   if (!failure) return { error: 'the log has ended; trying again', slow: false };
   if (saysNoLog(failure.message)) {
     return { error: `${name} has no log yet; retrying from time to time`, slow: true };
@@ -46,27 +49,27 @@ function isOf({ address }: LogSource, failure: ClassifiedFailure): boolean {
 }
 
 /** A followed log never ends by itself, so any end is an interruption. Returns null if talos-tui stopped it. */
-export function describeEnd({ stderr, failure }: StreamEnd, source: LogSource): FollowTrouble | null {
+export function describeEnd({ stderr, failure }: StreamEnd, source: LogSource): LogInterruption | null {
   if (failure?.kind === 'cancelled') return null;
   const { byNode, unnamed } = readErrors(stderr);
   const own = byNode.get(source.address) ?? unnamed.find((one) => isOf(source, one));
-  return troubleOf(failure ?? own ?? byNode.values().next().value ?? unnamed[0] ?? null, source);
+  return toLogInterruption(failure ?? own ?? byNode.values().next().value ?? unnamed[0] ?? null, source);
 }
 
 /** An error that a running process reports about one of its nodes, which it may not name. */
-export interface NodeTrouble {
+export interface NodeLogError {
   readonly of: (source: LogSource) => boolean;
   readonly isNamed: boolean;
-  readonly trouble: (source: LogSource) => FollowTrouble;
+  readonly trouble: (source: LogSource) => LogInterruption;
 }
 
 /** Parses one line of a process's standard error. Returns null if the line is not about a node. */
-export function readNodeTrouble(line: string, sources: readonly LogSource[]): NodeTrouble | null {
+export function parseNodeLogError(line: string, sources: readonly LogSource[]): NodeLogError | null {
   if (notice.test(line)) return null;
   const { byNode, unnamed } = readErrors(line);
   const [named] = byNode;
   const failure = named?.[1] ?? unnamed[0];
   if (!failure) return null;
   const of = (source: LogSource): boolean => source.address === named?.[0] || isOf(source, failure);
-  return { of, isNamed: sources.some(of), trouble: (source) => troubleOf(failure, source) };
+  return { of, isNamed: sources.some(of), trouble: (source) => toLogInterruption(failure, source) };
 }

@@ -3,7 +3,7 @@ import type { StreamEnd } from '../../talosctl/runner.ts';
 import { type Channel, dialledMs } from '../channel.ts';
 import { pause } from '../pause.ts';
 import { runChild } from './child.ts';
-import { describeEnd, readNodeTrouble } from './follow-end.ts';
+import { describeEnd, parseNodeLogError } from './follow-end.ts';
 import { recover } from './recover.ts';
 import { type Gate, watchForStall } from './stall-watch.ts';
 import { type ListContainers, watchContainer } from './successor-watch.ts';
@@ -54,10 +54,10 @@ type Retries = ReturnType<typeof createRetries>;
 
 /** Reports to the logs why their process ended. Returns null if the whole program is exiting. */
 function reportStreamEnd(tracks: readonly Track[], end: StreamEnd): { readonly isSlow: boolean } | null {
-  const troubles = tracks.map((track) => ({ track, trouble: describeEnd(end, track.source) }));
-  for (const { track, trouble } of troubles) if (trouble) track.interrupt(trouble.error);
-  if (troubles.every(({ trouble }) => trouble === null)) return null;
-  return { isSlow: troubles.every(({ trouble }) => trouble?.slow ?? true) };
+  const interruptions = tracks.map((track) => ({ track, trouble: describeEnd(end, track.source) }));
+  for (const { track, trouble } of interruptions) if (trouble) track.interrupt(trouble.error);
+  if (interruptions.every(({ trouble }) => trouble === null)) return null;
+  return { isSlow: interruptions.every(({ trouble }) => trouble?.slow ?? true) };
 }
 
 /**
@@ -70,7 +70,7 @@ async function loseNode(
   retries: Retries,
   during: AbortSignal,
 ): Promise<boolean> {
-  const nodeError = readNodeTrouble(
+  const nodeError = parseNodeLogError(
     line,
     tracks.map(({ source }) => source),
   );
@@ -78,9 +78,9 @@ async function loseNode(
   if (!nodeError.isNamed) await pause(firstLinesMs, during);
   if (during.aborted) return false;
   const lost = tracks.filter((track) => (nodeError.isNamed ? nodeError.of(track.source) : !track.hasLines));
-  const troubles = lost.map((track) => ({ track, ...nodeError.trouble(track.source) }));
-  for (const { track, error } of troubles) track.interrupt(error);
-  await pause(retries.next(troubles.length > 0 && troubles.every(({ slow }) => slow)), during);
+  const interruptions = lost.map((track) => ({ track, ...nodeError.trouble(track.source) }));
+  for (const { track, error } of interruptions) track.interrupt(error);
+  await pause(retries.next(interruptions.length > 0 && interruptions.every(({ slow }) => slow)), during);
   return !during.aborted;
 }
 

@@ -26,7 +26,7 @@ export interface DispatcherOptions {
   readonly state: () => RunState;
   /** This is called after recording, to apply the new state and start the effects. */
   readonly onAdvance: (entry: JournalEntry, next: Advance) => void;
-  readonly onTrouble: () => void;
+  readonly onFailure: () => void;
   readonly now: () => number;
   readonly retryMs: number;
 }
@@ -59,7 +59,7 @@ export function createDispatcher(options: DispatcherOptions): Dispatcher {
     isAnswerDropped = rest.length < waiting.length;
     waiting = rest;
     if (waiting.length > 0) timer = setTimeout(drain, options.retryMs);
-    options.onTrouble();
+    options.onFailure();
   }
 
   /** Returns false if the event cannot be written to the journal. */
@@ -107,7 +107,7 @@ export function createDispatcher(options: DispatcherOptions): Dispatcher {
       if (isStopped || isIdle(state, event, advance(state, event))) return false;
       if (isStuck()) {
         isAnswerDropped = true;
-        options.onTrouble();
+        options.onFailure();
         return false;
       }
       let isTaken = false;

@@ -118,7 +118,7 @@ function createSession(options: SessionOptions, entries: readonly JournalEntry[]
     state,
     now: tools.now,
     retryMs: tools.limits.retry,
-    onTrouble: onAdvance,
+    onFailure: onAdvance,
     onAdvance: take,
   });
   const stepHandler = createStepHandler({
@@ -127,7 +127,7 @@ function createSession(options: SessionOptions, entries: readonly JournalEntry[]
     plan,
     answer: dispatcher.answer,
     onChange,
-    onTrouble(message) {
+    onFailure(message) {
       live.trouble = message;
       updateResumeSummary(live, stepHandler.isRunning);
       onChange();

@@ -77,7 +77,7 @@ export interface StepHandlerOptions {
   readonly answer: (event: RunEvent) => void;
   readonly onChange: () => void;
   /** This is called with the reason the step's state cannot be read, and with null once it can. */
-  readonly onTrouble: (message: string | null) => void;
+  readonly onFailure: (message: string | null) => void;
 }
 
 /** If a step ended longer ago than this, its exit was not noticed as it happened. */
@@ -221,9 +221,9 @@ export function createStepHandler(options: StepHandlerOptions): StepHandler {
     while (!signal.aborted) {
       try {
         takeUp(of, steps.settleStep(folderOf(of)), false);
-        return options.onTrouble(null);
+        return options.onFailure(null);
       } catch (error) {
-        options.onTrouble(`cannot read the state of talosctl: ${explainError(error)}`);
+        options.onFailure(`cannot read the state of talosctl: ${explainError(error)}`);
         await pause(limits.retry, signal);
       }
     }

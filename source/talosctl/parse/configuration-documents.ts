@@ -7,13 +7,13 @@ import { sanitizeLine } from '../../text/sanitize.ts';
 const maxConfigLength = 2_000_000;
 
 /** The reason never quotes the text, because a configuration contains secrets. */
-export interface ConfigurationMistake {
+export interface ConfigurationParseError {
   readonly reason: string;
   /** Lines count from 1. This is null if the error concerns the whole text. */
   readonly line: number | null;
 }
 
-export type ReadDocuments = { readonly documents: readonly ConfigurationDocument[] } | ConfigurationMistake;
+export type ReadDocuments = { readonly documents: readonly ConfigurationDocument[] } | ConfigurationParseError;
 
 /** Writes the documents as YAML 1.1, which is how Talos reads them. */
 export const documentsText = (values: readonly unknown[]): string =>

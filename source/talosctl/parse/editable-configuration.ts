@@ -1,7 +1,7 @@
 import * as YAML from 'yaml';
 import { isFields } from '../../domain/fields.ts';
 import { hiddenMark, withoutSecrets } from '../../domain/tabs/secrets.ts';
-import { type ConfigurationMistake, readDocuments, yamlOptions } from './configuration-documents.ts';
+import { type ConfigurationParseError, readDocuments, yamlOptions } from './configuration-documents.ts';
 import {
   applyEdits,
   type HiddenValue,
@@ -116,7 +116,7 @@ function hideIn(document: YAML.Document, shown: unknown, kind: readonly string[]
  * Prepares a node's configuration for editing. Everything that is hidden on screen becomes a placeholder, even in
  * comments. `withSecrets` puts the values back.
  */
-export function editable(whole: string): EditableConfiguration | ConfigurationMistake {
+export function editable(whole: string): EditableConfiguration | ConfigurationParseError {
   const text = withPlainLines(whole);
   const read = readDocuments(text);
   if ('reason' in read) return read;

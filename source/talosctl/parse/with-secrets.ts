@@ -1,5 +1,5 @@
 import * as YAML from 'yaml';
-import { type ConfigurationMistake, readDocuments, yamlOptions } from './configuration-documents.ts';
+import { type ConfigurationParseError, readDocuments, yamlOptions } from './configuration-documents.ts';
 import { withPlainLines } from './editable-configuration.ts';
 import {
   applyEdits,
@@ -73,13 +73,13 @@ function findPlaceholderError(value: string, secrets: PlaceholderSecrets): strin
  * Puts the secrets from `toEditableConfiguration` back in place of their placeholders, even in comments. Everything
  * else is preserved, except line endings and a byte order mark. Errors never quote a secret.
  */
-export function withSecrets(edited: string, secrets: PlaceholderSecrets): EditedText | ConfigurationMistake {
+export function withSecrets(edited: string, secrets: PlaceholderSecrets): EditedText | ConfigurationParseError {
   const text = withPlainLines(edited);
   const read = readDocuments(text);
   if ('reason' in read) return read;
   const counter = new YAML.LineCounter();
   const edits: TextEdit[] = [];
-  let mistake: ConfigurationMistake | null = null;
+  let error: ConfigurationParseError | null = null;
   for (const document of YAML.parseAllDocuments(text, { ...yamlOptions, lineCounter: counter })) {
     YAML.visit(document, {
       Scalar(_, scalar, path) {
@@ -87,7 +87,7 @@ export function withSecrets(edited: string, secrets: PlaceholderSecrets): Edited
         if (typeof scalar.value !== 'string' || !/[<>]/.test(scalar.value)) return undefined;
         const reason = findPlaceholderError(scalar.value, secrets);
         if (reason !== null) {
-          mistake = { reason, line: counter.linePos(start).line };
+          error = { reason, line: counter.linePos(start).line };
           return YAML.visit.BREAK;
         }
         if (scalar.value.search(placeholders) < 0) return undefined;
@@ -96,7 +96,7 @@ export function withSecrets(edited: string, secrets: PlaceholderSecrets): Edited
         return undefined;
       },
     });
-    if (mistake) return mistake;
+    if (error) return error;
   }
   const comments = commentsOf(text).map(({ start, end }) => ({
     start,

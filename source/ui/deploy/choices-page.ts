@@ -183,7 +183,7 @@ export function choiceAt(screen: Screen): DeployRow | undefined {
 }
 
 export function chooseForDeployment(screen: Screen, choices: DeployChoices): void {
-  deployOf(screen).source.forgetTrouble();
+  deployOf(screen).source.clearFailure();
   screen.view.setState(({ deploy }) => ({ deploy: { ...deploy, choices } }));
 }
 

@@ -13,7 +13,7 @@ import { goTo } from './commands.ts';
 import type { LogFormat } from './format.ts';
 import { createDrawer, LogRow } from './log-row.tsx';
 import { isBetween, rangeEnds } from './range.ts';
-import { emptyText, logTitle, noLogText, silenceText, troubleText } from './title.ts';
+import { describeLogErrors, emptyText, logTitle, noLogText, silenceText } from './title.ts';
 import { isLogUntouched, isServiceBroken, noWarningsText, warningLevel, warningsOnlyText } from './warnings-view.ts';
 import { logFormat, windowSize } from './window.ts';
 
@@ -74,7 +74,7 @@ function NoLog({ columns, rows }: Omit<PaneProps, 'focused'>): ReactElement {
 }
 
 /** The pane needs this many rows to show its title, and its error line. */
-const minPaneRows = { withTitle: 2, withTrouble: 3 };
+const minPaneRows = { withTitle: 2, withProblem: 3 };
 
 interface LogPaneProps extends PaneProps {
   /** The column of the divider between the two panes above this one. */
@@ -95,7 +95,7 @@ export const LogPane = memo(function LogPane({ columns, rows, focused, joint }: 
   const clock = useCluster((state) => state.clock);
   const nodeNames = useCluster(selectNodeNames);
   const silence = useCluster((state) => silenceText(log.sources, state.nodes));
-  const trouble = troubleText(log.sources, nodeNames);
+  const problem = describeLogErrors(log.sources, nodeNames);
   const format = logFormat(log, view, { columns, rows }, { nodeNames, clock });
   const page = reader.page(view, windowSize(format));
   const passed = reader.passed(view);
@@ -120,8 +120,8 @@ export const LogPane = memo(function LogPane({ columns, rows, focused, joint }: 
       ) : (
         <Lines page={page} format={format} view={view} focused={focused} />
       )}
-      {trouble === null || rows < minPaneRows.withTrouble ? null : (
-        <Text color="yellow" wrap="truncate">{` ✖ ${clip(trouble, columns - 4)}`}</Text>
+      {problem === null || rows < minPaneRows.withProblem ? null : (
+        <Text color="yellow" wrap="truncate">{` ✖ ${clip(problem, columns - 4)}`}</Text>
       )}
     </Box>
   );

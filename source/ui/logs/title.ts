@@ -134,7 +134,7 @@ export function logTitle(
 }
 
 /** Returns the first error and the number of other failing logs as one line, or null. */
-export function troubleText(sources: readonly FollowedLog[], nodeNames: NodeNames): string | null {
+export function describeLogErrors(sources: readonly FollowedLog[], nodeNames: NodeNames): string | null {
   const failing = sources.filter(({ error }) => error !== null);
   const [first] = failing;
   if (!first) return null;

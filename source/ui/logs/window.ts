@@ -7,7 +7,7 @@ import { type HeightOf, type LogView, samePlace, type WindowSize } from '../core
 import { logLines } from '../format/layout.ts';
 import { formatOf, heightsOf, type LogFormat } from './format.ts';
 import { nameSources } from './source-names.ts';
-import { troubleText } from './title.ts';
+import { describeLogErrors } from './title.ts';
 
 /** The window holds the visible lines. The last line may be cut off at the bottom. */
 interface LogWindow {
@@ -144,7 +144,7 @@ export function logFormat(
   pane: { readonly columns: number; readonly rows: number },
   { nodeNames, clock }: LogNames,
 ): LogFormat {
-  const rows = logLines(pane.rows, troubleText(sources, nodeNames) !== null);
+  const rows = logLines(pane.rows, describeLogErrors(sources, nodeNames) !== null);
   const names = namesOf(sources)(nodeNames);
   return formatOf(view, names, { columns: pane.columns, rows }, clock);
 }

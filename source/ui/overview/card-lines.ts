@@ -67,10 +67,10 @@ interface Gauge {
 /** Returns the network rates, the /var usage and the temperature, as far as they are known. */
 function gaugesOf({ node, meters }: CardInput): readonly Gauge[] {
   const { traffic, disk, temperature } = metersOf(meters, node.address);
-  const gauge = (name: string, value: string, trouble?: keyof typeof gaugeTones | null): Gauge => ({
+  const gauge = (name: string, value: string, severity?: keyof typeof gaugeTones | null): Gauge => ({
     name,
     value,
-    tone: trouble ? gaugeTones[trouble] : 'plain',
+    tone: severity ? gaugeTones[severity] : 'plain',
   });
   const size = disk?.totalBytes ? ` of ${bytesText(disk.totalBytes)}` : '';
   return [

@@ -2,7 +2,7 @@ import { type Difference, placeText } from '../../domain/drift/difference.ts';
 import {
   type DriftState,
   type DriftStatus,
-  type FolderMistake,
+  type FolderFileError,
   type FolderNote,
   type FolderView,
   getDriftStatus,
@@ -23,14 +23,14 @@ export type DriftFinding =
   | { readonly kind: 'unread'; readonly reason: string }
   | { readonly kind: 'part'; readonly missing: MissingPart }
   | { readonly kind: 'old form'; readonly documents: readonly string[] }
-  | { readonly kind: 'mistake'; readonly mistake: FolderMistake }
+  | { readonly kind: 'mistake'; readonly mistake: FolderFileError }
   | { readonly kind: 'note'; readonly note: FolderNote }
   | { readonly kind: 'unmatched'; readonly file: string };
 
-const fileAndLine = ({ file, line }: FolderMistake): string => (line === null ? file : `${file}:${line}`);
+const fileAndLine = ({ file, line }: FolderFileError): string => (line === null ? file : `${file}:${line}`);
 
 /** Returns e.g. "nodes/ryzen.yaml:12: a tab stands where YAML wants spaces". */
-const mistakeText = (mistake: FolderMistake): string => `${fileAndLine(mistake)}: ${mistake.reason}`;
+const folderErrorText = (mistake: FolderFileError): string => `${fileAndLine(mistake)}: ${mistake.reason}`;
 
 /** Returns the location of a difference, or a description of any other finding. */
 export function findingSummary(finding: DriftFinding): string {
@@ -52,9 +52,9 @@ export function findingSummary(finding: DriftFinding): string {
     case 'old form':
       return `old form of ${finding.documents.length === 1 ? finding.documents[0] : counted(finding.documents.length, 'document')}`;
     case 'mistake':
-      return mistakeText(finding.mistake);
+      return folderErrorText(finding.mistake);
     case 'note':
-      return mistakeText(finding.note);
+      return folderErrorText(finding.note);
     case 'unmatched':
       return `${finding.file}: matches no node`;
   }
@@ -127,11 +127,11 @@ export function adviceOf(
       ];
     case 'mistake':
       return [
-        mistakeText(finding.mistake),
+        folderErrorText(finding.mistake),
         finding.mistake.next ?? `Correct it there; ${userKey('open-file', 'o')} opens the file.`,
       ];
     case 'note':
-      return [mistakeText(finding.note), finding.note.next];
+      return [folderErrorText(finding.note), finding.note.next];
     case 'unmatched':
       return [
         'The file is for a machine that is not in this cluster now.',

@@ -179,11 +179,11 @@ function encryptionText({ encryption, phase, type }: VolumeStatus): string {
   return phase === 'ready' && encryptable.includes(type) ? 'no' : unknown;
 }
 
-export const troubleMark = ({ phase, error }: VolumeStatus): '✖' | '▲' =>
+export const volumeProblemGlyph = ({ phase, error }: VolumeStatus): '✖' | '▲' =>
   phase === 'failed' || error !== null ? '✖' : '▲';
 
-export const troubleTone = (volume: VolumeStatus): 'bad' | 'warning' =>
-  troubleMark(volume) === '✖' ? 'bad' : 'warning';
+export const volumeProblemTone = (volume: VolumeStatus): 'bad' | 'warning' =>
+  volumeProblemGlyph(volume) === '✖' ? 'bad' : 'warning';
 
 function detailsOf(volume: VolumeStatus): readonly Detail[] {
   const { name, phase, type, path, device, bytes, error } = volume;
@@ -205,13 +205,13 @@ function rowOf(volume: VolumeStatus): SheetRow {
     key: `volume ${name}`,
     cells: [
       name,
-      isWell ? phase : `${troubleMark(volume)} ${phase}`,
+      isWell ? phase : `${volumeProblemGlyph(volume)} ${phase}`,
       sizeText(bytes),
       encryptionText(volume),
       type ?? unknown,
       error ?? path ?? unknown,
     ],
-    ...(isWell ? {} : { tone: troubleTone(volume) }),
+    ...(isWell ? {} : { tone: volumeProblemTone(volume) }),
     details: () => detailsOf(volume),
   };
 }

@@ -15,10 +15,10 @@ import {
   placesText,
   roomText,
   sizeText,
-  troubleMark,
-  troubleTone,
   usedText,
   volumeColumns,
+  volumeProblemGlyph,
+  volumeProblemTone,
   volumeRows,
 } from './disk-rows.ts';
 import type { TabDefinition, TabInput } from './tab.ts';
@@ -122,13 +122,13 @@ function failingNote({ id, health }: DiskView): Detail {
   return { label: null, text: `✖ disk ${id} reports that it is failing (SMART)${reason}`, tone: 'bad' };
 }
 
-function troubleNote(volume: VolumeStatus): Detail {
+function volumeProblemNote(volume: VolumeStatus): Detail {
   const { name, phase, error } = volume;
   const reason = error === null ? '' : `, ${error}`;
   return {
     label: null,
-    text: `${troubleMark(volume)} volume ${name}: ${phase}${reason}`,
-    tone: troubleTone(volume),
+    text: `${volumeProblemGlyph(volume)} volume ${name}: ${phase}${reason}`,
+    tone: volumeProblemTone(volume),
   };
 }
 
@@ -136,7 +136,7 @@ function troubleNote(volume: VolumeStatus): Detail {
 function notesOf({ disks, fileSystems, volumes }: StorageData): readonly Detail[] {
   const failing = (disks ?? []).filter(({ health }) => health?.isHealthy === false).map(failingNote);
   const filling = (fileSystems ?? []).flatMap(fillingNote);
-  const troubled = (volumes ?? []).filter(isTroubled).map(troubleNote);
+  const troubled = (volumes ?? []).filter(isTroubled).map(volumeProblemNote);
   return [
     ...failing.slice(0, maxNotesPerKind),
     ...filling.slice(0, maxNotesPerKind),

@@ -16,7 +16,7 @@ async function errorWithout(address: string) {
     follow: () => Promise.reject(new Error('nothing is followed')),
     stop: () => Promise.resolve(),
   };
-  const unheard = { onAnswer: () => {}, onTrouble: () => {} };
+  const unheard = { onAnswer: () => {}, onFailure: () => {} };
   const channel = createChannel(createClient(runner), createEndpoints([endpoint]), unheard);
   const explained = explainedChannel(channel, [endpoint], [{ sources: ['talosconfig'] }]);
   return (await explained.readFact('hostname', [node])).errors.get(node);

@@ -48,7 +48,7 @@ function open(answer: (call: Call) => Partial<CallResult>) {
     stop: () => Promise.resolve(),
   };
   const client = createClient(runner);
-  const events = { onAnswer: () => {}, onTrouble: () => {} };
+  const events = { onAnswer: () => {}, onFailure: () => {} };
   const channel = createChannel(client, createEndpoints(settings.endpoints), events);
   const cluster: LoggedCluster = { client, channel, stop: runner.stop };
   const warnings: string[] = [];

@@ -42,7 +42,7 @@ async function read(say: (call: StreamCall) => Said, sources = nodes.map((node) 
     stop: () => Promise.resolve(),
   };
   const client = createClient(runner);
-  const events = { onAnswer: () => {}, onTrouble: () => {} };
+  const events = { onAnswer: () => {}, onFailure: () => {} };
   const channel = createChannel(client, createEndpoints(endpoints), events);
   const archive = createArchive(1_000_000);
   const { signal } = new AbortController();

@@ -32,7 +32,7 @@ function openCluster(say: (call: StreamCall) => Said): { cluster: LoggedCluster;
     stop: () => Promise.resolve(),
   };
   const client = createClient(runner);
-  const events = { onAnswer: () => {}, onTrouble: () => {} };
+  const events = { onAnswer: () => {}, onFailure: () => {} };
   const channel = createChannel(client, createEndpoints([first, second]), events);
   return { cluster: { client, channel, stop: runner.stop }, calls };
 }

@@ -33,7 +33,7 @@ const runner: Runner = {
   stop: () => Promise.resolve(),
 };
 const client = createClient(runner);
-const channel = createChannel(client, createEndpoints(['a']), { onAnswer: () => {}, onTrouble: () => {} });
+const channel = createChannel(client, createEndpoints(['a']), { onAnswer: () => {}, onFailure: () => {} });
 const cluster: LoggedCluster = { client, channel, stop: runner.stop };
 
 async function chosen(roles: Readonly<Record<string, Role>>, ...argv: readonly string[]) {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { changeLines, troubleLines } from '../../../source/commands/view/plain/change-lines.ts';
+import { changeLines, unhealthyLines } from '../../../source/commands/view/plain/change-lines.ts';
 import { type HealthObservation, observeNodeHealth } from '../../../source/domain/changes/looks.ts';
 import type { NodeRecord } from '../../../source/domain/node.ts';
 import { type FactOverrides, failingContact, makeNode } from '../../helpers/nodes.ts';
@@ -46,7 +46,7 @@ it('many changes of the same kind are one line', () => {
 });
 
 it('a summary has only what is not healthy', () => {
-  expect(troubleLines([well, down('m1mac')])).toEqual([
+  expect(unhealthyLines([well, down('m1mac')])).toEqual([
     'm1mac: unhealthy: dial tcp 192.168.1.103:50000: connect: no route to host',
   ]);
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { ailmentsOf } from '../../../source/domain/run/health.ts';
+import { listHealthProblems } from '../../../source/domain/run/health.ts';
 import {
   judgeWorkloads,
   newWorkloadTimer,
@@ -97,7 +97,7 @@ describe('it does not count', () => {
     expect(statesOf([crashing(3)], [0, reading([crashing(30)])])).toEqual(['steady']);
     const workloads = noteWorkloads(reading([{ ...tunnel, problem: 'failed' }]));
     const now = { ...upgraded, ready: false, unmet: ['services'], servicesDown: ['ext-tailscale'] };
-    const ailments = (seen: typeof now) => ailmentsOf({ cordoned: false, workloads }, { isMember: true }, seen);
+    const ailments = (seen: typeof now) => listHealthProblems({ cordoned: false, workloads }, { isMember: true }, seen);
     expect(ailments(now)).toEqual([]);
     expect(ailments({ ...now, servicesDown: ['ext-tailscale', 'kubelet'] })).toHaveLength(1);
     expect(ailments({ ...now, unmet: ['services', 'time'] })).toEqual(['not ready']);

@@ -36,16 +36,16 @@ it('a disk that takes no snapshot is no trouble of the cluster', async () => {
     follow: () => Promise.reject(new Error('not asked for')),
     stop: () => Promise.resolve(),
   };
-  const onTrouble = vi.fn();
+  const onFailure = vi.fn();
   const client = createClient(runner);
-  const feed = createChannel(client, createEndpoints([node]), { onAnswer: () => {}, onTrouble });
+  const feed = createChannel(client, createEndpoints([node]), { onAnswer: () => {}, onFailure });
   const store = createClusterStore(clusterOf([]));
   const engine = { store, feed, client, beforeStop: () => {} } as unknown as Engine;
   const snapshots = openSnapshots(engine, { stateFolder: folder } as ClusterSetup);
   expect(await snapshots.take(node, join(folder, 'etcd.db'))).toEqual({
     problem: expect.stringContaining('read-only file system') as string,
   });
-  expect(onTrouble).not.toHaveBeenCalled();
+  expect(onFailure).not.toHaveBeenCalled();
 });
 
 const snapshotWith = (revision: number): Buffer =>

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { eventLog, serviceLog } from '../../../source/domain/logs/source.ts';
-import { describeEnd, readNodeTrouble } from '../../../source/state/logs/follow-end.ts';
+import { describeEnd, parseNodeLogError } from '../../../source/state/logs/follow-end.ts';
 import { ended } from '../../helpers/log-lab.ts';
 import { readRecordings } from '../../helpers/recordings.ts';
 
@@ -64,7 +64,7 @@ describe('what a child says of one of its nodes', () => {
   it.each(versions)('names it in the dial text only, as recorded with %s', (version) => {
     const recording = readRecordings(version, 'node-down').find(({ argv }) => argv.join(' ').includes('-f --tail 1'));
     const line = (recording?.stderr ?? '').split('\n').find((one) => one.startsWith('ERROR')) ?? '';
-    const said = readNodeTrouble(line, sources);
+    const said = parseNodeLogError(line, sources);
     expect(said?.isNamed).toBe(true);
     expect(sources.filter((source) => said?.of(source))).toEqual([sources[2]]);
     expect(said?.trouble(sources[2] ?? kubelet).error).toBe('no response from 192.168.1.103; trying again');
@@ -72,8 +72,8 @@ describe('what a child says of one of its nodes', () => {
 
   it('may name nobody, or say nothing of a node', () => {
     const line = 'ERROR: rpc error: code = NotFound desc = log "etcd" was not registered';
-    expect(readNodeTrouble(line, sources)).toMatchObject({ isNamed: false });
-    expect(readNodeTrouble('Signal received, aborting, press Ctrl+C once again…', sources)).toBeNull();
-    expect(readNodeTrouble('', sources)).toBeNull();
+    expect(parseNodeLogError(line, sources)).toMatchObject({ isNamed: false });
+    expect(parseNodeLogError('Signal received, aborting, press Ctrl+C once again…', sources)).toBeNull();
+    expect(parseNodeLogError('', sources)).toBeNull();
   });
 });

@@ -40,7 +40,7 @@ function talosctl(run: (call: Call) => CallResult | Promise<CallResult>, endpoin
     follow: () => Promise.reject(new Error('no stream')),
     stop: async () => {},
   });
-  const unheard = { onAnswer: () => {}, onTrouble: () => {} };
+  const unheard = { onAnswer: () => {}, onFailure: () => {} };
   const channel = createChannel(client, createEndpoints(endpoints), unheard);
   return { calls, options: { client, channel } };
 }

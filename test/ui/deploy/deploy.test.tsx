@@ -69,7 +69,7 @@ const sourceOf = (state: Partial<DeployState>, changes: Partial<DeploySource>, e
     patches: [],
     isPractice: true,
     step: () => deployStepOf(store.getState(), 0),
-    forgetTrouble: () => store.setState({ trouble: null }),
+    clearFailure: () => store.setState({ trouble: null }),
     add: (addresses: readonly string[]) => store.setState({ addresses }),
     remove: (gone: string) =>
       store.setState(({ addresses }) => ({ addresses: addresses.filter((one) => one !== gone) })),

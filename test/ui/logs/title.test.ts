@@ -4,7 +4,7 @@ import { serviceLog } from '../../../source/domain/logs/source.ts';
 import type { FollowedLog } from '../../../source/state/logs/track.ts';
 import { displayWidth } from '../../../source/text/width.ts';
 import type { LogView } from '../../../source/ui/core/log-view.ts';
-import { emptyText, logTitle, noLogText, troubleText } from '../../../source/ui/logs/title.ts';
+import { describeLogErrors, emptyText, logTitle, noLogText } from '../../../source/ui/logs/title.ts';
 import { denied, homelabNode, silentMember } from '../../helpers/nodes.ts';
 import { etcd, kubelet, numbered, readerLab, rowsOf } from './lab.ts';
 
@@ -86,7 +86,7 @@ describe('what stands against the logs', () => {
       'ryzen kubelet: gone (and 1 more of 3 logs)',
     ],
   ] as const)('%j: %s', (sources, text) => {
-    expect(troubleText(sources, names)).toBe(text);
+    expect(describeLogErrors(sources, names)).toBe(text);
   });
 });
 

@@ -58,7 +58,7 @@ export function changeLines(changes: readonly NoticedChange[]): readonly string[
 }
 
 /** Lists everything that is currently not healthy. */
-export function troubleLines(observations: readonly HealthObservation[]): readonly string[] {
+export function unhealthyLines(observations: readonly HealthObservation[]): readonly string[] {
   const troubled = observations.filter(({ health }) => health !== 'healthy');
   const isShort = troubled.length > maxDetailedLines;
   return joined(

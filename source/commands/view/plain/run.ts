@@ -18,7 +18,7 @@ import { releaseLines } from '../../../views/releases.ts';
 import { plainText } from '../../shared/dialogue.ts';
 import { findPlainly, openPrint, warn } from '../../shared/print.ts';
 import { readDeadlineMs } from '../../shared/read-cluster.ts';
-import { changeLines, troubleLines } from './change-lines.ts';
+import { changeLines, unhealthyLines } from './change-lines.ts';
 
 /** A change must last this long. Notifications wait longer, because they interrupt the user. */
 const steadyMs = 5000;
@@ -52,7 +52,7 @@ export function summaryLines(state: ClusterState): readonly string[] {
   const incomplete = selectIncompleteReason(state);
   return [
     headerTexts(state).join(', '),
-    ...troubleLines(observations),
+    ...unhealthyLines(observations),
     ...dataLines(null, state),
     ...selectOtherProblems(state).map((one) => problemText(state, one)),
     ...releaseLines(selectReleaseNotices(state)),

@@ -1,10 +1,10 @@
 import { isDrainedFor } from '../../upgrade-k8s/images.ts';
 import {
-  ailmentsOf,
   cordonReasons,
   hasRebooted,
   isCodeZero,
   isLeftCordoned,
+  listHealthProblems,
   notResponding,
   waiting,
 } from '../health.ts';
@@ -148,13 +148,13 @@ function assumedDisk({ method }: Replacement, { action, end }: ApplyCommandStatu
 }
 
 function settled({ before, now, isMember, isDrained }: Judged, { method }: Replacement): StepVerdict {
-  const ailments = ailmentsOf(before, { isMember }, now);
+  const problems = listHealthProblems(before, { isMember }, now);
   // An immediate apply sets no cordon, so any cordon is somebody else's and is left alone.
   const cordon = method === 'staged' || isDrained ? cordonReasons(before, now) : [];
-  if (ailments.length === 0 && cordon.length > 0 && isLeftCordoned(before, now)) {
+  if (problems.length === 0 && cordon.length > 0 && isLeftCordoned(before, now)) {
     return waiting('left cordoned', cordon);
   }
-  if (ailments.length + cordon.length > 0) return waiting('not well', [...ailments, ...cordon]);
+  if (problems.length + cordon.length > 0) return waiting('not well', [...problems, ...cordon]);
   return { condition: 'configured', reasons: [], isFinal: true };
 }
 

@@ -1,11 +1,11 @@
 import { comesBack } from '../../power/types.ts';
 import { compareVersions } from '../../versions.ts';
 import {
-  ailmentsOf,
   cordonReasons,
   hasRebooted,
   isCodeZero,
   isLeftCordoned,
+  listHealthProblems,
   notResponding,
   otherDefault,
   stageReasons,
@@ -179,10 +179,10 @@ function afterReset({ before, now, isMember, step }: PowerJudged): StepVerdict {
 }
 
 function wellAs(condition: Condition, before: Before, now: Observation, isMember: boolean): StepVerdict {
-  const ailments = ailmentsOf(before, { isMember }, now);
+  const problems = listHealthProblems(before, { isMember }, now);
   const cordon = cordonReasons(before, now);
-  if (ailments.length === 0 && isLeftCordoned(before, now)) return waiting('left cordoned', cordon);
-  if (ailments.length + cordon.length > 0) return waiting('not well', [...ailments, ...cordon]);
+  if (problems.length === 0 && isLeftCordoned(before, now)) return waiting('left cordoned', cordon);
+  if (problems.length + cordon.length > 0) return waiting('not well', [...problems, ...cordon]);
   return { condition, reasons: [], isFinal: true };
 }
 
@@ -232,9 +232,9 @@ function withoutBoot({ before, now, step, isMember }: PowerJudged): StepVerdict 
     return waiting('not as planned', ['unknown whether it rebooted']);
   }
   if (isCodeZero(end)) return waiting('not as planned', ['talosctl succeeded, but the node has not changed']);
-  const ailments = isRefused ? [] : ailmentsOf(before, { isMember }, now);
-  if (ailments.length > 0) {
-    return waiting('not well', ['has not rebooted', ...ailments, ...cordonReasons(before, now)]);
+  const problems = isRefused ? [] : listHealthProblems(before, { isMember }, now);
+  if (problems.length > 0) {
+    return waiting('not well', ['has not rebooted', ...problems, ...cordonReasons(before, now)]);
   }
   if (isLeftCordoned(before, now)) return waiting('untouched', cordonReasons(before, now));
   // If talosctl's exit code is unknown, its last request may still take effect.

@@ -2,10 +2,10 @@ import { compareMinors, minorOf } from '../../minors.ts';
 import type { TalosStep } from '../../preflight/plan.ts';
 import { extensionName } from '../../schematic-change.ts';
 import {
-  ailmentsOf,
   cordonReasons,
   hasRebooted,
   isLeftCordoned,
+  listHealthProblems,
   notResponding,
   otherDefault,
   stageReasons,
@@ -117,21 +117,21 @@ function afterBoot(
   now: Observation,
   { installed }: UpgradeCommandStatus,
 ): StepVerdict {
-  const ailments = [...ailmentsOf(before, expected, now), ...cordonReasons(before, now)];
-  if (now.version === null) return waiting('not well', ['its version is unknown', ...ailments]);
+  const problems = [...listHealthProblems(before, expected, now), ...cordonReasons(before, now)];
+  if (now.version === null) return waiting('not well', ['its version is unknown', ...problems]);
   const isFinal = now.stage === 'running';
   if (isOldSystem(before, expected, now)) {
     const prefix = installed === 'no' ? 'the installer failed: ' : '';
-    const reasons = [`${prefix}runs ${now.version} again`, ...defaultReasons(now), ...ailments];
+    const reasons = [`${prefix}runs ${now.version} again`, ...defaultReasons(now), ...problems];
     return { condition: 'rolled back', reasons, isFinal };
   }
   const faults = [...versionFaults(expected, now), ...systemFaults(expected, now)];
-  if (faults.length > 0) return { condition: 'not as planned', reasons: [...faults, ...ailments], isFinal };
+  if (faults.length > 0) return { condition: 'not as planned', reasons: [...faults, ...problems], isFinal };
   const untold = untoldOf(expected, now);
   if (untold.length === 0 && isWell(before, expected, now) && isLeftCordoned(before, now)) {
-    return waiting('left cordoned', ailments);
+    return waiting('left cordoned', problems);
   }
-  if (untold.length + ailments.length > 0) return waiting('not well', [...untold, ...ailments]);
+  if (untold.length + problems.length > 0) return waiting('not well', [...untold, ...problems]);
   return { condition: 'upgraded', reasons: [], isFinal: true };
 }
 
@@ -173,7 +173,7 @@ function untoldOf(expected: Expected, now: Observation): readonly string[] {
 }
 
 const isWell = (before: Before, expected: Expected, now: Observation): boolean =>
-  ailmentsOf(before, expected, now).length === 0;
+  listHealthProblems(before, expected, now).length === 0;
 
 /** Handles a node that still runs the old system after talosctl has exited. */
 function withoutBoot(
@@ -182,8 +182,8 @@ function withoutBoot(
   now: Observation,
   step: UpgradeCommandStatus & { readonly end: StepEnd },
 ): StepVerdict {
-  const ailments = ailmentsOf(before, expected, now);
-  const reasons = [...ailments, ...cordonReasons(before, now)];
+  const problems = listHealthProblems(before, expected, now);
+  const reasons = [...problems, ...cordonReasons(before, now)];
   // If talosctl was killed, its exit code is unknown and its last request may still be in progress.
   if (step.installed === 'yes') {
     const isFinal = step.end.kind !== 'unknown';
@@ -196,7 +196,7 @@ function withoutBoot(
   if (step.installed === 'not known') {
     return waiting('perhaps installed', ['unknown whether the new system was installed', ...reasons]);
   }
-  if (ailments.length > 0) return waiting('not well', ['still runs the previous system', ...reasons]);
+  if (problems.length > 0) return waiting('not well', ['still runs the previous system', ...reasons]);
   return { condition: 'untouched', reasons, isFinal: !isLeftCordoned(before, now) };
 }
 

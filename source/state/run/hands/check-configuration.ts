@@ -9,7 +9,7 @@ import {
 import { type Difference, placeText } from '../../../domain/drift/difference.ts';
 import { lastValue } from '../../../domain/loaded.ts';
 import { commandOn } from '../../../domain/preflight/planned-commands.ts';
-import { ailmentsOf } from '../../../domain/run/health.ts';
+import { listHealthProblems } from '../../../domain/run/health.ts';
 import { taskAt, upgradeIn } from '../../../domain/run/turn.ts';
 import type { Observation, PendingConfirmation, Replacement, RunNode, RunState } from '../../../domain/run/types.ts';
 import { isDrainedFor, type KubernetesUpgrade, withRemedy } from '../../../domain/upgrade-k8s/images.ts';
@@ -110,9 +110,9 @@ export function createConfigurationChecks(
       const first = await readDerived(options, types, node, via);
       const refusal = await validateOnNode(node, via);
       if (refusal !== null) return { ...result, blocked: [withRemedy(`${node.name} refuses it: ${refusal}`)] };
-      const ailments = ailmentsIn(state, node, await observe(options, state, node, signal));
+      const problems = findNodeProblems(state, node, await observe(options, state, node, signal));
       const last = await readDerived(options, types, node, via);
-      baselines.set(node.address, { types, derived: first && last && [first, last], ailments });
+      baselines.set(node.address, { types, derived: first && last && [first, last], ailments: problems });
       const warned = { ...found, warnings: [...found.warnings, ...warnings] };
       return { ...result, found: withConfiguration(warned, withPods(made.replacement, pods), task.upgrade) };
     },
@@ -130,8 +130,8 @@ export function createConfigurationChecks(
       const via = { endpoint: command.endpoint, timeoutMs: readMs, signal };
       const baseline = baselines.get(node.address);
       const changes = await changesSince(options, baseline, node, via);
-      const ailments = ailmentsIn(state, node, observation).filter((one) => !baseline?.ailments.includes(one));
-      const worse = [...new Set([...ailments, ...(observation.lacks ?? [])])];
+      const problems = findNodeProblems(state, node, observation).filter((one) => !baseline?.ailments.includes(one));
+      const worse = [...new Set([...problems, ...(observation.lacks ?? [])])];
       // The user is not asked during a Kubernetes upgrade: the node is rechecked until it is healthy or reverts.
       const isUserAsked = upgradeIn(taskAt(state.plan, state.at)) === null;
       if (!isUserAsked && worse.length > 0) return blockedBy(worse.join('; '));
@@ -150,8 +150,8 @@ export function createConfigurationChecks(
   };
 }
 
-function ailmentsIn({ nodes, at }: RunState, { role }: RunNode, observation: Observation): readonly string[] {
-  return ailmentsOf(
+function findNodeProblems({ nodes, at }: RunState, { role }: RunNode, observation: Observation): readonly string[] {
+  return listHealthProblems(
     nodes[at]?.before ?? { cordoned: observation.cordoned },
     { isMember: role === 'controlplane' },
     observation,

@@ -67,7 +67,11 @@ export async function readExits(
 }
 
 /** Explains an unhealthy kubelet with the last line of its log. */
-export async function kubeletTrouble(options: Options, address: string, signal: AbortSignal): Promise<string | null> {
+export async function readKubeletFailure(
+  options: Options,
+  address: string,
+  signal: AbortSignal,
+): Promise<string | null> {
   const line = (await readList<string>(options, { part: 'kubeletLog', words: [] }, address, signal)).at(-1);
   return line === undefined ? null : describeProcessExit('kubelet', null, line);
 }

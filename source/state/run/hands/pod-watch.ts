@@ -13,7 +13,7 @@ import {
 } from '../../../domain/upgrade-k8s/serving.ts';
 import type { ControlPlanes } from '../../upgrade-k8s/control-planes.ts';
 import type { HandlerOptions } from '../hands.ts';
-import { containersBefore, kubeletTrouble, readExits } from './pod-exits.ts';
+import { containersBefore, readExits, readKubeletFailure } from './pod-exits.ts';
 
 const causesMs = 15_000;
 
@@ -114,7 +114,7 @@ async function findCauses(memory: StepMemory, { pods }: PodObservation, watched:
     if (hasLog || !memory.causes.has(pod)) memory.causes.set(pod, text);
   }
   const isKubeletDown = observation.servicesDown?.includes('kubelet');
-  const ofKubelet = isKubeletDown ? await kubeletTrouble(options, node.address, signal) : null;
+  const ofKubelet = isKubeletDown ? await readKubeletFailure(options, node.address, signal) : null;
   if (ofKubelet === null) memory.causes.delete('kubelet');
   else memory.causes.set('kubelet', ofKubelet);
 }
