@@ -26,7 +26,7 @@ function layDown(folder: string, command: StepCommand): StepFiles {
 }
 
 /** Node.js prints an error above its stack trace and its own version last, so the error line is searched for. */
-function complaintIn(files: StepFiles): string | null {
+function readSupervisorError(files: StepFiles): string | null {
   try {
     const text = readFileSync(files.complaints, 'utf8').trim();
     if (/Cannot find (?:module|package)/.test(text)) {
@@ -46,20 +46,20 @@ function startSupervisor(
   input: number | null,
   ended: (reason: string) => void,
 ): void {
-  const complaints = openSync(files.complaints, 'ax', 0o600);
+  const logDescriptor = openSync(files.complaints, 'ax', 0o600);
   try {
     const supervisor = spawn(process.execPath, [supervisorProgram(), folder], {
       detached: true,
-      stdio: ['ignore', 'ignore', complaints, ...(input === null ? [] : [input])],
+      stdio: ['ignore', 'ignore', logDescriptor, ...(input === null ? [] : [input])],
     });
     supervisor.on('error', ({ message }) => ended(message));
     supervisor.on('exit', (code, signal) => {
       const without = `the supervisor exited with ${signal ?? code} and could not say why; the disk may be full`;
-      ended(complaintIn(files) ?? without);
+      ended(readSupervisorError(files) ?? without);
     });
     supervisor.unref();
   } finally {
-    closeSync(complaints);
+    closeSync(logDescriptor);
   }
 }
 

@@ -137,8 +137,8 @@ export function createArrivedReader(options: ArrivedReaderOptions) {
   /** The deferred facts of these nodes have not been read yet. */
   const waiting = new Set<string>();
 
-  const read = (fact: FactName, addresses: readonly string[], isPatient = false): Promise<boolean> =>
-    limit(() => facts.read(fact, addresses, isPatient));
+  const read = (fact: FactName, addresses: readonly string[], canWait = false): Promise<boolean> =>
+    limit(() => facts.read(fact, addresses, canWait));
   /** Returns the addresses of the nodes for which `of` returns null. */
   const without = (addresses: readonly string[], of: (node: NodeRecord) => unknown): readonly string[] =>
     addresses.filter((address) => {

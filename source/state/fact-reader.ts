@@ -137,10 +137,10 @@ export function createFactReader(options: FactReaderOptions): FactReader {
   async function read(
     fact: FactName,
     addresses?: readonly string[],
-    isPatient = addresses === undefined,
+    canWait = addresses === undefined,
   ): Promise<boolean> {
     const nodes = inScope(fact, addresses ?? store.getState().nodes.ids);
-    const nodesPerGet = isPatient ? pace.nodesPerPoll() : pace.nodesPerGet();
+    const nodesPerGet = canWait ? pace.nodesPerPoll() : pace.nodesPerGet();
     const batches = planBatches(
       nodes.map((node) => ({
         address: node.address,

@@ -4,7 +4,7 @@ import type { CauseWithEffects } from '../domain/doctor/causes.ts';
 import { type ExaminedCluster, listProblems } from '../domain/doctor/diagnose.ts';
 import { listEtcdMemberProblems } from '../domain/doctor/etcd.ts';
 import type { DoctorFinding } from '../domain/doctor/finding.ts';
-import type { Patient } from '../domain/doctor/patient.ts';
+import type { DiagnosedNode } from '../domain/doctor/patient.ts';
 import { healthWith } from '../domain/finding-kinds.ts';
 import { unavailableDamages } from '../domain/health/data.ts';
 import { type HealthVerdict, worst } from '../domain/health.ts';
@@ -33,16 +33,16 @@ export function liveCluster(cluster: ClusterState): ExaminedCluster {
       .toReversed()
       .flatMap((one) => one.addresses.map((address) => [hostOf(address), one] as const)),
   );
-  const patients = selectNodes(cluster.nodes).map((node): Patient => {
+  const diagnosedNodes = selectNodes(cluster.nodes).map((node): DiagnosedNode => {
     const object = objects.get(hostOf(node.address));
     const member = members.get(node.address);
-    return { node, now: cluster.clock, exam: () => loading, member, etcd, ...(object && { object }) };
+    return { node, now: cluster.clock, getDetail: () => loading, member, etcd, ...(object && { object }) };
   });
   return {
     now: cluster.clock,
     trouble: cluster.trouble,
     certificateNotAfter: cluster.certificateNotAfter,
-    patients,
+    diagnosedNodes,
     etcd,
     etcdMembers: lastValue(cluster.etcdMembers) ?? [],
     machines: cluster.kubernetesNodes,

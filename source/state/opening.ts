@@ -30,7 +30,7 @@ export interface FactReader {
    * Returns false if nodes were read and none returned a value.
    * @param canWait - nobody is waiting for the result, as in a poll, so larger and cheaper batches are used.
    */
-  read(fact: FactName, addresses?: readonly string[], isPatient?: boolean): Promise<boolean>;
+  read(fact: FactName, addresses?: readonly string[], canWait?: boolean): Promise<boolean>;
   /** Stores values that were just read elsewhere. */
   note<K extends FactName>(fact: K, values: ReadonlyMap<string, FactValues[K]>): void;
 }

@@ -1,4 +1,4 @@
-import type { Exam } from '../../source/domain/doctor/patient.ts';
+import type { NodeDetails } from '../../source/domain/doctor/patient.ts';
 import type { WithoutCredentials } from '../../source/domain/machine.ts';
 import type { ClusterState } from '../../source/state/cluster.ts';
 import { nothingExamined } from '../../source/state/doctor/doctor.ts';
@@ -10,7 +10,7 @@ import { readAt } from './nodes.ts';
 export const addresses = { ryzen: '192.168.1.101', intel: '192.168.1.102', m1mac: '192.168.1.103' } as const;
 type Name = keyof typeof addresses;
 
-const healthy: Partial<Exam> = {
+const healthy: Partial<NodeDetails> = {
   diagnostics: [],
   volumes: [],
   mounts: [],
@@ -29,7 +29,7 @@ const healthy: Partial<Exam> = {
 };
 
 /** A part with an argument is written "containerLog ID". */
-function readOf(address: string, exam: Partial<Exam>): TabsState {
+function readOf(address: string, exam: Partial<NodeDetails>): TabsState {
   const entries = Object.entries({ ...healthy, ...exam }).map(([name, value]) => [
     partKey({ part: name.split(' ')[0] as 'links', words: name.split(' ').slice(1) }),
     { loaded: { status: 'ok', value, at: readAt }, at: readAt, previous: null },
@@ -39,7 +39,7 @@ function readOf(address: string, exam: Partial<Exam>): TabsState {
 
 export interface Case {
   readonly cluster?: ClusterState;
-  readonly read?: Partial<Record<Name, Partial<Exam>>>;
+  readonly read?: Partial<Record<Name, Partial<NodeDetails>>>;
   readonly muted?: readonly string[];
   readonly strangers?: Readonly<Record<string, WithoutCredentials>>;
   readonly warnings?: DoctorState['warnings'];

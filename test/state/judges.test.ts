@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { createStore } from 'zustand/vanilla';
 import type { DoctorFinding } from '../../source/domain/doctor/finding.ts';
-import type { Exam } from '../../source/domain/doctor/patient.ts';
+import type { NodeDetails } from '../../source/domain/doctor/patient.ts';
 import { type FindingName, findingKinds, healthWith } from '../../source/domain/finding-kinds.ts';
 import { gravityOf } from '../../source/domain/health.ts';
 import { lastValue } from '../../source/domain/loaded.ts';
@@ -17,7 +17,7 @@ import { watchSpells } from '../../source/domain/timeline/observe.ts';
 import { makePlan } from '../../source/domain/upgrade/make-plan.ts';
 import type { ClusterState } from '../../source/state/cluster.ts';
 import { publishProblems } from '../../source/state/doctor/publish.ts';
-import { diagnosisOf, patientsOf } from '../../source/state/doctor/select-diagnosis.ts';
+import { diagnosisOf, selectDiagnosedNodes } from '../../source/state/doctor/select-diagnosis.ts';
 import { selectClusterVerdict, selectLiveProblems, selectProblems } from '../../source/state/findings.ts';
 import { otherProblemChecks, selectTalosChecks } from '../../source/state/health/select-checks.ts';
 import { selectEtcd, selectNodes } from '../../source/state/selectors.ts';
@@ -38,7 +38,7 @@ interface Fault {
   readonly facts?: (name: Name) => FactOverrides;
   readonly record?: Partial<NodeRecord>;
   /** Only the doctor reads this. */
-  readonly exam?: Partial<Exam>;
+  readonly getDetail?: Partial<NodeDetails>;
 }
 
 const failed = (id: string) => () => ({
@@ -84,18 +84,18 @@ const faults: readonly Fault[] = [
       },
     }),
   },
-  { kind: 'driver', exam: kernel('amdgpu 0000:03:00.0: amdgpu: Fatal error during GPU init') },
-  { kind: 'disk', exam: kernel('I/O error, dev sda, sector 263176 op 0x1:(WRITE)') },
-  { kind: 'file-system', exam: kernel('XFS (sda1): Filesystem has been shut down') },
-  { kind: 'network-card', exam: kernel('igc 0000:01:00.0 enp1s0: NIC Link is Down', 4) },
-  { kind: 'kernel', exam: kernel('BUG: kernel NULL pointer dereference, address: 08') },
+  { kind: 'driver', getDetail: kernel('amdgpu 0000:03:00.0: amdgpu: Fatal error during GPU init') },
+  { kind: 'disk', getDetail: kernel('I/O error, dev sda, sector 263176 op 0x1:(WRITE)') },
+  { kind: 'file-system', getDetail: kernel('XFS (sda1): Filesystem has been shut down') },
+  { kind: 'network-card', getDetail: kernel('igc 0000:01:00.0 enp1s0: NIC Link is Down', 4) },
+  { kind: 'kernel', getDetail: kernel('BUG: kernel NULL pointer dereference, address: 08') },
   {
     kind: 'volume',
-    exam: { volumes: [{ name: 'u-data', phase: 'failed', error: 'no disk', changedAt: null }] as never },
+    getDetail: { volumes: [{ name: 'u-data', phase: 'failed', error: 'no disk', changedAt: null }] as never },
   },
-  { kind: 'dns', exam: { nameServers: [{ address: '192.168.1.1:53', isHealthy: false }] } },
-  { kind: 'diagnostic', exam: { diagnostics: [{ id: 'other', message: 'something is odd', details: [] }] } },
-  { kind: null, exam: kernel('frob0: queue overrun', 8) },
+  { kind: 'dns', getDetail: { nameServers: [{ address: '192.168.1.1:53', isHealthy: false }] } },
+  { kind: 'diagnostic', getDetail: { diagnostics: [{ id: 'other', message: 'something is odd', details: [] }] } },
+  { kind: null, getDetail: kernel('frob0: queue overrun', 8) },
   { kind: null, facts: (name) => ({ kubernetes: { name, ready: true, cordoned: true } }) },
   { kind: null },
 ];
@@ -103,7 +103,7 @@ const faults: readonly Fault[] = [
 /** The cluster after the doctor has read it, with at most one fault on each node. */
 function examined(faultOf: Partial<Record<Name, Fault>>) {
   const nodes = names.map((name) => homelabNode(name, faultOf[name]?.facts?.(name), faultOf[name]?.record));
-  const read = Object.fromEntries(names.map((name) => [name, { kernelLog: [], ...faultOf[name]?.exam }]));
+  const read = Object.fromEntries(names.map((name) => [name, { kernelLog: [], ...faultOf[name]?.getDetail }]));
   const { cluster, own } = doctorInput({ cluster: clusterOf(nodes), read });
   const [live, doctor] = [createStore(() => cluster), createStore(() => own)];
   const stop = publishProblems(live, doctor);
@@ -171,7 +171,10 @@ function verdictOn({ cluster, own }: Examined, name: Name): readonly string[] {
       staticPods: [],
       server: (one.apiServer ? { kind: 'down', why: 'x' } : { kind: 'serving' }) as never,
     });
-  const [before, after] = [patientsOf(healthy.cluster, healthy.own)[index], patientsOf(cluster, own)[index]];
+  const [before, after] = [
+    selectDiagnosedNodes(healthy.cluster, healthy.own)[index],
+    selectDiagnosedNodes(cluster, own)[index],
+  ];
   if (!before || !after) return expect.unreachable();
   return [
     ...listHealthProblems({ cordoned: false }, { isMember: true }, seen),
@@ -245,7 +248,7 @@ it.each(faults.flatMap((fault) => (fault.kind ? [[fault.kind, fault] as const] :
     expect(pausesRun(now)).toBe(row.duringRun === 'pause');
     if (row.beforeDown === 'warn')
       expect(plans(now, 'intel').upgrade.map(({ status }) => status)).not.toContain('blocked');
-    if (fault.exam) return;
+    if (fault.getDetail) return;
     const { cluster } = now;
     const causes = selectLiveProblems(cluster).map(({ cause }) => cause);
     const moment = {
@@ -285,7 +288,7 @@ it('for random faults, every judge names each problem or its row says "ignore", 
 
 it('the header forgets what only the doctor has read once nobody refreshes it', () => {
   const { live, stop } = examined({
-    intel: { kind: 'disk', exam: kernel('I/O error, dev sda, sector 1 op 0x1:(WRITE)') },
+    intel: { kind: 'disk', getDetail: kernel('I/O error, dev sda, sector 1 op 0x1:(WRITE)') },
   });
   expect(selectClusterVerdict(live.getState())).toEqual({
     health: 'unhealthy',

@@ -3,9 +3,9 @@ import { reportText } from '../../source/commands/views/run.ts';
 import { traceCauses } from '../../source/domain/doctor/causes.ts';
 import { changesBefore } from '../../source/domain/doctor/changes-before.ts';
 import type { DoctorFinding } from '../../source/domain/doctor/finding.ts';
-import type { Exam } from '../../source/domain/doctor/patient.ts';
+import type { NodeDetails } from '../../source/domain/doctor/patient.ts';
 import { joined, sameProblems } from '../../source/domain/doctor/same-problem.ts';
-import { diagnosisOf, patientsOf } from '../../source/state/doctor/select-diagnosis.ts';
+import { diagnosisOf, selectDiagnosedNodes } from '../../source/state/doctor/select-diagnosis.ts';
 import { doctorReport } from '../../source/views/doctor.ts';
 import { clusterOf, homelabNodes } from '../helpers/cluster.ts';
 import { type Case, doctorInput } from '../helpers/doctor.ts';
@@ -13,7 +13,8 @@ import { homelabNode, readAt } from '../helpers/nodes.ts';
 
 const ago = (minutes: number): number => readAt - minutes * 60_000;
 const names = ['ryzen', 'intel', 'm1mac'] as const;
-const each = (read: (name: string) => Partial<Exam>) => Object.fromEntries(names.map((name) => [name, read(name)]));
+const each = (read: (name: string) => Partial<NodeDetails>) =>
+  Object.fromEntries(names.map((name) => [name, read(name)]));
 
 function groupsOf(wanted: Case) {
   const { cluster, own } = doctorInput(wanted);
@@ -32,7 +33,7 @@ const finding = (name: DoctorFinding['name'], rest: Partial<DoctorFinding> = {})
   ...rest,
 });
 
-const failing = (error: string): Partial<Exam> => ({
+const failing = (error: string): Partial<NodeDetails> => ({
   kernelLog: [8, 6, 4, 2, 0].map(
     (minutes) =>
       `user: warning: [${new Date(ago(minutes)).toISOString()}]: [talos] controller failed ${JSON.stringify({ controller: 'a.B', error })}`,
@@ -89,7 +90,7 @@ describe('the same problem on several nodes', () => {
 describe('causes', () => {
   const killed = [{ kind: 'container', name: 'cilium', wasKilled: true }] as const;
   it.each([
-    ['a pod that is killed', 'out-of-memory', finding('network-pod', { since: ago(120), witness: killed }), 1],
+    ['a pod that is killed', 'out-of-memory', finding('network-pod', { since: ago(120), evidenceLogs: killed }), 1],
     ['an older crash', 'out-of-memory', finding('network-pod', { since: ago(120) }), 2],
     ['a service that stops', 'stuck', finding('service', { key: 'service:kubelet' }), 1],
     ['a service that crashes', 'stuck', finding('service', { key: 'service:kubelet', hasFailed: true }), 2],
@@ -127,7 +128,7 @@ describe('causes', () => {
 it('has one line for a change on all nodes, and offers to undo it only if the problem began soon after', () => {
   const { cluster, own } = doctorInput({ read: each(() => ({ configurationAt: ago(50) })) });
   const before = (since: number) =>
-    changesBefore({ cause: { since }, addresses: [] }, [], patientsOf(cluster, own), readAt);
+    changesBefore({ cause: { since }, addresses: [] }, [], selectDiagnosedNodes(cluster, own), readAt);
   expect(before(ago(48))).toMatchObject([{ what: expect.stringMatching(/^3 nodes, /), undo: expect.any(String) }]);
   expect(before(ago(1)).map(({ undo }) => undo)).toEqual([undefined]);
 });

@@ -4,7 +4,7 @@ import { isOfTheView } from '../health.ts';
 import { isSilent, type NodeRecord, roleOfNode } from '../node.ts';
 import { newTalosconfig, talosconfigCommand } from '../talosconfig.ts';
 import type { DoctorCheck, DoctorFinding } from './finding.ts';
-import type { Patient } from './patient.ts';
+import type { DiagnosedNode } from './patient.ts';
 
 export interface Access {
   readonly now: number;
@@ -59,23 +59,23 @@ export function examineCertificate(
 }
 
 /** Several machines rarely fail at once, so the cause is probably the connection to them. */
-function explainTotalOutage(patients: readonly Patient[]): Failure | null {
-  const isUnheard = ({ node, withoutCredentials = 'silent' }: Patient): boolean =>
+function explainTotalOutage(diagnosedNodes: readonly DiagnosedNode[]): Failure | null {
+  const isUnheard = ({ node, withoutCredentials = 'silent' }: DiagnosedNode): boolean =>
     isSilent(node) &&
     node.contact.error?.kind !== 'certificate' &&
     (withoutCredentials === 'silent' ||
       withoutCredentials === 'configured' ||
       (withoutCredentials === 'refused' && node.contact.error?.kind === 'timeout'));
-  if (patients.length < 2 || !patients.every(isUnheard)) return null;
+  if (diagnosedNodes.length < 2 || !diagnosedNodes.every(isUnheard)) return null;
   const hint = 'Check the endpoint and the network from here, e.g. a VPN, and whether this computer is too busy.';
   return { kind: 'unavailable', message: 'no machine responds', hint };
 }
 
 /** If every machine has its own reason for refusing us, those reasons are more useful than the endpoint's error. */
-const isExplained = ({ kind }: Failure, patients: readonly Patient[]): boolean =>
+const isExplained = ({ kind }: Failure, diagnosedNodes: readonly DiagnosedNode[]): boolean =>
   kind === 'certificate' &&
-  patients.length > 0 &&
-  patients.every(
+  diagnosedNodes.length > 0 &&
+  diagnosedNodes.every(
     ({ node, withoutCredentials }) =>
       withoutCredentials === 'answers' ||
       (withoutCredentials === 'configured' && node.contact.error?.kind === 'certificate'),
@@ -84,9 +84,9 @@ const isExplained = ({ kind }: Failure, patients: readonly Patient[]): boolean =
 /** Reports a failure that prevents all reads. */
 export function examineAccess(
   { certificateNotAfter, now, ...access }: Access,
-  patients: readonly Patient[],
+  diagnosedNodes: readonly DiagnosedNode[],
 ): DoctorCheck {
-  const trouble = access.trouble ?? explainTotalOutage(patients);
+  const trouble = access.trouble ?? explainTotalOutage(diagnosedNodes);
   // The certificate check already reports an expired certificate.
   const isAlreadyReported = trouble?.kind === 'certificate-expired' && (certificateNotAfter ?? now + 1) <= now;
   const finding = (failure: Failure): DoctorFinding => ({
@@ -105,6 +105,6 @@ export function examineAccess(
     state: 'read',
     fine: 'open',
     error: null,
-    findings: trouble === null || isAlreadyReported || isExplained(trouble, patients) ? [] : [finding(trouble)],
+    findings: trouble === null || isAlreadyReported || isExplained(trouble, diagnosedNodes) ? [] : [finding(trouble)],
   };
 }

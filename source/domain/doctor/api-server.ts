@@ -1,12 +1,12 @@
 import { apiServerProblemOf, describeApiServerProblem } from '../api-server.ts';
 import type { DoctorCheck } from './finding.ts';
-import type { Patient } from './patient.ts';
+import type { DiagnosedNode } from './patient.ts';
 
 /** This equals the key of the static pod's finding, which this more detailed finding replaces. */
 export const apiServerKey = 'static-pod:kube-apiserver';
 
 /** Reports an API server problem that the live view has detected. Returns no check if there is none. */
-export function apiServerCheck({ node }: Pick<Patient, 'node'>): readonly DoctorCheck[] {
+export function apiServerCheck({ node }: Pick<DiagnosedNode, 'node'>): readonly DoctorCheck[] {
   const problem = apiServerProblemOf(node);
   if (problem === null) return [];
   const check = { name: 'API server', command: 'containers -k', fine: null };

@@ -5,14 +5,14 @@ import { lastValue } from '../loaded.ts';
 import { talosVersionOf } from '../node-facts.ts';
 import { bootedAt } from '../on-the-way.ts';
 import { buildCheckIfFound, type DoctorCheck, type DoctorFinding } from './finding.ts';
-import type { Patient } from './patient.ts';
+import type { DiagnosedNode } from './patient.ts';
 
 /**
  * Reports a boot loader whose default is not the running version. Returns null if the default is unknown, which is
  * normal with GRUB, an old Talos, or a role that cannot read files.
  */
-export function bootDefaultCheck({ node, exam }: Patient, own: readonly PastChange[]): DoctorCheck | null {
-  const [loaded, running, at] = [exam('defaultVersion'), talosVersionOf(node), bootedAt(node)];
+export function bootDefaultCheck({ node, getDetail }: DiagnosedNode, own: readonly PastChange[]): DoctorCheck | null {
+  const [loaded, running, at] = [getDetail('defaultVersion'), talosVersionOf(node), bootedAt(node)];
   if (loaded.status !== 'ok' || running === null || at === null || loaded.at < at) return null;
   const next = nextBootOf(running, loaded.value, installationsOf(own, [], { at, version: running }));
   if (next === null || next.state === 'installed') return null;
@@ -36,7 +36,7 @@ export function bootDefaultCheck({ node, exam }: Patient, own: readonly PastChan
     run: talosctlLine('-n', node.address, 'rollback'),
     opens: { tab: 'overview' },
     evidence: [
-      { label: 'booted entry', text: lastValue(exam('bootedEntry')) ?? 'unknown' },
+      { label: 'booted entry', text: lastValue(getDetail('bootedEntry')) ?? 'unknown' },
       { label: 'default version', text: version },
     ],
   };

@@ -5,7 +5,7 @@ import { lastValue } from '../loaded.ts';
 import { bootedAt } from '../on-the-way.ts';
 import { listed } from '../words.ts';
 import { type DoctorFinding, toOurClock } from './finding.ts';
-import type { Patient } from './patient.ts';
+import type { DiagnosedNode } from './patient.ts';
 
 /** A change from the audit log, or an event that only the machine reports. */
 export type Happening = (
@@ -27,8 +27,8 @@ const maxChangesShown = 3;
 const readsItMs = 2 * minute;
 
 /** A machine keeps no earlier configuration, so restarted services are the only clue to what changed. */
-function changedElsewhere({ node, exam }: Patient, changes: readonly PastChange[]): readonly Happening[] {
-  const at = toOurClock(node, lastValue(exam('configurationAt')));
+function changedElsewhere({ node, getDetail }: DiagnosedNode, changes: readonly PastChange[]): readonly Happening[] {
+  const at = toOurClock(node, lastValue(getDetail('configurationAt')));
   if (at === null || at - (bootedAt(node) ?? 0) < readsItMs) return [];
   if (changes.some((change) => explainsConfiguration(change, node.address, at))) return [];
   const restarted = (lastValue(node.facts.services) ?? [])
@@ -47,7 +47,7 @@ function changedElsewhere({ node, exam }: Patient, changes: readonly PastChange[
 }
 
 /** A boot that one of our commands caused is part of that change, and is not listed separately. */
-function startOf({ node }: Patient, changes: readonly PastChange[]): readonly Happening[] {
+function startOf({ node }: DiagnosedNode, changes: readonly PastChange[]): readonly Happening[] {
   const at = bootedAt(node);
   if (at === null) return [];
   const isOurs = changes.some(
@@ -137,7 +137,7 @@ const heldMs = 15 * minute;
 export function changesBefore(
   { cause, addresses }: { readonly cause: Pick<DoctorFinding, 'since'>; readonly addresses: readonly string[] },
   changes: readonly PastChange[],
-  patients: readonly Patient[],
+  diagnosedNodes: readonly DiagnosedNode[],
   now: number,
 ): readonly Happening[] {
   const until = cause.since ?? now;
@@ -145,9 +145,9 @@ export function changesBefore(
     addresses.length === 0 || node === null || addresses.includes(node);
   // Filter first, because going through every machine takes seconds with many nodes and problems.
   const theirs = changes.filter(({ node }) => isTheirs(node));
-  const reported = patients
+  const reported = diagnosedNodes
     .filter(({ node }) => isTheirs(node.address))
-    .flatMap((patient) => [...startOf(patient, theirs), ...changedElsewhere(patient, theirs)]);
+    .flatMap((diagnosed) => [...startOf(diagnosed, theirs), ...changedElsewhere(diagnosed, theirs)]);
   const recent = [...ownChanges(theirs), ...reported]
     .filter(({ at }) => at <= until + minute && until - at < hour)
     .toSorted((a, b) => b.at - a.at);

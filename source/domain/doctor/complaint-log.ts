@@ -4,7 +4,7 @@ import { type Level, levelOf } from '../logs/level.ts';
 import { readHead } from '../logs/line.ts';
 import { isContainer } from '../node.ts';
 import { oncePerLog } from './kernel-log.ts';
-import type { Patient } from './patient.ts';
+import type { DiagnosedNode } from './patient.ts';
 import { quoteOf } from './witness-line.ts';
 
 /** One entry that Talos itself logged. */
@@ -63,12 +63,15 @@ const messagesIn = oncePerLog((lines: readonly string[]): readonly TalosMessage[
 });
 
 /** Merges the messages of all logs that were read, oldest first. An entry may appear more than once. */
-export function talosMessagesOf({ node, exam }: Pick<Patient, 'node' | 'exam'>): readonly TalosMessage[] {
+export function talosMessagesOf({
+  node,
+  getDetail,
+}: Pick<DiagnosedNode, 'node' | 'getDetail'>): readonly TalosMessage[] {
   const logs = [
     // A container shows the kernel log of its host.
-    isContainer(node) ? null : lastValue(exam('kernelLog')),
-    lastValue(exam('serviceLog', 'machined')),
-    lastValue(exam('serviceLog', 'controller-runtime')),
+    isContainer(node) ? null : lastValue(getDetail('kernelLog')),
+    lastValue(getDetail('serviceLog', 'machined')),
+    lastValue(getDetail('serviceLog', 'controller-runtime')),
   ];
   return logs
     .flatMap((lines) => (lines ? messagesIn(lines) : []))

@@ -6,7 +6,7 @@ import type { NodeRecord } from '../node.ts';
 import { bootedAt, freshBoot } from '../on-the-way.ts';
 import { quoteTalos, type Streak, streakOf, type TalosMessage } from './complaint-log.ts';
 import type { NodeFinding } from './finding.ts';
-import type { Patient } from './patient.ts';
+import type { DiagnosedNode } from './patient.ts';
 import { kindOfMessage } from './recurring.ts';
 
 const minFailures = 4;
@@ -19,7 +19,7 @@ export const soundsBad = /\b(?:error|fail(?:ed|ure)|cannot|unable|invalid|panick
 const isReadElsewhere = ({ controller, text }: TalosMessage): boolean =>
   /Diagnostics|OOMController/.test(controller ?? '') || text === 'volume status';
 
-const isComplaint = (one: TalosMessage): boolean =>
+const isControllerError = (one: TalosMessage): boolean =>
   one.controller !== null &&
   !isReadElsewhere(one) &&
   (one.level ?? 3) >= 3 &&
@@ -56,7 +56,7 @@ function isWaiting({ facts }: NodeRecord): boolean {
 const waitsForNetwork = ({ facts }: NodeRecord): boolean =>
   lastValue(facts.machineStatus)?.unmetConditions.some(({ name }) => name === 'network') === true;
 
-const isFresh = ({ node, now }: Patient): boolean => now - (bootedAt(node) ?? 0) < freshBoot;
+const isFresh = ({ node, now }: DiagnosedNode): boolean => now - (bootedAt(node) ?? 0) < freshBoot;
 
 /** A longer error is only quoted as evidence. */
 const maxHeadlineErrorLength = 100;
@@ -79,25 +79,25 @@ function controllerFinding(last: TalosMessage, since: number, does: string, node
     next: 'Fix what the error names, usually in the machine config. Talos then retries automatically.',
     ...(!explains && { isAlone: true }),
     opens,
-    witness: [],
+    evidenceLogs: [],
     since,
   };
 }
 
-function ownFindings(messages: readonly TalosMessage[], patient: Patient): readonly NodeFinding[] {
-  const { node, now } = patient;
+function ownFindings(messages: readonly TalosMessage[], diagnosed: DiagnosedNode): readonly NodeFinding[] {
+  const { node, now } = diagnosed;
   const isIll = signsOf(node).length > 0;
-  const minDurationMs = (isFresh(patient) ? 3 : isIll ? 1 : 2) * minute;
+  const minDurationMs = (isFresh(diagnosed) ? 3 : isIll ? 1 : 2) * minute;
   return [...Map.groupBy(messages, ({ controller }) => controller).values()].flatMap((all) => {
-    const complaints = all.filter((one) => isComplaint(one) && !isOfApi(one));
-    const streak = streakOf(complaints, now);
+    const logErrors = all.filter((one) => isControllerError(one) && !isOfApi(one));
+    const streak = streakOf(logErrors, now);
     if (streak && streak.count >= minFailures && streak.lastsMs >= minDurationMs) {
-      const isWorthIt = !isTolerated(streak.last) || (isWaiting(node) && !isFresh(patient));
+      const isWorthIt = !isTolerated(streak.last) || (isWaiting(node) && !isFresh(diagnosed));
       return isWorthIt ? controllerFinding(streak.last, streak.since, 'keeps failing', node) : [];
     }
     // Some controllers log once what they are missing, and then wait silently.
     const last = all.findLast(({ level }) => level !== 1);
-    const waits = last && complaints.includes(last) && last.text !== 'controller failed' && isEssential(last);
+    const waits = last && logErrors.includes(last) && last.text !== 'controller failed' && isEssential(last);
     return waits && isWaiting(node) && now - last.at > 2 * minute
       ? controllerFinding(last, last.at, 'reports', node)
       : [];
@@ -105,11 +105,11 @@ function ownFindings(messages: readonly TalosMessage[], patient: Patient): reado
 }
 
 /** Talos sticks with a time server that responds. After the first response, it always reports the clock as synchronised. */
-function timeFindings(messages: readonly TalosMessage[], { exam, now }: Patient): readonly NodeFinding[] {
+function timeFindings(messages: readonly TalosMessage[], { getDetail, now }: DiagnosedNode): readonly NodeFinding[] {
   const errors = messages.filter(({ controller, error }) => controller === 'time.SyncController' && error !== '');
   const streak = streakOf(errors, now);
   if (!streak || streak.count < 5 || streak.lastsMs < 5 * minute) return [];
-  if (lastValue(exam('timeStatus'))?.synced === false) return [];
+  if (lastValue(getDetail('timeStatus'))?.synced === false) return [];
   return [
     {
       name: 'clock',
@@ -128,19 +128,19 @@ function timeFindings(messages: readonly TalosMessage[], { exam, now }: Patient)
 const apiAwayMs = 4 * minute;
 
 /** Returns one finding for all controllers that cannot reach Kubernetes. */
-function apiFindings(messages: readonly TalosMessage[], patient: Patient): readonly NodeFinding[] {
-  const failed = messages.filter((one) => isComplaint(one) && isOfApi(one));
+function apiFindings(messages: readonly TalosMessage[], diagnosed: DiagnosedNode): readonly NodeFinding[] {
+  const failed = messages.filter((one) => isControllerError(one) && isOfApi(one));
   const byHost = Map.groupBy(failed, ({ error }) => unanswered.exec(error)?.[1] ?? '');
   const lasting = [...byHost].flatMap(([host, all]): readonly (Streak & { host: string })[] => {
-    const streak = streakOf(all, patient.now);
+    const streak = streakOf(all, diagnosed.now);
     return streak && streak.count >= minFailures && streak.lastsMs >= apiAwayMs ? [{ ...streak, host }] : [];
   });
   // An error about the cluster endpoint is more useful than one about KubePrism, which only forwards requests.
   const best =
     lasting.find(({ host }) => !/^(?:$|127\.|localhost)/.test(host)) ??
     lasting.find(({ host }) => host !== '') ??
-    (signsOf(patient.node).length === 0 ? lasting[0] : undefined);
-  if (!best || isFresh(patient)) return [];
+    (signsOf(diagnosed.node).length === 0 ? lasting[0] : undefined);
+  if (!best || isFresh(diagnosed)) return [];
   const { host, last, since } = best;
   const quote = quoteTalos(last);
   const reason = /x509: .*/.exec(quote)?.[0] ?? quote.split(': ').at(-1);
@@ -162,7 +162,7 @@ function apiFindings(messages: readonly TalosMessage[], patient: Patient): reado
             next: 'Check cluster.controlPlane.endpoint in its machine config, and the DNS name, load balancer or firewall in front of the API servers.',
           }),
       opens,
-      witness: [],
+      evidenceLogs: [],
       since,
       evidence: [{ label: 'Talos log', text: `${quote} (${last.controller})` }],
     },
@@ -170,6 +170,13 @@ function apiFindings(messages: readonly TalosMessage[], patient: Patient): reado
 }
 
 /** Reports any Talos controller that fails repeatedly. */
-export function controllerFindings(messages: readonly TalosMessage[], patient: Patient): readonly NodeFinding[] {
-  return [...ownFindings(messages, patient), ...timeFindings(messages, patient), ...apiFindings(messages, patient)];
+export function controllerFindings(
+  messages: readonly TalosMessage[],
+  diagnosed: DiagnosedNode,
+): readonly NodeFinding[] {
+  return [
+    ...ownFindings(messages, diagnosed),
+    ...timeFindings(messages, diagnosed),
+    ...apiFindings(messages, diagnosed),
+  ];
 }

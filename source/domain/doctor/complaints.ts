@@ -7,15 +7,15 @@ import { cleanError, quoteTalos, streakOf, type TalosMessage, talosMessagesOf } 
 import { controllerFindings, soundsBad } from './complaints-controllers.ts';
 import { checkOf, type DoctorCheck, type DoctorFinding, type NodeFinding } from './finding.ts';
 import { kernelErrorsBefore } from './kernel.ts';
-import type { Patient } from './patient.ts';
+import type { DiagnosedNode } from './patient.ts';
 import { kindOfMessage } from './recurring.ts';
 
 type Messages = readonly TalosMessage[];
 
-const placeOf = ({ node }: Patient) =>
-  ({ opens: { log: isContainer(node) ? 'machined' : 'kernel' }, witness: [] }) as const;
+const placeOf = ({ node }: DiagnosedNode) =>
+  ({ opens: { log: isContainer(node) ? 'machined' : 'kernel' }, evidenceLogs: [] }) as const;
 
-const servicesOf = ({ node }: Patient): readonly Service[] => lastValue(node.facts.services) ?? [];
+const servicesOf = ({ node }: DiagnosedNode): readonly Service[] => lastValue(node.facts.services) ?? [];
 
 const quotesOf = (message: TalosMessage | undefined) =>
   message ? [{ label: 'Talos log', text: quoteTalos(message) }] : [];
@@ -29,15 +29,15 @@ const installerStarts = /^starting (?:upgrade|installation)|running Talos instal
 const newSequence = /^\w+ sequence: \d+ phase|^starting (?:upgrade|installation)/;
 
 /** Reports a failure of Talos' latest sequence: a boot, an installation, an upgrade or a reset. */
-function taskFindings(messages: Messages, patient: Patient): readonly NodeFinding[] {
+function taskFindings(messages: Messages, diagnosed: DiagnosedNode): readonly NodeFinding[] {
   const own = messages.slice(messages.findLastIndex(({ text }) => newSequence.test(text)) + 1);
   const matchOf = ({ text }: TalosMessage) =>
     failedTask.exec(text) ?? pausedTask.exec(text) ?? failedInstaller.exec(text) ?? failedSequence.exec(text);
   // One failure cancels the other tasks, and so does a reboot.
   const failure = own.find((one) => matchOf(one) && !one.text.endsWith('context canceled'));
   const [, task, error] = (failure && matchOf(failure)) ?? [];
-  const isRunning = lastValue(patient.node.facts.machineStatus)?.stage === 'running';
-  if (!failure || task === undefined || (isRunning && patient.now - failure.at > hour)) return [];
+  const isRunning = lastValue(diagnosed.node.facts.machineStatus)?.stage === 'running';
+  if (!failure || task === undefined || (isRunning && diagnosed.now - failure.at > hour)) return [];
   const isInstaller = /^(?:install|upgrade)/.test(task);
   const output = own.findLast(
     ({ at, text }) => isInstaller && at <= failure.at && failure.at - at < minute && /\bError: /.test(text),
@@ -55,18 +55,18 @@ function taskFindings(messages: Messages, patient: Patient): readonly NodeFindin
         : 'Fix what the error names, usually in the machine config. A reboot alone is likely to fail the same way.',
       hasFailed: true,
       ...(isRunning && { isAlone: true }),
-      ...placeOf(patient),
+      ...placeOf(diagnosed),
       // Since Talos 1.13, the kernel log only has the installer's exit code.
-      ...(isInstaller && !output && { witness: [{ kind: 'service', name: 'machined', about: 'Error: ' }] }),
+      ...(isInstaller && !output && { evidenceLogs: [{ kind: 'service', name: 'machined', about: 'Error: ' }] }),
       since: failure.at,
-      evidence: kernelErrorsBefore(failure.at, patient),
+      evidence: kernelErrorsBefore(failure.at, diagnosed),
     },
   ];
 }
 
 /** `talosctl bootstrap` succeeds before the machine has opened the snapshot. */
-function restoreFindings(patient: Patient): readonly NodeFinding[] {
-  const etcd = servicesOf(patient).find(({ id, state }) => id === 'etcd' && state === 'Failed');
+function restoreFindings(diagnosed: DiagnosedNode): readonly NodeFinding[] {
+  const etcd = servicesOf(diagnosed).find(({ id, state }) => id === 'etcd' && state === 'Failed');
   const error = /error recovering from the snapshot: (.*)/s.exec(etcd?.message ?? '')?.[1];
   if (!etcd || error === undefined) return [];
   return [
@@ -78,7 +78,7 @@ function restoreFindings(patient: Patient): readonly NodeFinding[] {
       next: 'Keep the snapshot. Fix what the error names, then restore it again. Do not bootstrap without it: that creates an empty cluster.',
       hasFailed: true,
       opens: { tab: 'services' },
-      witness: [],
+      evidenceLogs: [],
       since: etcd.changedAt,
     },
   ];
@@ -95,9 +95,9 @@ const pullAdvice =
   'Check that the tag exists, and that the machine reaches the registry: gateway, name servers, mirror, credentials.';
 
 /** Talos retries a pull for 20 minutes while the service shows `Preparing`. It logs each distinct error once. */
-function pullFindings(messages: Messages, patient: Patient): readonly NodeFinding[] {
-  const { node, now } = patient;
-  const preparing = servicesOf(patient).filter(({ state }) => state === 'Preparing');
+function pullFindings(messages: Messages, diagnosed: DiagnosedNode): readonly NodeFinding[] {
+  const { node, now } = diagnosed;
+  const preparing = servicesOf(diagnosed).filter(({ state }) => state === 'Preparing');
   return preparing.flatMap(({ id, changedAt }): readonly NodeFinding[] => {
     const since = messages.filter(({ at }) => at > (changedAt ?? now) - minute);
     // etcd only tries to join once it has its image.
@@ -116,7 +116,7 @@ function pullFindings(messages: Messages, patient: Patient): readonly NodeFindin
         gravity: 'bad',
         text: `${id} cannot start: its image ${cleanError(imageIn(last) ?? '')} cannot be pulled`,
         next: pullAdvice,
-        ...placeOf(patient),
+        ...placeOf(diagnosed),
         since: changedAt,
         evidence: [{ label: 'Talos log', text: cleanError(last.text.replace(/^level=\w+ msg=/, '')) }],
       },
@@ -125,15 +125,15 @@ function pullFindings(messages: Messages, patient: Patient): readonly NodeFindin
 }
 
 /** Once the installer starts, its pull has succeeded. A successful upgrade reboots, which clears the log. */
-function installerFindings(messages: Messages, patient: Patient): readonly NodeFinding[] {
+function installerFindings(messages: Messages, diagnosed: DiagnosedNode): readonly NodeFinding[] {
   const started = messages.findLastIndex(({ text }) => installerStarts.test(text));
   const failures = messages.slice(started + 1).filter((one) => /installer/.test(imageIn(one) ?? ''));
   // A mirror that lacks the image does not count as a failure.
   const last = failures.findLast(({ text }) => !text.startsWith('level='));
-  const stage = lastValue(patient.node.facts.machineStatus)?.stage;
+  const stage = lastValue(diagnosed.node.facts.machineStatus)?.stage;
   // A slow download may follow an early failure if the network comes up late.
-  const isHeld = stage === 'installing' && patient.now - (failures[0]?.at ?? 0) > 3 * minute;
-  if (!last || !(isHeld || (stage === 'running' && patient.now - last.at <= 20 * minute))) return [];
+  const isHeld = stage === 'installing' && diagnosed.now - (failures[0]?.at ?? 0) > 3 * minute;
+  if (!last || !(isHeld || (stage === 'running' && diagnosed.now - last.at <= 20 * minute))) return [];
   return [
     {
       name: 'image-pull',
@@ -146,7 +146,7 @@ function installerFindings(messages: Messages, patient: Patient): readonly NodeF
             isAlone: true,
           }),
       next: pullAdvice,
-      ...placeOf(patient),
+      ...placeOf(diagnosed),
       since: last.at,
       evidence: quotesOf(last),
     },
@@ -160,14 +160,14 @@ const unanswered = {
 } as const;
 
 /** Reports any other error that Talos keeps logging. Services and pulls have their own findings. */
-function retryFindings(messages: Messages, patient: Patient): readonly NodeFinding[] {
+function retryFindings(messages: Messages, diagnosed: DiagnosedNode): readonly NodeFinding[] {
   const errors = messages.filter(
     (one) =>
       soundsBad.test(`${one.text} ${one.error}`) && !one.text.startsWith('service[') && imageIn(one) === undefined,
   );
   const kinds = Map.groupBy(errors, ({ text }) => kindOfMessage(text));
   return [...kinds].flatMap(([kind, all]): readonly NodeFinding[] => {
-    const streak = streakOf(all, patient.now);
+    const streak = streakOf(all, diagnosed.now);
     if (!streak || streak.count < 5 || streak.lastsMs < 5 * minute) return [];
     return [
       {
@@ -178,7 +178,7 @@ function retryFindings(messages: Messages, patient: Patient): readonly NodeFindi
         evidence: streak.last.error === '' ? [] : quotesOf(streak.last),
         next: 'No fix is known for this error. The lines around it in the log may say more.',
         isAlone: true,
-        ...placeOf(patient),
+        ...placeOf(diagnosed),
         since: streak.since,
         ...(streak.last.text === 'error serving dns request' && unanswered),
       },
@@ -186,25 +186,25 @@ function retryFindings(messages: Messages, patient: Patient): readonly NodeFindi
   });
 }
 
-export function complaintsCheck(patient: Patient): DoctorCheck {
-  const { node, exam } = patient;
-  const all = talosMessagesOf(patient);
+export function checkTalosLog(diagnosed: DiagnosedNode): DoctorCheck {
+  const { node, getDetail } = diagnosed;
+  const all = talosMessagesOf(diagnosed);
   const ofMachined = all.filter(({ controller }) => controller === null);
   const check = checkOf(node, {
     name: 'Talos log',
     command: isContainer(node) ? 'logs controller-runtime' : 'dmesg',
-    loaded: isContainer(node) ? exam('serviceLog', 'controller-runtime') : exam('kernelLog'),
+    loaded: isContainer(node) ? getDetail('serviceLog', 'controller-runtime') : getDetail('kernelLog'),
     findings: () => [],
     fine: () => 'no persistent errors',
   });
   // These findings can come from any of the logs, even if the main one could not be read.
   const findings = [
-    ...restoreFindings(patient),
-    ...taskFindings(ofMachined, patient),
-    ...pullFindings(ofMachined, patient),
-    ...installerFindings(ofMachined, patient),
-    ...controllerFindings(all, patient),
-    ...retryFindings(ofMachined, patient),
+    ...restoreFindings(diagnosed),
+    ...taskFindings(ofMachined, diagnosed),
+    ...pullFindings(ofMachined, diagnosed),
+    ...installerFindings(ofMachined, diagnosed),
+    ...controllerFindings(all, diagnosed),
+    ...retryFindings(ofMachined, diagnosed),
   ];
   return { ...check, findings: findings.map((one) => ({ ...one, node: node.address })) };
 }
@@ -230,10 +230,10 @@ function explainerOf({ name, key, since }: DoctorFinding, now: number) {
 }
 
 /** Adds Talos log lines to findings about a clock, a volume, an etcd join or a stalled boot. */
-export function withComplaints(check: DoctorCheck, patient: Patient): DoctorCheck {
+export function withTalosLogEvidence(check: DoctorCheck, diagnosed: DiagnosedNode): DoctorCheck {
   const findings = check.findings.map((finding) => {
-    const explains = explainerOf(finding, patient.now);
-    const quotes = explains ? quotesOf(talosMessagesOf(patient).findLast(explains)) : [];
+    const explains = explainerOf(finding, diagnosed.now);
+    const quotes = explains ? quotesOf(talosMessagesOf(diagnosed).findLast(explains)) : [];
     return quotes.length === 0 ? finding : { ...finding, evidence: [...quotes, ...(finding.evidence ?? [])] };
   });
   return { ...check, findings };

@@ -8,19 +8,19 @@ import { andMore } from '../words.ts';
 import type { DoctorCheck, DoctorFinding } from './finding.ts';
 import { isAwayToRestart } from './history.ts';
 import { isStarting } from './machine.ts';
-import type { Patient } from './patient.ts';
+import type { DiagnosedNode } from './patient.ts';
 
 /** A drained node is expected to restart within this time. */
 const drainMs = 30 * 60_000;
 
 /** Checks whether talos-tui just drained the node, or the node is restarting as planned or has just booted. */
-function isInMaintenance(patient: Patient, changes: readonly PastChange[]): boolean {
-  const { node, now } = patient;
+function isInMaintenance(diagnosed: DiagnosedNode, changes: readonly PastChange[]): boolean {
+  const { node, now } = diagnosed;
   const isDrained =
     !isSilent(node) &&
     lastValue(node.facts.kubernetes)?.cordoned === true &&
     changes.some(({ node: of, kind, at }) => of === node.address && kind !== 'read' && now - at < drainMs);
-  return isDrained || isStarting(patient) || isAwayToRestart(patient, changes);
+  return isDrained || isStarting(diagnosed) || isAwayToRestart(diagnosed, changes);
 }
 
 /** One dead disk degrades many volumes, so more findings than this are merged into one. */
@@ -50,7 +50,7 @@ function findingsOfKind(system: string, damages: readonly Damage[], kind: Kind):
 /** Returns one check per storage system. Missing replicas are only a notice while they are expected back. */
 export function dataChecks(
   storage: Loaded<readonly StorageReading[]>,
-  patients: readonly Patient[],
+  diagnosedNodes: readonly DiagnosedNode[],
   changes: readonly PastChange[],
 ): readonly DoctorCheck[] {
   const checkOfSystem = (
@@ -67,8 +67,8 @@ export function dataChecks(
   });
   const [systems, error] = [lastValue(storage) ?? [], errorOf(storage)];
   if (systems.length === 0) return error === null ? [] : [checkOfSystem('storage', error)];
-  const inMaintenance = patients.filter((one) => isInMaintenance(one, changes));
-  const concerns = patients
+  const inMaintenance = diagnosedNodes.filter((one) => isInMaintenance(one, changes));
+  const concerns = diagnosedNodes
     .filter((one) => isSilent(one.node) && !inMaintenance.includes(one))
     .map(({ node }) => node.address);
   const isPlanned = inMaintenance.length > 0 && concerns.length === 0;

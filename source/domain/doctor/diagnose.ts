@@ -12,7 +12,7 @@ import { bootDefaultCheck } from './boot-default.ts';
 import { type CauseWithEffects, includesProblem, mayExplain, traceCauses } from './causes.ts';
 import { changesBefore, type Happening } from './changes-before.ts';
 import { settingsChecks } from './compare.ts';
-import { complaintsCheck, withComplaints } from './complaints.ts';
+import { checkTalosLog, withTalosLogEvidence } from './complaints.ts';
 import { dataChecks } from './data.ts';
 import { etcdClusterChecks } from './etcd-cluster.ts';
 import { otherData } from './etcd-data.ts';
@@ -37,7 +37,7 @@ import { clockChecks, contactCheck, examineStage, memoryCheck, outOfMemoryCheck 
 import { isMuted, muteIdOf } from './mute.ts';
 import { kubeSpanCheck, nameServersCheck, virtualAddressCheck } from './network.ts';
 import { conditionFindings, lostNodeFindings } from './node-objects.ts';
-import type { Patient } from './patient.ts';
+import type { DiagnosedNode } from './patient.ts';
 import { joined, sameProblems } from './same-problem.ts';
 import { examineServices } from './services.ts';
 import { withoutStarts } from './starting.ts';
@@ -47,25 +47,25 @@ import { diskHealthChecks, fileSystemsCheck, volumesCheck } from './storage.ts';
 import { eventFindings, jobFindings, stuckPodFindings } from './stuck-pods.ts';
 import { systemPodChecks } from './system-pods.ts';
 import { unexplainedIn } from './unexplained.ts';
-import { withWitnesses } from './witness.ts';
+import { withLogEvidence } from './witness.ts';
 
 /** Runs the checks of the diagnostics tab, in the order in which it shows them. */
-export const checksOfNode = (patient: Patient): readonly DoctorCheck[] => [
-  contactCheck(patient),
-  examineStage(patient),
-  examineServices(patient),
-  examineKubernetes(patient),
-  ...memberChecks(patient),
-  memoryCheck(patient),
-  diagnosticsCheck(patient),
-  fileSystemsCheck(patient),
-  volumesCheck(patient),
-  linksCheck(patient),
-  ...clockChecks(patient),
+export const checksOfNode = (diagnosed: DiagnosedNode): readonly DoctorCheck[] => [
+  contactCheck(diagnosed),
+  examineStage(diagnosed),
+  examineServices(diagnosed),
+  examineKubernetes(diagnosed),
+  ...memberChecks(diagnosed),
+  memoryCheck(diagnosed),
+  diagnosticsCheck(diagnosed),
+  fileSystemsCheck(diagnosed),
+  volumesCheck(diagnosed),
+  linksCheck(diagnosed),
+  ...clockChecks(diagnosed),
 ];
 
 export interface ExaminedCluster extends Access {
-  readonly patients: readonly Patient[];
+  readonly diagnosedNodes: readonly DiagnosedNode[];
   readonly etcd: EtcdSummary;
   readonly etcdMembers: readonly EtcdMember[];
   readonly machines: Loaded<readonly KubernetesMachine[]>;
@@ -80,27 +80,27 @@ export interface ExaminedCluster extends Access {
 }
 
 /** Runs the checks of the diagnostics tab, and those that only the doctor runs. */
-export const checksOfPatient = (
-  patient: Patient,
+export const runAllNodeChecks = (
+  diagnosed: DiagnosedNode,
   nodes: readonly NodeRecord[],
   ownChanges: readonly PastChange[],
 ): readonly DoctorCheck[] => [
-  ...checksOfNode({ ...patient, changes: ownChanges }),
-  ...staticPodsCheck(patient),
-  nameServersCheck(patient),
-  kubeSpanCheck(patient, nodes),
-  ...kernelChecks(patient),
-  complaintsCheck(patient),
-  ...diskHealthChecks(patient),
-  outOfMemoryCheck(patient),
+  ...checksOfNode({ ...diagnosed, changes: ownChanges }),
+  ...staticPodsCheck(diagnosed),
+  nameServersCheck(diagnosed),
+  kubeSpanCheck(diagnosed, nodes),
+  ...kernelChecks(diagnosed),
+  checkTalosLog(diagnosed),
+  ...diskHealthChecks(diagnosed),
+  outOfMemoryCheck(diagnosed),
   // The boot check takes precedence, because the version check advises an upgrade that would delete the working
   // installation.
-  bootDefaultCheck(patient, ownChanges) ?? versionCheck(patient, ownChanges),
-  ...(patient.member ? [slowEtcdCheck(patient)] : []),
+  bootDefaultCheck(diagnosed, ownChanges) ?? versionCheck(diagnosed, ownChanges),
+  ...(diagnosed.member ? [slowEtcdCheck(diagnosed)] : []),
 ];
 
 /** Returns what Kubernetes and etcd know about an unresponsive machine. A Ready status may be stale. */
-function getIndirectEvidence({ object, member, etcd }: Patient): NonNullable<DoctorFinding['evidence']> {
+function getIndirectEvidence({ object, member, etcd }: DiagnosedNode): NonNullable<DoctorFinding['evidence']> {
   const isMember = etcd.list === 'read' && member !== undefined && member.id !== null;
   return [
     ...(object?.ready === false ? [{ label: 'Kubernetes', text: `${object.name} is not Ready` }] : []),
@@ -114,7 +114,7 @@ const withMore = (check: DoctorCheck, more: readonly DoctorFinding[]): DoctorChe
 });
 
 function checksOfObjects({
-  patients,
+  diagnosedNodes,
   machines,
   warnings,
   changes,
@@ -124,21 +124,21 @@ function checksOfObjects({
   const [objects, events] = [lastValue(machines) ?? [], lastValue(warnings) ?? []];
   const away = new Set(objects.filter(({ ready }) => !ready).map(({ name }) => name));
   // A machine's own log says more about its reboots than Kubernetes does.
-  const stopping = patients.flatMap((patient) => stopsCheck(patient, stops?.get(patient.node.address)));
+  const stopping = diagnosedNodes.flatMap((diagnosed) => stopsCheck(diagnosed, stops?.get(diagnosed.node.address)));
   const isStopping = new Set(findingsOf(stopping).map(({ node }) => node));
   const ofNodes = events.filter(({ object }) => object.startsWith('Node/'));
   return [
-    withMore(nodeObjectsCheck(machines, patients), [
-      ...patients.flatMap(conditionFindings),
-      ...lostNodeFindings(objects, patients, now),
+    withMore(nodeObjectsCheck(machines, diagnosedNodes), [
+      ...diagnosedNodes.flatMap(conditionFindings),
+      ...lostNodeFindings(objects, diagnosedNodes, now),
     ]),
     withMore(podsCheck(warnings, now), [
       ...stuckPodFindings(events, away, now),
       ...eventFindings(events, now),
       ...jobFindings(events),
-      ...patients
+      ...diagnosedNodes
         .filter(({ node }) => !isStopping.has(node.address))
-        .flatMap((patient) => rebootFindings(patient, ofNodes, changes)),
+        .flatMap((diagnosed) => rebootFindings(diagnosed, ofNodes, changes)),
     ]),
     ...stopping,
   ];
@@ -146,30 +146,30 @@ function checksOfObjects({
 
 /** Runs every check on every machine and on the cluster as a whole. */
 export function checksOfCluster(cluster: ExaminedCluster): readonly DoctorCheck[] {
-  const { patients, etcd, warnings, changes, wayBack } = cluster;
-  const nodes = patients.map(({ node }) => node);
+  const { diagnosedNodes, etcd, warnings, changes, wayBack } = cluster;
+  const nodes = diagnosedNodes.map(({ node }) => node);
   const changesOf = Map.groupBy(changes, ({ node }) => node);
   return [
-    examineAccess(cluster, patients),
+    examineAccess(cluster, diagnosedNodes),
     examineCertificate(cluster, issuerIn(nodes)),
-    ...patients.flatMap((patient) =>
+    ...diagnosedNodes.flatMap((diagnosed) =>
       // Data that was read before the node stopped responding may be out of date.
-      isSilent(patient.node)
+      isSilent(diagnosed.node)
         ? [
-            removedCheck(patient, changes) ??
-              contactCheck(patient, { ...shutDown(patient, changes), evidence: getIndirectEvidence(patient) }),
+            removedCheck(diagnosed, changes) ??
+              contactCheck(diagnosed, { ...shutDown(diagnosed, changes), evidence: getIndirectEvidence(diagnosed) }),
           ]
-        : checksOfPatient(patient, nodes, changesOf.get(patient.node.address) ?? []).map((check) =>
-            withRollbackRemedy(withComplaints(check, patient), patient.node, wayBack),
+        : runAllNodeChecks(diagnosed, nodes, changesOf.get(diagnosed.node.address) ?? []).map((check) =>
+            withRollbackRemedy(withTalosLogEvidence(check, diagnosed), diagnosed.node, wayBack),
           ),
     ),
-    bootstrapCheck(patients),
-    ...etcdClusterChecks(patients, etcd, cluster.etcdMembers),
-    ...settingsChecks(patients),
-    virtualAddressCheck(patients),
+    bootstrapCheck(diagnosedNodes),
+    ...etcdClusterChecks(diagnosedNodes, etcd, cluster.etcdMembers),
+    ...settingsChecks(diagnosedNodes),
+    virtualAddressCheck(diagnosedNodes),
     ...checksOfObjects(cluster),
-    ...systemPodChecks(warnings, patients),
-    ...dataChecks(cluster.storage, patients, changes),
+    ...systemPodChecks(warnings, diagnosedNodes),
+    ...dataChecks(cluster.storage, diagnosedNodes, changes),
   ];
 }
 
@@ -210,7 +210,7 @@ export interface Diagnosis {
 }
 
 /** Falls back to the Kubernetes name, which is still known for an unresponsive machine. */
-function nameOfPatient({ node, object }: Patient): string {
+function getDisplayName({ node, object }: DiagnosedNode): string {
   const own = nodeName(node);
   return own === node.address ? (object?.name ?? own) : own;
 }
@@ -223,7 +223,7 @@ function groupsOf(
   notices: readonly DoctorFinding[],
   cluster: ExaminedCluster,
 ): readonly FindingGroup[] {
-  const names = new Map(cluster.patients.map((patient) => [patient.node.address, nameOfPatient(patient)]));
+  const names = new Map(cluster.diagnosedNodes.map((diagnosed) => [diagnosed.node.address, getDisplayName(diagnosed)]));
   const nameOf = (address: string): string => names.get(address) ?? address;
   const namesOf = (findings: readonly DoctorFinding[]): readonly string[] => [
     ...new Set(findings.flatMap(({ node }) => (node === null ? [] : nameOf(node)))),
@@ -254,7 +254,7 @@ function groupsOf(
       each: same,
       nodes,
       addresses,
-      before: changesBefore({ cause, addresses }, cluster.changes, cluster.patients, cluster.now),
+      before: changesBefore({ cause, addresses }, cluster.changes, cluster.diagnosedNodes, cluster.now),
       follows: sameProblems(follows, nameOf).map((all) => ({ finding: joined(all, nameOf), ...about(all) })),
     };
   });
@@ -272,9 +272,9 @@ function currentFindings(cluster: ExaminedCluster, all: readonly DoctorFinding[]
   const isTwice = ({ key, node }: DoctorFinding): boolean => key === 'service:etcd' && explained.has(node);
   const candidates = all.filter((one) => !isRecovering(one) && (!isTwice(one) || isFailure(one)));
   const problems = candidates.filter((one) => isProblem(one) && !isApart(one));
-  const rest = unexplainedIn({ ...cluster, nodes: cluster.patients.map(({ node }) => node) }, problems);
-  const storms = logStorms(cluster.patients, [...problems, ...rest]);
-  return withoutStarts([...candidates, ...rest, ...storms], cluster.patients, cluster.changes);
+  const rest = unexplainedIn({ ...cluster, nodes: cluster.diagnosedNodes.map(({ node }) => node) }, problems);
+  const storms = logStorms(cluster.diagnosedNodes, [...problems, ...rest]);
+  return withoutStarts([...candidates, ...rest, ...storms], cluster.diagnosedNodes, cluster.changes);
 }
 
 /** Muting a name also hides the effects of its problems. Muting a single finding or a notice hides only that. */
@@ -298,7 +298,7 @@ export const listProblems = (cluster: ExaminedCluster, muted: readonly string[])
 
 /** Returns the cluster's problems, causes first. See `isMuted` for the format of `muted`. */
 export function diagnose(cluster: ExaminedCluster, muted: readonly string[]): Diagnosis {
-  const checks = withWitnesses(checksOfCluster(cluster), cluster.patients);
+  const checks = withLogEvidence(checksOfCluster(cluster), cluster.diagnosedNodes);
   const all = findingsOf(checks);
   const { starting, left } = currentFindings(cluster, all);
   const { open, counts } = splitMuted(left, muted);

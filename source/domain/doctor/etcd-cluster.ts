@@ -6,13 +6,13 @@ import { lastValue } from '../loaded.ts';
 import { hostnameOf, isSilent, nodeName, roleOfNode } from '../node.ts';
 import { quorumOf } from '../quorum.ts';
 import { listed } from '../words.ts';
-import { hostsOfPatient } from './compare.ts';
+import { listKnownHosts } from './compare.ts';
 import { clusterAlarmChecks, clusterEtcdCheck, quorumAdvice } from './etcd.ts';
 import { etcdDataFindings } from './etcd-data.ts';
 import { etcdEntries, fullMemberId } from './etcd-log.ts';
 import { peerFindings } from './etcd-peers.ts';
 import { buildCheckIfFound, type DoctorCheck, type DoctorFinding } from './finding.ts';
-import type { Patient } from './patient.ts';
+import type { DiagnosedNode } from './patient.ts';
 
 const opens = { tab: 'etcd' } as const;
 
@@ -20,10 +20,10 @@ const opens = { tab: 'etcd' } as const;
 const campaignMs = 60_000;
 
 /** Without a leader, etcd cannot list its members, but each member logs whose votes it requests. */
-function votersInLogs(running: readonly Patient[]): ReadonlySet<string> {
-  const ids = running.flatMap((patient) =>
-    etcdEntries(patient).flatMap(({ message, at }) => {
-      const isNew = at !== null && patient.now - at < campaignMs;
+function votersInLogs(running: readonly DiagnosedNode[]): ReadonlySet<string> {
+  const ids = running.flatMap((diagnosed) =>
+    etcdEntries(diagnosed).flatMap(({ message, at }) => {
+      const isNew = at !== null && diagnosed.now - at < campaignMs;
       const [, ...pair] = (isNew && /^(\w+) .* sent Msg(?:Pre)?Vote request to (\w+)/.exec(message)) || [];
       return pair.map(fullMemberId);
     }),
@@ -32,7 +32,7 @@ function votersInLogs(running: readonly Patient[]): ReadonlySet<string> {
 }
 
 /** Control planes without data cannot join an etcd that has no quorum, so waiting for them does not help. */
-function wipedAdvice(missing: readonly Patient[]): Partial<Pick<DoctorFinding, 'next' | 'run'>> {
+function wipedAdvice(missing: readonly DiagnosedNode[]): Partial<Pick<DoctorFinding, 'next' | 'run'>> {
   if (missing.length === 0 || !missing.every(({ node }) => hasNoEtcdYet(node))) return {};
   return {
     next: `etcd has not started on ${listed(missing.map(({ node }) => nodeName(node)))}. If it is only waiting for its image, fix that. After a reset it cannot join without a quorum: restore a snapshot. The command only shows the steps.`,
@@ -41,7 +41,7 @@ function wipedAdvice(missing: readonly Patient[]): Partial<Pick<DoctorFinding, '
 }
 
 /** Checks the quorum even if the members cannot be listed. */
-function quorumCheck(planes: readonly Patient[], etcd: EtcdSummary): DoctorCheck {
+function quorumCheck(planes: readonly DiagnosedNode[], etcd: EtcdSummary): DoctorCheck {
   const check = clusterEtcdCheck(etcd);
   const running = planes.filter(({ node }) => freshStatus(node) !== null);
   const isLeaderless = running.length > 0 && running.every(({ node }) => freshStatus(node)?.leaderId === null);
@@ -73,7 +73,7 @@ function quorumCheck(planes: readonly Patient[], etcd: EtcdSummary): DoctorCheck
 }
 
 /** etcd is split if the nodes report different leaders and only some of those are in the member list. */
-function twoClusters(planes: readonly Patient[], members: readonly EtcdMember[]): readonly DoctorFinding[] {
+function twoClusters(planes: readonly DiagnosedNode[], members: readonly EtcdMember[]): readonly DoctorFinding[] {
   const led = planes.filter(({ node }) => (freshStatus(node)?.leaderId ?? null) !== null);
   const groups = Map.groupBy(led, ({ node }) => freshStatus(node)?.leaderId);
   const isListed = (id: unknown): boolean => members.some((one) => one.id === id);
@@ -102,7 +102,7 @@ function twoClusters(planes: readonly Patient[], members: readonly EtcdMember[])
 }
 
 /** Finds members that no machine runs any more, but that still count towards the quorum. */
-function leftovers(planes: readonly Patient[], members: readonly EtcdMember[]): readonly DoctorFinding[] {
+function leftovers(planes: readonly DiagnosedNode[], members: readonly EtcdMember[]): readonly DoctorFinding[] {
   const healthyNode = planes.find(({ node }) => (freshStatus(node)?.leaderId ?? null) !== null);
   if (healthyNode === undefined) return [];
   const knowsKubernetes = planes.some(({ object }) => object !== undefined);
@@ -113,7 +113,7 @@ function leftovers(planes: readonly Patient[], members: readonly EtcdMember[]): 
       (one) =>
         freshStatus(one.node) !== null &&
         one.member?.id !== id &&
-        (peerHosts.some((host) => hostsOfPatient(one).includes(hostOf(host))) || hostnameOf(one.node) === name),
+        (peerHosts.some((host) => listKnownHosts(one).includes(hostOf(host))) || hostnameOf(one.node) === name),
     );
     const isOnlyInEtcd = knowsKubernetes && !own?.object && own?.node.sources.every((one) => one === 'etcd');
     const hasResponded = own !== undefined && lastValue(own.node.facts.machineStatus) !== null;
@@ -139,11 +139,11 @@ function leftovers(planes: readonly Patient[], members: readonly EtcdMember[]): 
 
 /** Finds the etcd problems that only appear when the control planes are compared. */
 export function etcdClusterChecks(
-  patients: readonly Patient[],
+  diagnosedNodes: readonly DiagnosedNode[],
   etcd: EtcdSummary,
   members: readonly EtcdMember[],
 ): readonly DoctorCheck[] {
-  const planes = patients.filter(({ node }) => roleOfNode(node) !== 'worker');
+  const planes = diagnosedNodes.filter(({ node }) => roleOfNode(node) !== 'worker');
   return [
     quorumCheck(planes, etcd),
     ...clusterAlarmChecks(etcd),

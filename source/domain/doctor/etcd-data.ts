@@ -6,22 +6,22 @@ import { isSilent } from '../node.ts';
 import { quorumOf } from '../quorum.ts';
 import { type EtcdEntry, etcdEntries } from './etcd-log.ts';
 import type { DoctorFinding } from './finding.ts';
-import type { Patient } from './patient.ts';
+import type { DiagnosedNode } from './patient.ts';
 import { cleanLine } from './witness-line.ts';
 
 /** This is the finding key for a member that has the data of another cluster. */
 export const otherData = 'etcd:other-data';
 
 /** Returns the command that deletes the node's etcd data, and a description of what it wipes. */
-function wipeOf({ node, exam }: Patient) {
-  const isApart = isEtcdApart(lastValue(exam('volumes')) ?? []);
+function wipeOf({ node, getDetail }: DiagnosedNode) {
+  const isApart = isEtcdApart(lastValue(getDetail('volumes')) ?? []);
   return {
     what: isApart ? 'its ETCD partition' : 'its EPHEMERAL partition (this deletes its local volumes)',
     run: talosctlLine('-n', node.address, ...wipeEtcdCommand(isApart)),
   };
 }
 
-const quoting = ({ node }: Patient, { line }: EtcdEntry) =>
+const quoting = ({ node }: DiagnosedNode, { line }: EtcdEntry) =>
   ({
     node: node.address,
     gravity: 'bad',
@@ -30,12 +30,12 @@ const quoting = ({ node }: Patient, { line }: EtcdEntry) =>
   }) as const;
 
 /** A control plane that is switched on with its old data after a restore can never join. */
-export function foreignData(patient: Patient): DoctorFinding | null {
-  const entry = etcdEntries(patient).findLast(({ line }) => line.includes('cluster ID mismatch'));
+export function foreignData(diagnosed: DiagnosedNode): DoctorFinding | null {
+  const entry = etcdEntries(diagnosed).findLast(({ line }) => line.includes('cluster ID mismatch'));
   if (entry === undefined) return null;
-  const { what, run } = wipeOf(patient);
+  const { what, run } = wipeOf(diagnosed);
   return {
-    ...quoting(patient, entry),
+    ...quoting(diagnosed, entry),
     name: 'etcd-member',
     key: otherData,
     text: 'its etcd has the data of another cluster, e.g. from before a restore',
@@ -45,25 +45,25 @@ export function foreignData(patient: Patient): DoctorFinding | null {
 }
 
 /** Returns the matching log entry with which etcd stopped, unless etcd has served clients since. */
-function endedWith(patient: Patient, pattern: RegExp): EtcdEntry | undefined {
-  const { node } = patient;
+function endedWith(diagnosed: DiagnosedNode, pattern: RegExp): EtcdEntry | undefined {
+  const { node } = diagnosed;
   const stage = lastValue(node.facts.machineStatus)?.stage;
   const isMeantToRun = !isSilent(node) && (stage === 'running' || stage === 'booting') && !awaitsData(node);
   if (!isMeantToRun || etcdServiceOf(node)?.health === 'OK') return undefined;
-  const entries = etcdEntries(patient);
+  const entries = etcdEntries(diagnosed);
   const servedAt = entries.findLastIndex(({ message }) => message.includes('ready to serve client requests'));
   return entries.slice(servedAt + 1).findLast(({ message, error }) => pattern.test(`${message} ${error}`));
 }
 
-const isSpared = ({ etcd }: Patient): boolean => etcd.list === 'read' && etcd.quorum?.held === true;
+const isSpared = ({ etcd }: DiagnosedNode): boolean => etcd.list === 'read' && etcd.quorum?.held === true;
 
-function removedMember(patient: Patient): readonly DoctorFinding[] {
-  const { node, etcd, member } = patient;
-  const entry = endedWith(patient, /permanently removed from the cluster/);
+function removedMember(diagnosed: DiagnosedNode): readonly DoctorFinding[] {
+  const { node, etcd, member } = diagnosed;
+  const entry = endedWith(diagnosed, /permanently removed from the cluster/);
   const isListed = etcd.list === 'read' && etcd.members?.some(({ id }) => id === member?.id);
   if (entry === undefined || isListed) return [];
-  const { what, run } = wipeOf(patient);
-  const base = { ...quoting(patient, entry), name: 'etcd-data', key: 'etcd:removed' } as const;
+  const { what, run } = wipeOf(diagnosed);
+  const base = { ...quoting(diagnosed, entry), name: 'etcd-data', key: 'etcd:removed' } as const;
   // `etcd leave` stops the service and deletes the data.
   if (etcdServiceOf(node)?.state === 'Finished') {
     return [
@@ -76,7 +76,7 @@ function removedMember(patient: Patient): readonly DoctorFinding[] {
     ];
   }
   const text = 'it was removed from etcd, and cannot join again with its old data';
-  if (!isSpared(patient)) {
+  if (!isSpared(diagnosed)) {
     return [{ ...base, text, next: 'Keep its data for now, and get the other members healthy first.' }];
   }
   const spare = etcd.quorum?.tolerates === 0 ? ' Until then, no other control plane may fail.' : '';
@@ -87,11 +87,11 @@ function removedMember(patient: Patient): readonly DoctorFinding[] {
 const damage =
   /freepages: |invalid freelist page|invalid page type|invalid database|checksum error|crc mismatch|max entry size limit exceeded|failed to recover v3 backend|Was the raft log corrupted/;
 
-function damageAdvice(patient: Patient, isMajorityLeft: boolean): Pick<DoctorFinding, 'next' | 'run'> {
-  const { etcd, member } = patient;
+function damageAdvice(diagnosed: DiagnosedNode, isMajorityLeft: boolean): Pick<DoctorFinding, 'next' | 'run'> {
+  const { etcd, member } = diagnosed;
   const healthyAddress = etcd.members?.find(({ healthy, learner }) => healthy && !learner)?.address;
-  if (isSpared(patient) && healthyAddress) {
-    const { what, run } = wipeOf(patient);
+  if (isSpared(diagnosed) && healthyAddress) {
+    const { what, run } = wipeOf(diagnosed);
     const id = etcd.members?.find((one) => one.id === member?.id)?.id;
     return {
       next: `The other members have the data. Check its disk, remove its member, and wipe ${what}; it then joins as a new member.`,
@@ -106,22 +106,22 @@ function damageAdvice(patient: Patient, isMajorityLeft: boolean): Pick<DoctorFin
 }
 
 /** Finds members that cannot run because of their data. `controlPlanes` includes machines of unknown role. */
-export function etcdDataFindings(planes: readonly Patient[]): readonly DoctorFinding[] {
-  const damaged = planes.flatMap((patient) => {
-    const entry = freshStatus(patient.node) === null ? endedWith(patient, damage) : undefined;
-    return entry ? [{ patient, entry }] : [];
+export function etcdDataFindings(planes: readonly DiagnosedNode[]): readonly DoctorFinding[] {
+  const damaged = planes.flatMap((diagnosed) => {
+    const entry = freshStatus(diagnosed.node) === null ? endedWith(diagnosed, damage) : undefined;
+    return entry ? [{ diagnosedNode: diagnosed, entry }] : [];
   });
   const voters = Math.max(planes.length, planes[0]?.etcd.memberCount ?? 0);
   const isMajorityLeft = quorumOf(voters, voters - damaged.length).held;
   return [
     ...planes.flatMap(removedMember),
     ...damaged.map(
-      ({ patient, entry }): DoctorFinding => ({
-        ...quoting(patient, entry),
+      ({ diagnosedNode, entry }): DoctorFinding => ({
+        ...quoting(diagnosedNode, entry),
         name: 'etcd-data',
         key: 'etcd:damaged',
         text: 'etcd cannot start: its database is damaged',
-        ...damageAdvice(patient, isMajorityLeft),
+        ...damageAdvice(diagnosedNode, isMajorityLeft),
       }),
     ),
   ];

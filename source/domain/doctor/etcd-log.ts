@@ -2,7 +2,7 @@ import { hostOf } from '../address.ts';
 import { lastValue } from '../loaded.ts';
 import { toOurClock } from './finding.ts';
 import { oncePerLog } from './kernel-log.ts';
-import type { Patient } from './patient.ts';
+import type { DiagnosedNode } from './patient.ts';
 
 /** A line of etcd's JSON log. A panic is not JSON, so its whole line becomes the message. */
 export interface EtcdEntry {
@@ -50,8 +50,8 @@ function entryOf(line: string): EtcdEntry {
 const entriesIn = oncePerLog((lines: readonly string[]) => lines.map(entryOf));
 
 /** Returns the end of the node's etcd log, oldest first, or an empty list if it was not read. */
-export function etcdEntries({ node, exam }: Pick<Patient, 'node' | 'exam'>): readonly EtcdEntry[] {
-  const lines = lastValue(exam('etcdLog'));
+export function etcdEntries({ node, getDetail }: Pick<DiagnosedNode, 'node' | 'getDetail'>): readonly EtcdEntry[] {
+  const lines = lastValue(getDetail('etcdLog'));
   if (lines === null) return [];
   const entries = entriesIn(lines);
   return node.clockDifferenceMs === 0
@@ -60,12 +60,12 @@ export function etcdEntries({ node, exam }: Pick<Patient, 'node' | 'exam'>): rea
 }
 
 /** A failed connection between a member and a peer. */
-export interface PeerComplaint extends EtcdEntry {
+export interface EtcdPeerError extends EtcdEntry {
   readonly kind: 'unreachable' | 'certificate' | 'other cluster';
   readonly at: number;
 }
 
-function complaintKind({ message, error }: EtcdEntry): PeerComplaint['kind'] | null {
+function classifyPeerError({ message, error }: EtcdEntry): EtcdPeerError['kind'] | null {
   if (`${message} ${error}`.includes('cluster ID mismatch')) return 'other cluster';
   const isOfCertificate = /\b(tls|x509): /.test(error);
   if (message.startsWith('rejected connection')) return isOfCertificate ? 'certificate' : null;
@@ -74,11 +74,11 @@ function complaintKind({ message, error }: EtcdEntry): PeerComplaint['kind'] | n
 }
 
 /** etcd repeats a peer error every few seconds for as long as it lasts. */
-const complaintHoldsMs = 5 * 60_000;
+const maxPeerErrorAgeMs = 5 * 60_000;
 
 /** Lists recent peer errors, oldest first, except for peers that have reconnected since. */
-export function peerComplaints(patient: Patient): readonly PeerComplaint[] {
-  const entries = etcdEntries(patient);
+export function listCurrentPeerErrors(diagnosed: DiagnosedNode): readonly EtcdPeerError[] {
+  const entries = etcdEntries(diagnosed);
   const backAt = new Map(
     entries.flatMap(({ message, peerId }, index) =>
       message.includes('peer became active') ? [[peerId, index] as const] : [],
@@ -86,8 +86,8 @@ export function peerComplaints(patient: Patient): readonly PeerComplaint[] {
   );
   return entries.flatMap((entry, index) => {
     const { at, peerId } = entry;
-    const kind = complaintKind(entry);
-    const isOver = at === null || patient.now - at > complaintHoldsMs || index < (backAt.get(peerId) ?? -1);
+    const kind = classifyPeerError(entry);
+    const isOver = at === null || diagnosed.now - at > maxPeerErrorAgeMs || index < (backAt.get(peerId) ?? -1);
     return kind === null || isOver ? [] : [{ ...entry, kind, at }];
   });
 }

@@ -10,7 +10,7 @@ import { listed } from '../words.ts';
 import { buildAlarmProblem, type EtcdMemberProblem, learnerProblem, memberIllness } from './etcd.ts';
 import { foreignData } from './etcd-data.ts';
 import type { DoctorCheck, DoctorFinding } from './finding.ts';
-import type { Patient } from './patient.ts';
+import type { DiagnosedNode } from './patient.ts';
 import { adviceForWait } from './service-waits.ts';
 import { tryAgain } from './unexplained.ts';
 
@@ -22,11 +22,11 @@ const joinsWithinMs = 5 * 60_000;
 export const joinsInTime = ({ since }: DoctorFinding, now: number): boolean =>
   since == null || now - since <= joinsWithinMs;
 
-const serviceOf = ({ node }: Patient) => lastValue(node.facts.services)?.find(({ id }) => id === 'etcd');
+const serviceOf = ({ node }: DiagnosedNode) => lastValue(node.facts.services)?.find(({ id }) => id === 'etcd');
 
 /** Returns when etcd started preparing to join, or null if it is not preparing. */
-function preparesSince(patient: Patient): number | null {
-  const service = serviceOf(patient);
+function preparesSince(diagnosed: DiagnosedNode): number | null {
+  const service = serviceOf(diagnosed);
   if (!service || hasServiceFailed(service)) return null;
   return /^(Preparing|Waiting|Starting)$/.test(service.state) ? service.changedAt : null;
 }
@@ -35,8 +35,8 @@ function preparesSince(patient: Patient): number | null {
 const startsWithinMs = 2 * 60_000;
 
 /** Reports a cluster in which no control plane has etcd data, so each one waits for the others. */
-export function bootstrapCheck(patients: readonly Patient[]): DoctorCheck {
-  const planes = patients.filter(({ node }) => roleOfNode(node) === 'controlplane');
+export function bootstrapCheck(diagnosedNodes: readonly DiagnosedNode[]): DoctorCheck {
+  const planes = diagnosedNodes.filter(({ node }) => roleOfNode(node) === 'controlplane');
   const [first] = planes;
   const since = Math.max(...planes.map((one) => preparesSince(one) ?? 0));
   const isOpen = awaitsBootstrap(planes.map(({ node }) => node)) && first && first.now - since > startsWithinMs;
@@ -65,9 +65,9 @@ export function bootstrapCheck(patients: readonly Patient[]): DoctorCheck {
 }
 
 /** Explains why a control plane without data cannot join. Its etcd has never run, so there is no log. */
-function joinAdvice(patient: Patient): Pick<DoctorFinding, 'next'> & Partial<DoctorFinding> {
-  const { node, member, etcd } = patient;
-  const service = serviceOf(patient);
+function joinAdvice(diagnosed: DiagnosedNode): Pick<DoctorFinding, 'next'> & Partial<DoctorFinding> {
+  const { node, member, etcd } = diagnosed;
+  const service = serviceOf(diagnosed);
   if (service?.state === 'Waiting' && service.message.includes('etcd spec')) {
     return { text: 'its etcd cannot start: it is waiting for its address', ...adviceForWait(service, []) };
   }
@@ -94,10 +94,10 @@ function joinAdvice(patient: Patient): Pick<DoctorFinding, 'next'> & Partial<Doc
   };
 }
 
-function joinFinding(patient: Patient, since: number | null): DoctorFinding {
-  const { node, now } = patient;
+function joinFinding(diagnosed: DiagnosedNode, since: number | null): DoctorFinding {
+  const { node, now } = diagnosed;
   // A member is a learner from the moment its etcd starts.
-  const begun = since ?? serviceOf(patient)?.changedAt ?? null;
+  const begun = since ?? serviceOf(diagnosed)?.changedAt ?? null;
   const isLate = begun !== null && now - begun > joinsWithinMs;
   return {
     name: 'etcd-join',
@@ -111,7 +111,7 @@ function joinFinding(patient: Patient, since: number | null): DoctorFinding {
       : learnerProblem.next,
     opens: since === null ? opens : { tab: 'services' },
     since: begun,
-    ...(isLate && since !== null && joinAdvice(patient)),
+    ...(isLate && since !== null && joinAdvice(diagnosed)),
   };
 }
 
@@ -126,11 +126,11 @@ function spaceCommands({ members }: EtcdSummary): string {
 }
 
 function memberFindings(
-  patient: Patient,
+  diagnosed: DiagnosedNode,
   { id, standing, reason, alarms, role, silentSince }: MemberView,
 ): readonly DoctorFinding[] {
-  const { node, etcd } = patient;
-  const preparing = preparesSince(patient);
+  const { node, etcd } = diagnosed;
+  const preparing = preparesSince(diagnosed);
   const others = etcd.quorum?.held === false ? (etcd.members ?? []).filter(({ healthy }) => !healthy) : [];
   const about = (
     { says, ...problem }: EtcdMemberProblem,
@@ -153,20 +153,20 @@ function memberFindings(
     ),
   );
   const isListed = etcd.members?.some((one) => one.id === id) ?? true;
-  const foreign = isListed ? null : foreignData(patient);
+  const foreign = isListed ? null : foreignData(diagnosed);
   if (foreign) return [...raised, foreign];
-  if (role === 'learner' || preparing !== null) return [...raised, joinFinding(patient, preparing)];
+  if (role === 'learner' || preparing !== null) return [...raised, joinFinding(diagnosed, preparing)];
   if (standing !== 'unhealthy') return raised;
   // If no member has a leader, the quorum finding already reports it.
   if (freshStatus(node) !== null && etcd.leaderId === null && !etcd.isPending) return raised;
   // After 30 minutes Talos gives up joining.
-  if (awaitsData(node)) return [...raised, { ...joinFinding(patient, 0), since: null }];
+  if (awaitsData(node)) return [...raised, { ...joinFinding(diagnosed, 0), since: null }];
   const problem = memberIllness(reason, freshStatus(node) !== null);
   const ill = about(problem, { key: 'etcd:member', opens: { log: 'etcd' } });
   // Talos still reports etcd as healthy, so only our own request was too slow.
-  if (errorOf(node.facts.etcdStatus)?.kind === 'timeout' && serviceOf(patient)?.health === 'OK') {
+  if (errorOf(node.facts.etcdStatus)?.kind === 'timeout' && serviceOf(diagnosed)?.health === 'OK') {
     const text = 'the request for its etcd status timed out';
-    return [...raised, { ...ill, name: 'unknown', gravity: 'warning', text, next: tryAgain, witness: [] }];
+    return [...raised, { ...ill, name: 'unknown', gravity: 'warning', text, next: tryAgain, evidenceLogs: [] }];
   }
   const stranger = { text: problem.says, next: 'Check its etcd log.' };
   const concerns = others.flatMap(({ address }) => address ?? []);
@@ -174,8 +174,8 @@ function memberFindings(
 }
 
 /** Returns no check for a worker. */
-export function memberChecks(patient: Patient): readonly DoctorCheck[] {
-  const { node, member } = patient;
+export function memberChecks(diagnosed: DiagnosedNode): readonly DoctorCheck[] {
+  const { node, member } = diagnosed;
   if (!member || isSilent(node)) return [];
   const { standing, reason } = member;
   const isRead = standing === 'healthy' || standing === 'unhealthy';
@@ -186,7 +186,7 @@ export function memberChecks(patient: Patient): readonly DoctorCheck[] {
       state: isRead ? 'read' : standing === 'reading' ? 'reading' : 'not read',
       fine: isRead ? 'healthy' : standing === 'not known' ? reason : null,
       error: standing === 'not allowed' ? { kind: 'permission', message: statusNotAllowed, hint: null } : null,
-      findings: memberFindings(patient, member),
+      findings: memberFindings(diagnosed, member),
     },
   ];
 }

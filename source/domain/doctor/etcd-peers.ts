@@ -3,28 +3,28 @@ import { etcdServiceOf } from '../bootstrap.ts';
 import { freshStatus } from '../etcd.ts';
 import { isSilent, nodeName } from '../node.ts';
 import { listed } from '../words.ts';
-import { hostsOfPatient } from './compare.ts';
-import { type PeerComplaint, peerComplaints } from './etcd-log.ts';
+import { listKnownHosts } from './compare.ts';
+import { type EtcdPeerError, listCurrentPeerErrors } from './etcd-log.ts';
 import type { DoctorFinding } from './finding.ts';
-import type { Patient } from './patient.ts';
+import type { DiagnosedNode } from './patient.ts';
 import { cleanLine } from './witness-line.ts';
 
 /** An error that one member keeps logging about another. */
 interface Dispute {
-  readonly from: Patient;
+  readonly from: DiagnosedNode;
   /** This is undefined if no known control plane has the logged ID or address. */
-  readonly to: Patient | undefined;
-  readonly last: PeerComplaint;
+  readonly to: DiagnosedNode | undefined;
+  readonly last: EtcdPeerError;
 }
 
-const isWell = ({ node }: Patient): boolean =>
+const isWell = ({ node }: DiagnosedNode): boolean =>
   (freshStatus(node)?.leaderId ?? null) !== null && etcdServiceOf(node)?.health !== 'Fail';
 
 /** etcd probes every 5 s. Between healthy members, only a repeated and ongoing failure counts. */
 const betweenHealthy = { lastsMs: 4000, agoMs: 90_000 };
 
 /** Checks whether the error may still apply to the peer, and is not caused merely by the peer being down. */
-function concernsNow({ kind, at, error }: PeerComplaint, to: Patient | undefined): boolean {
+function concernsNow({ kind, at, error }: EtcdPeerError, to: DiagnosedNode | undefined): boolean {
   if (to === undefined) return true;
   const service = etcdServiceOf(to.node);
   const isRefused = error.includes('connection refused');
@@ -37,12 +37,12 @@ function concernsNow({ kind, at, error }: PeerComplaint, to: Patient | undefined
   return service.state === 'Running' && (isNewer || isStuck);
 }
 
-function disputesOf(from: Patient, planes: readonly Patient[]): readonly Dispute[] {
-  const targetOf = ({ peerId, peerHost }: PeerComplaint): Patient | undefined =>
+function disputesOf(from: DiagnosedNode, planes: readonly DiagnosedNode[]): readonly Dispute[] {
+  const targetOf = ({ peerId, peerHost }: EtcdPeerError): DiagnosedNode | undefined =>
     planes.find(({ member }) => peerId !== null && member?.id === peerId) ??
-    planes.find((one) => peerHost !== null && hostsOfPatient(one).includes(peerHost));
-  const complaints = peerComplaints(from).filter((one) => concernsNow(one, targetOf(one)));
-  const byPeer = Map.groupBy(complaints, (one) => targetOf(one) ?? one.peerHost ?? one.peerId);
+    planes.find((one) => peerHost !== null && listKnownHosts(one).includes(peerHost));
+  const errors = listCurrentPeerErrors(from).filter((one) => concernsNow(one, targetOf(one)));
+  const byPeer = Map.groupBy(errors, (one) => targetOf(one) ?? one.peerHost ?? one.peerId);
   return [...byPeer.values()].flatMap((same) => {
     // A refused certificate also shows as a closed connection, and a timeout does not always name the address.
     const last =
@@ -59,8 +59,8 @@ function disputesOf(from: Patient, planes: readonly Patient[]): readonly Dispute
 }
 
 /** Returns the failures in which a running member is dialled at an address that no machine has. */
-function movedAmong(disputes: readonly Dispute[], planes: readonly Patient[]): readonly Dispute[] {
-  const known = new Set(planes.flatMap(hostsOfPatient));
+function movedAmong(disputes: readonly Dispute[], planes: readonly DiagnosedNode[]): readonly Dispute[] {
+  const known = new Set(planes.flatMap(listKnownHosts));
   const astray = disputes.filter(
     ({ last: { kind, peerHost } }) =>
       kind === 'unreachable' && peerHost !== null && isAddress(peerHost) && !known.has(peerHost),
@@ -70,10 +70,10 @@ function movedAmong(disputes: readonly Dispute[], planes: readonly Patient[]): r
   const byCaller = [...Map.groupBy(astray, ({ from }) => from).values()];
   const haveAllMoved =
     byCaller.length > 1 && byCaller.every((own) => own.length < all.size && !own.some(({ from }) => isWell(from)));
-  return astray.filter(({ to }) => (to ? to.exam('addresses').status === 'ok' : haveAllMoved));
+  return astray.filter(({ to }) => (to ? to.getDetail('addresses').status === 'ok' : haveAllMoved));
 }
 
-const nameOf = ({ node }: Patient): string => nodeName(node);
+const nameOf = ({ node }: DiagnosedNode): string => nodeName(node);
 const maxQuotedMembers = 3;
 
 function findingOf(
@@ -113,12 +113,12 @@ function sidesOf(disputes: readonly Dispute[]): string | null {
 }
 
 /** Reports errors that members log about each other. `controlPlanes` includes machines of unknown role. */
-export function peerFindings(planes: readonly Patient[]): readonly DoctorFinding[] {
+export function peerFindings(planes: readonly DiagnosedNode[]): readonly DoctorFinding[] {
   const disputes = planes.filter(({ node }) => !isSilent(node)).flatMap((one) => disputesOf(one, planes));
   const moved = movedAmong(disputes, planes);
   const old = [...new Set(moved.flatMap(({ last }) => last.peerHost ?? []))].toSorted();
   // Anyone can connect with a wrong certificate, so an unknown peer only matters to an unhealthy member.
-  const ofKind = (kind: PeerComplaint['kind']): readonly Dispute[] =>
+  const ofKind = (kind: EtcdPeerError['kind']): readonly Dispute[] =>
     disputes.filter(
       (one) =>
         one.last.kind === kind &&

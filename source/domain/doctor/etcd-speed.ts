@@ -1,7 +1,7 @@
 import { freshStatus } from '../etcd.ts';
-import { type EtcdEntry, etcdEntries, peerComplaints } from './etcd-log.ts';
+import { type EtcdEntry, etcdEntries, listCurrentPeerErrors } from './etcd-log.ts';
 import { checkOf, type DoctorCheck, type DoctorFinding } from './finding.ts';
-import type { Patient } from './patient.ts';
+import type { DiagnosedNode } from './patient.ts';
 
 /** Single pauses are normal in a healthy cluster, e.g. during a snapshot or a defragmentation. */
 const slow = { tookMs: 500, pauses: 5, withinMs: 10 * 60_000 };
@@ -19,16 +19,16 @@ const isSlowWrite = ({ message }: EtcdEntry): boolean => message.includes('slow 
 /** Requests that waited for an election end shortly after it. */
 const afterElectionMs = 2000;
 
-const electionsOf = (patient: Patient): readonly number[] =>
-  etcdEntries(patient).flatMap(({ message, at }) => (message.includes('elected leader') ? (at ?? []) : []));
+const electionsOf = (diagnosed: DiagnosedNode): readonly number[] =>
+  etcdEntries(diagnosed).flatMap(({ message, at }) => (message.includes('elected leader') ? (at ?? []) : []));
 
 /** Ignores requests that waited for a leader or other members, because they say nothing about the disk. */
-function slowEntries(patient: Patient): readonly EtcdEntry[] {
-  const { node, now, etcd } = patient;
-  const entries = etcdEntries(patient);
+function slowEntries(diagnosed: DiagnosedNode): readonly EtcdEntry[] {
+  const { node, now, etcd } = diagnosed;
+  const entries = etcdEntries(diagnosed);
   const isLed = (freshStatus(node)?.leaderId ?? null) !== null && etcd.quorum?.held !== false;
-  const isInTouch = isLed && peerComplaints(patient).length === 0;
-  const elections = electionsOf(patient);
+  const isInTouch = isLed && listCurrentPeerErrors(diagnosed).length === 0;
+  const elections = electionsOf(diagnosed);
   return entries.flatMap((entry) => {
     const { at, message } = entry;
     const took = milliseconds(entry.took);
@@ -47,8 +47,8 @@ function pausesIn(entries: readonly EtcdEntry[]): number {
   return ends.length;
 }
 
-function slowFindings(patient: Patient): readonly Omit<DoctorFinding, 'node'>[] {
-  const all = slowEntries(patient);
+function slowFindings(diagnosed: DiagnosedNode): readonly Omit<DoctorFinding, 'node'>[] {
+  const all = slowEntries(diagnosed);
   const writes = all.filter(isSlowWrite);
   // A busy processor and a slow network delay requests too, so only slow writes are the disk's fault.
   const isDisk = pausesIn(writes) >= slow.pauses;
@@ -56,7 +56,7 @@ function slowFindings(patient: Patient): readonly Omit<DoctorFinding, 'node'>[] 
   const [slowest] = entries.toSorted((a, b) => milliseconds(b.took) - milliseconds(a.took));
   if (!slowest || pausesIn(entries) < slow.pauses) return [];
   // Each election stops all requests.
-  const elections = electionsOf(patient).filter((at) => patient.now - at < slow.withinMs);
+  const elections = electionsOf(diagnosed).filter((at) => diagnosed.now - at < slow.withinMs);
   return [
     {
       name: 'etcd-slow',
@@ -67,7 +67,7 @@ function slowFindings(patient: Patient): readonly Omit<DoctorFinding, 'node'>[] 
         ? 'Move pods that write a lot to another disk. If there are none, give etcd a faster disk.'
         : 'Check the load on the processors and disks of the control planes, and the network between them.',
       opens: { log: 'etcd' },
-      witness: [],
+      evidenceLogs: [],
       since: entries[0]?.at ?? null,
       evidence: [
         { label: 'etcd log', text: `${slowest.message}: ${slowest.took}` },
@@ -77,11 +77,11 @@ function slowFindings(patient: Patient): readonly Omit<DoctorFinding, 'node'>[] 
   ];
 }
 
-export const slowEtcdCheck = (patient: Patient): DoctorCheck =>
-  checkOf(patient.node, {
+export const slowEtcdCheck = (diagnosed: DiagnosedNode): DoctorCheck =>
+  checkOf(diagnosed.node, {
     name: 'speed of etcd',
     command: 'logs etcd',
-    loaded: patient.exam('etcdLog'),
-    findings: () => slowFindings(patient),
+    loaded: diagnosed.getDetail('etcdLog'),
+    findings: () => slowFindings(diagnosed),
     fine: () => 'fast enough',
   });

@@ -19,7 +19,7 @@ export type Fix =
   | { readonly does: 'defragment' | 'reboot' | 'upgrade' | 'renew' };
 
 /** A log on the node that may explain a finding. */
-export interface Witness {
+export interface EvidenceLog {
   readonly kind: 'service' | 'container';
   /** This is the ID of the service or the container. */
   readonly name: string;
@@ -63,7 +63,7 @@ export interface DoctorFinding {
   readonly since?: number | null;
   readonly evidence?: readonly { readonly label: string; readonly text: string }[];
   /** The first of these logs that has an error is quoted as evidence. The default is the log in `opens`. */
-  readonly witness?: readonly Witness[];
+  readonly evidenceLogs?: readonly EvidenceLog[];
   /** This is the label of a log that was read for this finding and had no errors. */
   readonly cleanLog?: string;
   /** This is the `command` of the check that produced the finding. */

@@ -8,7 +8,7 @@ import { bootedAt } from '../on-the-way.ts';
 import { compareVersions } from '../versions.ts';
 import { buildCheckIfFound, type DoctorCheck, type DoctorFinding } from './finding.ts';
 import { isEnding } from './machine.ts';
-import { type Patient, silentSince } from './patient.ts';
+import { type DiagnosedNode, silentSince } from './patient.ts';
 
 /** Evictions can be ignored because every drain also records a cordon. */
 const isHarmless = ({ kind }: PastChange): boolean => kind === 'read' || kind === 'evict';
@@ -19,9 +19,9 @@ const maxChangeDurationMs = 30 * minute;
 const awayMs = 10 * minute;
 
 /** Checks whether an unresponsive machine reported a restart, or was restarted with talos-tui. */
-export function isAwayToRestart(patient: Patient, changes: readonly PastChange[]): boolean {
-  const { node, now } = patient;
-  const silent = silentSince(patient) ?? node.contact.since;
+export function isAwayToRestart(diagnosed: DiagnosedNode, changes: readonly PastChange[]): boolean {
+  const { node, now } = diagnosed;
+  const silent = silentSince(diagnosed) ?? node.contact.since;
   // Our restart needed a responding machine, so the downtime starts no earlier, even if it was NotReady before.
   const running = changes.findLast((one) => one.node === node.address && one.restarts && one.endedAt === null);
   const since = silent === null ? null : Math.max(silent, running?.at ?? 0);
@@ -41,12 +41,12 @@ export function isAwayToRestart(patient: Patient, changes: readonly PastChange[]
 
 /** Describes an unresponsive machine that was shut down with talos-tui and has not been switched on since. */
 export function shutDown(
-  patient: Patient,
+  diagnosed: DiagnosedNode,
   changes: readonly PastChange[],
 ): Pick<DoctorFinding, 'text' | 'next' | 'gravity' | 'since'> | null {
-  const last = changes.findLast((change) => change.node === patient.node.address && !isHarmless(change));
+  const last = changes.findLast((change) => change.node === diagnosed.node.address && !isHarmless(change));
   if (last?.kind !== 'shutdown' || last.end === 'failed') return null;
-  const since = silentSince(patient);
+  const since = silentSince(diagnosed);
   if (since !== null && (since < last.at - minute || since - last.at > maxChangeDurationMs)) return null;
   return {
     text: 'is off: it was shut down with talos-tui',
@@ -61,7 +61,7 @@ export function shutDown(
  * other machine.
  */
 export function removedCheck(
-  { node, member, etcd, object }: Patient,
+  { node, member, etcd, object }: DiagnosedNode,
   changes: readonly PastChange[],
 ): DoctorCheck | null {
   const own = [node.address, ...node.announced.addresses].map(hostOf);
@@ -99,7 +99,7 @@ const setsVersion = (change: PastChange): boolean =>
  * Reports a machine that restarted after an upgrade, but runs an older version than the target.
  * @param own - the past changes to this machine
  */
-export function versionCheck({ node }: Patient, own: readonly PastChange[]): DoctorCheck {
+export function versionCheck({ node }: DiagnosedNode, own: readonly PastChange[]): DoctorCheck {
   const version = lastValue(node.facts.version)?.talosVersion ?? null;
   const startedAt = bootedAt(node);
   const last = own.findLast(setsVersion);

@@ -1,7 +1,7 @@
 import type { FindingName } from '../finding-kinds.ts';
 
 /** A rule for a kernel message whose meaning is known. */
-export interface KernelComplaint {
+export interface KernelErrorRule {
   readonly name: FindingName;
   readonly key: string;
   /** The first capture group that matches is the subject, e.g. a link or a process. */
@@ -24,7 +24,7 @@ export interface KernelComplaint {
 const newerKernel = 'If it began after a Talos upgrade, roll back or try the latest patch release.';
 
 /** The first matching rule applies. */
-export const kernelComplaints: readonly KernelComplaint[] = [
+export const kernelErrorRules: readonly KernelErrorRule[] = [
   {
     name: 'network-card',
     key: 'hang',

@@ -1,7 +1,7 @@
 import type { Disk } from '../disks.ts';
 import { lastValue } from '../loaded.ts';
 import { type KernelMessage, oncePerLog } from './kernel-log.ts';
-import type { Patient } from './patient.ts';
+import type { DiagnosedNode } from './patient.ts';
 
 /**
  * Talos or etcd needs a `system` disk. A `volume` is attached over the network for a pod. `media` is a CD-ROM, an image
@@ -51,13 +51,13 @@ const attachmentsOf = oncePerLog((messages: readonly KernelMessage[]) => {
 });
 
 /** Finds the disks that Talos runs from, including encrypted or RAID devices that are built on them. */
-function systemDisksOf({ exam }: Pick<Patient, 'exam'>, disks: readonly Disk[]): ReadonlySet<string> {
+function systemDisksOf({ getDetail }: Pick<DiagnosedNode, 'getDetail'>, disks: readonly Disk[]): ReadonlySet<string> {
   const ids = [
-    lastValue(exam('systemDisk')),
-    ...(lastValue(exam('volumes')) ?? []).flatMap(({ name, path, device }) =>
+    lastValue(getDetail('systemDisk')),
+    ...(lastValue(getDetail('volumes')) ?? []).flatMap(({ name, path, device }) =>
       systemVolumes.includes(name) ? [path, device] : [],
     ),
-    ...(lastValue(exam('mounts')) ?? []).flatMap(({ place, device }) => (place === '/var' ? device : [])),
+    ...(lastValue(getDetail('mounts')) ?? []).flatMap(({ place, device }) => (place === '/var' ? device : [])),
   ].flatMap((device) => (device ? wholeDisk(device) : []));
   const above = disks.filter(({ madeOf }) => madeOf.some((one) => ids.includes(wholeDisk(one))));
   return new Set([...ids, ...above.map(({ id }) => id)]);
@@ -68,12 +68,12 @@ const isOverNetwork = ({ transport, model, busPath }: Disk): boolean =>
 
 /** The resolver accepts a partition, a controller ("nvme0", "mmc0"), a port ("ata3", "2-1") or a SCSI address. */
 export function diskFinder(
-  patient: Pick<Patient, 'exam'>,
+  diagnosed: Pick<DiagnosedNode, 'getDetail'>,
   messages: readonly KernelMessage[],
 ): (device: string) => NamedDisk {
-  const disks = lastValue(patient.exam('disks')) ?? [];
-  const mounts = lastValue(patient.exam('mounts')) ?? [];
-  const system = systemDisksOf(patient, disks);
+  const disks = lastValue(diagnosed.getDetail('disks')) ?? [];
+  const mounts = lastValue(diagnosed.getDetail('mounts')) ?? [];
+  const system = systemDisksOf(diagnosed, disks);
   const { names, remote, hasLostIscsi } = attachmentsOf(messages);
 
   const placesOf = (id: string): readonly string[] =>

@@ -8,7 +8,7 @@ import {
   oncePerLog,
   quoteKernel,
 } from './kernel-log.ts';
-import type { Patient } from './patient.ts';
+import type { DiagnosedNode } from './patient.ts';
 
 /**
  * `dead` and `stopped` (of a file system) last until the next `mounted`. The kernel retries after a `reset` or a
@@ -16,7 +16,7 @@ import type { Patient } from './patient.ts';
  */
 type DiskEvent = 'dead' | 'stopped' | 'corrupt' | 'error' | 'reset' | 'mounted' | 'unmounted' | 'detail';
 
-const complaints: readonly DiskEvent[] = ['dead', 'stopped', 'corrupt', 'error', 'reset'];
+const errorEventKinds: readonly DiskEvent[] = ['dead', 'stopped', 'corrupt', 'error', 'reset'];
 
 /** The first matching rule applies, and its capture group is the device. */
 const events: readonly (readonly [DiskEvent, RegExp])[] = [
@@ -65,7 +65,7 @@ const diskMessagesOf = oncePerLog((messages: readonly KernelMessage[]): readonly
 
 /** The machine's disks only need to be read if the kernel log has disk errors. */
 export const namesDisks = (lines: readonly string[]): boolean =>
-  only(diskMessagesOf(kernelMessagesOf(lines)), ...complaints).length > 0;
+  only(diskMessagesOf(kernelMessagesOf(lines)), ...errorEventKinds).length > 0;
 
 const only = (messages: readonly DiskMessage[], ...wanted: DiskEvent[]): readonly DiskMessage[] =>
   messages.filter(({ event }) => wanted.includes(event));
@@ -76,11 +76,11 @@ const after = (messages: readonly DiskMessage[], ...ends: DiskEvent[]): readonly
 const day = 24 * 60;
 
 /** Volumes log errors when they are attached or detached, so only one that keeps failing or is still mounted counts. */
-function volumeFinding(volume: NamedDisk, all: readonly DiskMessage[], patient: Patient): NodeFinding | null {
+function volumeFinding(volume: NamedDisk, all: readonly DiskMessage[], diagnosed: DiagnosedNode): NodeFinding | null {
   const open = after(all, 'mounted', 'unmounted');
   const isAttached = volume.disk !== undefined || volume.isMounted;
   const broken = isAttached ? only(open, 'stopped', 'corrupt') : [];
-  const lately = ofLastMinutes(open, 10, patient);
+  const lately = ofLastMinutes(open, 10, diagnosed);
   const lastsMs = (lately.at(-1)?.at ?? 0) - (lately[0]?.at ?? 0);
   if (broken.length === 0 && (occasionsOf(lately) < 5 || lastsMs < 180_000)) return null;
   const what = broken.length > 0 ? 'has a file system that stopped working' : 'keeps failing';
@@ -91,7 +91,7 @@ function volumeFinding(volume: NamedDisk, all: readonly DiskMessage[], patient: 
     isAlone: true,
     text: volume.id === 'connection' ? 'iSCSI connections keep failing' : `${diskTitle(volume)} ${what}`,
     next: 'Check the storage system that serves the volume, and the network to it. Then restart the pod that uses it, so that it is mounted again.',
-    ...quoteKernel(open, patient, broken),
+    ...quoteKernel(open, diagnosed, broken),
   };
 }
 
@@ -115,13 +115,13 @@ interface DiskVerdict extends Pick<NodeFinding, 'name' | 'text' | 'next'> {
 const sameFaultMs = 10 * 60_000;
 
 /** Detects failures that last until the disk is mounted again. */
-function lastingVerdict(disk: NamedDisk, all: readonly DiskMessage[], patient: Patient): DiskVerdict | null {
+function lastingVerdict(disk: NamedDisk, all: readonly DiskMessage[], diagnosed: DiagnosedNode): DiskVerdict | null {
   const title = diskTitle(disk);
   const mounts = new Map(only(all, 'mounted').map(({ device, at }) => [device, at]));
   // Talos mounts STATE now and then, which says nothing about EPHEMERAL on the same disk.
   const unmended = all.filter(({ device, at }) => at >= (mounts.get(device) ?? 0));
   // A disk that nothing uses may have been pulled on purpose.
-  const open = ofLastMinutes(unmended, disk.use === 'system' || disk.isMounted ? Infinity : day, patient);
+  const open = ofLastMinutes(unmended, disk.use === 'system' || disk.isMounted ? Infinity : day, diagnosed);
   // A port that never had a working disk is disabled at every boot.
   const dead = only(after(open, 'mounted'), 'dead').filter(
     ({ isOfBoot, device }) => !isOfBoot || device.startsWith('nvme'),
@@ -138,7 +138,7 @@ function lastingVerdict(disk: NamedDisk, all: readonly DiskMessage[], patient: P
     const text = `${title} has I/O errors${shutDown}`;
     return { name: 'disk', text, next: advice.lost, proof: [error, ...stopped] };
   }
-  const [corrupt] = ofLastMinutes(only(open, 'corrupt'), stop ? Infinity : day, patient);
+  const [corrupt] = ofLastMinutes(only(open, 'corrupt'), stop ? Infinity : day, diagnosed);
   if (corrupt) {
     const text = `the file system on ${title} is corrupt${stop ? ' and has shut down' : ''}`;
     return { name: 'file-system', text, next: advice.corrupt, proof: [corrupt, ...stopped] };
@@ -148,29 +148,29 @@ function lastingVerdict(disk: NamedDisk, all: readonly DiskMessage[], patient: P
 }
 
 /** Detects errors and resets of a disk that still works. */
-function faultVerdict(disk: NamedDisk, all: readonly DiskMessage[], patient: Patient): DiskVerdict | null {
+function faultVerdict(disk: NamedDisk, all: readonly DiskMessage[], diagnosed: DiagnosedNode): DiskVerdict | null {
   // The kernel resets ports, and reads from empty card readers, while it probes them.
   const faults = all.filter(({ isOfBoot, event }) => !isOfBoot || (disk.use === 'system' && event === 'error'));
-  const errors = ofLastMinutes(only(faults, 'error'), day, patient);
-  const resets = ofLastMinutes(only(faults, 'reset'), 30, patient);
+  const errors = ofLastMinutes(only(faults, 'error'), day, diagnosed);
+  const resets = ofLastMinutes(only(faults, 'reset'), 30, diagnosed);
   const verdict = (what: string, proof: readonly DiskMessage[]): DiskVerdict => ({
     name: 'disk',
     text: `${diskTitle(disk)} ${what}`,
     next: advice.errors,
     proof: proof.slice(0, 1),
   });
-  if (ofLastMinutes(errors, 30, patient).length > 0) return verdict('has I/O errors', errors);
+  if (ofLastMinutes(errors, 30, diagnosed).length > 0) return verdict('has I/O errors', errors);
   if (occasionsOf(resets) >= 3) return verdict('keeps timing out or resetting', resets);
   return occasionsOf(errors) >= 3 ? { ...verdict('had I/O errors in the last 24 h', errors), isOver: true } : null;
 }
 
-function diskFinding(disk: NamedDisk, all: readonly DiskMessage[], patient: Patient): NodeFinding | null {
-  const verdict = lastingVerdict(disk, all, patient) ?? faultVerdict(disk, all, patient);
+function diskFinding(disk: NamedDisk, all: readonly DiskMessage[], diagnosed: DiagnosedNode): NodeFinding | null {
+  const verdict = lastingVerdict(disk, all, diagnosed) ?? faultVerdict(disk, all, diagnosed);
   if (verdict === null) return null;
   const { proof, isOver, ...words } = verdict;
   const from = (proof[0]?.at ?? 0) - sameFaultMs;
-  const diskMessages = only(all, ...complaints).filter(({ at }) => at >= from);
-  const quoted = quoteKernel(diskMessages, patient, proof);
+  const diskMessages = only(all, ...errorEventKinds).filter(({ at }) => at >= from);
+  const quoted = quoteKernel(diskMessages, diagnosed, proof);
   return {
     ...words,
     key: `disk:${disk.id}`,
@@ -182,16 +182,19 @@ function diskFinding(disk: NamedDisk, all: readonly DiskMessage[], patient: Pati
 }
 
 /** Returns one finding for each disk with kernel errors, with the system disk first. */
-export function kernelDiskFindings(messages: readonly KernelMessage[], patient: Patient): readonly NodeFinding[] {
+export function kernelDiskFindings(
+  messages: readonly KernelMessage[],
+  diagnosed: DiagnosedNode,
+): readonly NodeFinding[] {
   const diskMessages = diskMessagesOf(messages);
   if (diskMessages.length === 0) return [];
-  const diskOf = diskFinder(patient, messages);
+  const diskOf = diskFinder(diagnosed, messages);
   const disks = new Map([...new Set(diskMessages.map(({ device }) => device))].map((one) => [one, diskOf(one)]));
   return [...Map.groupBy(diskMessages, ({ device }) => disks.get(device)?.id).values()]
     .flatMap((all) => {
       const disk = disks.get(all[0]?.device ?? '');
       if (!disk || disk.use === 'media') return [];
-      return (disk.use === 'volume' ? volumeFinding : diskFinding)(disk, all, patient) ?? [];
+      return (disk.use === 'volume' ? volumeFinding : diskFinding)(disk, all, diagnosed) ?? [];
     })
     .toSorted((a, b) => Number(a.isAlone === true) - Number(b.isAlone === true));
 }

@@ -3,7 +3,7 @@ import type { Level } from '../logs/level.ts';
 import { readLine } from '../logs/line.ts';
 import { isContainer } from '../node.ts';
 import { type NodeFinding, toOurClock } from './finding.ts';
-import type { Patient } from './patient.ts';
+import type { DiagnosedNode } from './patient.ts';
 
 /** A line that the kernel wrote itself. Talos writes to the same log with the facility `user`. */
 export interface KernelMessage {
@@ -47,15 +47,19 @@ export const kernelMessagesOf = oncePerLog((lines: readonly string[]): readonly 
 export function ofLastMinutes<T extends KernelMessage>(
   messages: readonly T[],
   minutes: number,
-  { node, now }: Pick<Patient, 'node' | 'now'>,
+  { node, now }: Pick<DiagnosedNode, 'node' | 'now'>,
 ): readonly T[] {
   const from = now + node.clockDifferenceMs - minutes * 60_000;
   return messages.filter(({ at }) => at >= from);
 }
 
 /** `at` is by our clock. A container has no messages, because its kernel log belongs to the host. */
-export function kernelMessagesBefore(at: number, withinMs: number, { node, exam }: Patient): readonly KernelMessage[] {
-  const lines = isContainer(node) ? null : lastValue(exam('kernelLog'));
+export function kernelMessagesBefore(
+  at: number,
+  withinMs: number,
+  { node, getDetail }: DiagnosedNode,
+): readonly KernelMessage[] {
+  const lines = isContainer(node) ? null : lastValue(getDetail('kernelLog'));
   const end = at + node.clockDifferenceMs;
   return kernelMessagesOf(lines ?? []).filter((one) => one.at <= end && end - one.at < withinMs);
 }
@@ -89,14 +93,14 @@ const maxQuotes = 3;
 /** Returns the start time and the latest message of the first few signatures, starting with those in `first`. */
 export function quoteKernel(
   messages: readonly KernelMessage[],
-  { node }: Pick<Patient, 'node'>,
+  { node }: Pick<DiagnosedNode, 'node'>,
   first: readonly KernelMessage[] = [],
-): Required<Pick<NodeFinding, 'since' | 'evidence' | 'opens' | 'witness'>> {
+): Required<Pick<NodeFinding, 'since' | 'evidence' | 'opens' | 'evidenceLogs'>> {
   const patterns = Map.groupBy(new Set([...first, ...messages]), kernelPatternOf);
   return {
     since: toOurClock(node, messages[0]?.at),
     opens: { log: 'kernel' },
-    witness: [],
+    evidenceLogs: [],
     evidence: [...patterns.values()].slice(0, maxQuotes).map((same) => ({
       label: 'kernel',
       text: `${same.at(-1)?.text}${same.length > 1 ? ` (${same.length} times)` : ''}`,

@@ -1,7 +1,7 @@
 import { listed } from '../words.ts';
 import type { NodeFinding } from './finding.ts';
 import { type KernelMessage, occasionsOf, ofLastMinutes, oncePerLog, quoteKernel } from './kernel-log.ts';
-import type { Patient } from './patient.ts';
+import type { DiagnosedNode } from './patient.ts';
 
 interface MemoryKill extends KernelMessage {
   readonly process: string;
@@ -54,13 +54,16 @@ const wording = {
 const ofApplication = { name: 'application', gravity: 'warning', isAlone: true } as const;
 
 /** A pod that hit its own limit only once or twice is not a cluster problem, and is not reported. */
-export function kernelMemoryFindings(messages: readonly KernelMessage[], patient: Patient): readonly NodeFinding[] {
-  const recent = ofLastMinutes(killsOf(messages), 6 * 60, patient);
+export function kernelMemoryFindings(
+  messages: readonly KernelMessage[],
+  diagnosed: DiagnosedNode,
+): readonly NodeFinding[] {
+  const recent = ofLastMinutes(killsOf(messages), 6 * 60, diagnosed);
   const groups = Map.groupBy(recent, ({ limit, process }) => (limit === 'pod' ? `pod:${process}` : limit));
   return [...groups].flatMap(([key, kills]): readonly NodeFinding[] => {
     const { limit = 'pod', process = '' } = kills[0] ?? {};
     const isNeeded = limit !== 'pod' || ofCluster.test(process);
-    const lately = ofLastMinutes(kills, 30, patient);
+    const lately = ofLastMinutes(kills, 30, diagnosed);
     const isCurrent = lately.length > 0;
     if (limit !== 'machine' && occasionsOf(lately) < (isNeeded ? 1 : 3)) return [];
     const { text, next } = wording[limit];
@@ -72,7 +75,7 @@ export function kernelMemoryFindings(messages: readonly KernelMessage[], patient
         key: `out-of-memory:${key}`,
         text: text(namesOf(kills)),
         next,
-        ...quoteKernel(kills, patient),
+        ...quoteKernel(kills, diagnosed),
       },
     ];
   });

@@ -2,7 +2,7 @@ import { signsOf } from '../health.ts';
 import { isContainer } from '../node.ts';
 import { checkOf, type DoctorCheck, type NodeFinding } from './finding.ts';
 import { isHarmlessIn } from './harmless.ts';
-import { type KernelComplaint, kernelComplaints } from './kernel-complaints.ts';
+import { type KernelErrorRule, kernelErrorRules } from './kernel-complaints.ts';
 import { isAboutDisk, kernelDiskFindings } from './kernel-disks.ts';
 import {
   type KernelMessage,
@@ -16,10 +16,10 @@ import {
   quoteKernel,
 } from './kernel-log.ts';
 import { isMemoryKill, kernelMemoryFindings } from './kernel-memory.ts';
-import type { Patient } from './patient.ts';
+import type { DiagnosedNode } from './patient.ts';
 
 interface KnownMessage extends KernelMessage {
-  readonly complaint: KernelComplaint;
+  readonly complaint: KernelErrorRule;
   readonly subject: string;
 }
 
@@ -32,7 +32,7 @@ const sortMessages = oncePerLog((messages: readonly KernelMessage[]) => {
   const known: KnownMessage[] = [];
   const unknown: KernelMessage[] = [];
   for (const message of messages) {
-    const complaint = kernelComplaints.find(({ words }) => words.test(message.text));
+    const complaint = kernelErrorRules.find(({ words }) => words.test(message.text));
     if (complaint) {
       const subject = complaint.words.exec(message.text)?.slice(1).find(Boolean) ?? '';
       if (complaint.atBoot || !message.isOfBoot) known.push({ ...message, complaint, subject });
@@ -46,18 +46,18 @@ const sortMessages = oncePerLog((messages: readonly KernelMessage[]) => {
   };
 });
 
-const hasSigns = ({ node }: Patient): boolean => signsOf(node).length > 0;
+const hasSigns = ({ node }: DiagnosedNode): boolean => signsOf(node).length > 0;
 
-function knownFinding(key: string, all: readonly KnownMessage[], patient: Patient): readonly NodeFinding[] {
+function knownFinding(key: string, all: readonly KnownMessage[], diagnosed: DiagnosedNode): readonly NodeFinding[] {
   const [first] = all;
   if (!first) return [];
   const { name, times, problemTimes = times, minutes, lingers, isAlone, text, next } = first.complaint;
-  const isIll = hasSigns(patient);
-  const recent = ofLastMinutes(all, lingers && isIll ? 24 * 60 : minutes, patient);
+  const isIll = hasSigns(diagnosed);
+  const recent = ofLastMinutes(all, lingers && isIll ? 24 * 60 : minutes, diagnosed);
   if (occasionsOf(recent) < times) return [];
   // An event from hours ago is worth reporting, but must not be blamed for a current problem.
-  const explains = !isAlone && ofLastMinutes(all, Math.max(minutes, 60), patient).length > 0;
-  const isBroken = occasionsOf(ofLastMinutes(all, minutes, patient)) >= problemTimes;
+  const explains = !isAlone && ofLastMinutes(all, Math.max(minutes, 60), diagnosed).length > 0;
+  const isBroken = occasionsOf(ofLastMinutes(all, minutes, diagnosed)) >= problemTimes;
   return [
     {
       name,
@@ -67,28 +67,28 @@ function knownFinding(key: string, all: readonly KnownMessage[], patient: Patien
       ...(!explains && { isAlone: true }),
       text: text(first.subject),
       next,
-      ...quoteKernel(lastEpisode(all), patient),
+      ...quoteKernel(lastEpisode(all), diagnosed),
     },
   ];
 }
 
 /** Checks whether a message is too severe or too frequent to be noise, whatever its text. */
-function isStorm(same: readonly KernelMessage[], patient: Patient): boolean {
+function isStorm(same: readonly KernelMessage[], diagnosed: DiagnosedNode): boolean {
   const level = same.at(-1)?.level ?? 0;
-  if (level >= critical) return ofLastMinutes(same, 60, patient).length > 0;
-  if (ofLastMinutes(same, 10, patient).length === 0) return false;
-  const recent = ofLastMinutes(same, 30, patient);
-  if (level === error) return occasionsOf(recent) >= (hasSigns(patient) ? 3 : 5) || recent.length >= 50;
-  return occasionsOf(recent) >= 10 && recent.length >= (hasSigns(patient) ? 10 : 30);
+  if (level >= critical) return ofLastMinutes(same, 60, diagnosed).length > 0;
+  if (ofLastMinutes(same, 10, diagnosed).length === 0) return false;
+  const recent = ofLastMinutes(same, 30, diagnosed);
+  if (level === error) return occasionsOf(recent) >= (hasSigns(diagnosed) ? 3 : 5) || recent.length >= 50;
+  return occasionsOf(recent) >= 10 && recent.length >= (hasSigns(diagnosed) ? 10 : 30);
 }
 
 /** The full message is still shown in the evidence. */
 const headlineOf = (text: string): string => (text.length > 140 ? `${text.slice(0, 139).toWellFormed()}…` : text);
 
 /** Returns one finding for all storms, because one fault usually logs several different lines. */
-function stormFindings(patterns: Iterable<readonly KernelMessage[]>, patient: Patient): readonly NodeFinding[] {
+function stormFindings(patterns: Iterable<readonly KernelMessage[]>, diagnosed: DiagnosedNode): readonly NodeFinding[] {
   const storms = [...patterns]
-    .filter((same) => isStorm(same, patient))
+    .filter((same) => isStorm(same, diagnosed))
     .map(lastEpisode)
     .toSorted((a, b) => (b[0]?.level ?? 0) - (a[0]?.level ?? 0) || b.length - a.length);
   const [worst] = storms;
@@ -108,7 +108,7 @@ function stormFindings(patterns: Iterable<readonly KernelMessage[]>, patient: Pa
       isAlone: true,
       text: `the kernel ${worst.length > 1 ? 'keeps reporting' : 'reported'}: ${headlineOf(first.text)}`,
       next: 'If something does not work, check the device or driver that the message names.',
-      ...quoteKernel(storms.flat(), patient),
+      ...quoteKernel(storms.flat(), diagnosed),
     },
   ];
 }
@@ -126,7 +126,7 @@ const failedDriversIn = oncePerLog((messages: readonly KernelMessage[]) => {
 });
 
 /** A device whose driver gave up stays unusable until the next boot, while everything else looks healthy. */
-const driverFindings = (messages: readonly KernelMessage[], patient: Patient): readonly NodeFinding[] =>
+const driverFindings = (messages: readonly KernelMessage[], diagnosed: DiagnosedNode): readonly NodeFinding[] =>
   [...failedDriversIn(messages)]
     .filter(([driver]) => !dispensable.test(driver))
     .map(([driver, failures]) => {
@@ -142,38 +142,38 @@ const driverFindings = (messages: readonly KernelMessage[], patient: Patient): r
           firmware.length > 0
             ? 'Upgrade to an image with the system extension that has this firmware. If you do not need the device, mute this problem.'
             : 'Check the device, its BIOS settings and the kernel log. If you do not need the device, mute this problem.',
-        ...quoteKernel(own, patient, [...firmware.slice(0, 1), ...failures]),
+        ...quoteKernel(own, diagnosed, [...firmware.slice(0, 1), ...failures]),
       };
     });
 
-function kernelFindings(lines: readonly string[], patient: Patient): readonly NodeFinding[] {
+function kernelFindings(lines: readonly string[], diagnosed: DiagnosedNode): readonly NodeFinding[] {
   const messages = kernelMessagesOf(lines);
   const { known, unknown } = sortMessages(messages);
   return [
-    ...kernelDiskFindings(messages, patient),
-    ...kernelMemoryFindings(messages, patient),
-    ...[...known].flatMap(([key, all]) => knownFinding(key, all, patient)),
-    ...driverFindings(messages, patient),
-    ...stormFindings(unknown.values(), patient),
+    ...kernelDiskFindings(messages, diagnosed),
+    ...kernelMemoryFindings(messages, diagnosed),
+    ...[...known].flatMap(([key, all]) => knownFinding(key, all, diagnosed)),
+    ...driverFindings(messages, diagnosed),
+    ...stormFindings(unknown.values(), diagnosed),
   ];
 }
 
 /** A program only gets an error number, while the kernel logs the reason. `at` is by our clock. */
-export function kernelErrorsBefore(at: number, patient: Patient): NonNullable<NodeFinding['evidence']> {
-  const errors = kernelMessagesBefore(at, 10_000, patient).filter((one) => one.level >= error && !isKernelNoise(one));
-  return quoteKernel(errors.slice(-2), patient).evidence;
+export function kernelErrorsBefore(at: number, diagnosed: DiagnosedNode): NonNullable<NodeFinding['evidence']> {
+  const errors = kernelMessagesBefore(at, 10_000, diagnosed).filter((one) => one.level >= error && !isKernelNoise(one));
+  return quoteKernel(errors.slice(-2), diagnosed).evidence;
 }
 
 /** Containers are skipped, because their kernel log belongs to the host. */
-export const kernelChecks = (patient: Patient): readonly DoctorCheck[] =>
-  isContainer(patient.node)
+export const kernelChecks = (diagnosed: DiagnosedNode): readonly DoctorCheck[] =>
+  isContainer(diagnosed.node)
     ? []
     : [
-        checkOf(patient.node, {
+        checkOf(diagnosed.node, {
           name: 'kernel log',
           command: 'dmesg',
-          loaded: patient.exam('kernelLog'),
-          findings: (lines) => kernelFindings(lines, patient),
+          loaded: diagnosed.getDetail('kernelLog'),
+          findings: (lines) => kernelFindings(lines, diagnosed),
           fine: () => 'no errors',
         }),
       ];

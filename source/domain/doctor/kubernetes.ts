@@ -15,14 +15,14 @@ import {
   type NodeFinding,
   toOurClock,
 } from './finding.ts';
-import { notReadySince, type Patient } from './patient.ts';
+import { type DiagnosedNode, notReadySince } from './patient.ts';
 import type { PodFailure } from './pod-failure.ts';
 import { cleanLine, cleanMessage } from './witness-line.ts';
 
 /** The kubelet logs these errors while no pod network is installed. */
 const withoutNetwork = /cni plugin not initialized|NetworkPluginNotReady/;
 
-type KubernetesCheckInput = Pick<Patient, 'node' | 'exam' | 'object'>;
+type KubernetesCheckInput = Pick<DiagnosedNode, 'node' | 'getDetail' | 'object'>;
 
 /** These patterns match kubelet errors about reporting to the API server, and Go errors for a hung request. */
 const cannotReport = /Failed to update lease|Failed to ensure lease|Error updating node status|Unable to register node/;
@@ -43,9 +43,9 @@ function cutOff(line: string, { object }: KubernetesCheckInput): Pick<NodeFindin
       };
 }
 
-function readyFinding(patient: KubernetesCheckInput): NodeFinding {
-  const since = notReadySince(patient);
-  const log = lastValue(patient.exam('kubeletLog')) ?? [];
+function readyFinding(diagnosed: KubernetesCheckInput): NodeFinding {
+  const since = notReadySince(diagnosed);
+  const log = lastValue(diagnosed.getDetail('kubeletLog')) ?? [];
   const line = log.findLast((one) => withoutNetwork.test(one) || cannotReport.test(one));
   if (line === undefined || !withoutNetwork.test(line)) {
     return {
@@ -56,7 +56,7 @@ function readyFinding(patient: KubernetesCheckInput): NodeFinding {
       next: 'Check the kubelet log.',
       opens: { log: 'kubelet' },
       since,
-      ...(line !== undefined && cutOff(line, patient)),
+      ...(line !== undefined && cutOff(line, diagnosed)),
     };
   }
   return {
@@ -68,11 +68,11 @@ function readyFinding(patient: KubernetesCheckInput): NodeFinding {
     opens: { log: 'kubelet' },
     since,
     evidence: [{ label: 'kubelet', text: cleanLine(line) }],
-    witness: [],
+    evidenceLogs: [],
   };
 }
 
-function nodeFindings(patient: KubernetesCheckInput, status: KubernetesNode | null): readonly NodeFinding[] {
+function nodeFindings(diagnosed: KubernetesCheckInput, status: KubernetesNode | null): readonly NodeFinding[] {
   if (status === null) return [];
   const cordoned: NodeFinding = {
     name: 'cordon',
@@ -83,15 +83,15 @@ function nodeFindings(patient: KubernetesCheckInput, status: KubernetesNode | nu
     run: kubectlLine('uncordon', status.name),
     opens: { tab: 'overview' },
   };
-  return [...(status.ready ? [] : [readyFinding(patient)]), ...(status.cordoned ? [cordoned] : [])];
+  return [...(status.ready ? [] : [readyFinding(diagnosed)]), ...(status.cordoned ? [cordoned] : [])];
 }
 
-export const examineKubernetes = (patient: KubernetesCheckInput): DoctorCheck =>
-  checkOf(patient.node, {
+export const examineKubernetes = (diagnosed: KubernetesCheckInput): DoctorCheck =>
+  checkOf(diagnosed.node, {
     name: 'Kubernetes',
     command: 'get nodestatus',
-    loaded: patient.node.facts.kubernetes,
-    findings: (status) => nodeFindings(patient, status),
+    loaded: diagnosed.node.facts.kubernetes,
+    findings: (status) => nodeFindings(diagnosed, status),
     fine: (status) => (status === null ? 'not registered' : 'Ready'),
   });
 
@@ -157,17 +157,17 @@ function diagnosticFinding(diagnostic: Diagnostic, node: NodeRecord): NodeFindin
     next: [known?.next.replace(/\.$/, ''), more].filter(Boolean).join('. ') || 'Talos gives no further details.',
     opens: known?.opens ?? { type: 'diagnostics.runtime.talos.dev', id },
     // No log needs to be read, because Talos has already explained the problem.
-    witness: [],
+    evidenceLogs: [],
     since: toOurClock(node, since),
     evidence: [{ label: 'ID', text: id }, ...details.map((text) => ({ label: 'details', text }))],
   };
 }
 
-export const diagnosticsCheck = ({ node, exam }: Patient): DoctorCheck =>
+export const diagnosticsCheck = ({ node, getDetail }: DiagnosedNode): DoctorCheck =>
   checkOf(node, {
     name: 'Talos’ own checks',
     command: 'get diagnostics',
-    loaded: exam('diagnostics'),
+    loaded: getDetail('diagnostics'),
     findings: (diagnostics) => diagnostics.map((one) => diagnosticFinding(one, node)),
     fine: () => 'nothing found',
   });
@@ -208,7 +208,7 @@ export function formerNames(
 
 export function nodeObjectsCheck(
   machines: Loaded<readonly KubernetesMachine[]>,
-  patients: readonly Patient[],
+  diagnosedNodes: readonly DiagnosedNode[],
 ): DoctorCheck {
   const list = lastValue(machines);
   return {
@@ -220,7 +220,7 @@ export function nodeObjectsCheck(
     findings: [
       ...formerNames(
         list ?? [],
-        patients.map(({ node }) => node),
+        diagnosedNodes.map(({ node }) => node),
       ).values(),
     ],
   };

@@ -2,15 +2,15 @@ import { lastValue } from '../loaded.ts';
 import { isLinkUp, isVirtualLink, type Link } from '../tabs/network.ts';
 import { listed } from '../words.ts';
 import { checkOf, type DoctorCheck, type NodeFinding } from './finding.ts';
-import type { Patient, WantedLink } from './patient.ts';
+import type { DiagnosedNode, WantedLink } from './patient.ts';
 
 const opens = { tab: 'network' } as const;
 
 const isPort = (link: Link): boolean => !isVirtualLink(link) && link.kind === '';
 
 /** A down port only matters if it has an address, unlike a spare one. Failed auto-negotiation ends in half duplex. */
-function portFindings(links: readonly Link[], { exam }: Patient): readonly NodeFinding[] {
-  const addresses = (lastValue(exam('addresses')) ?? []).filter(({ scope }) => scope === 'global');
+function portFindings(links: readonly Link[], { getDetail }: DiagnosedNode): readonly NodeFinding[] {
+  const addresses = (lastValue(getDetail('addresses')) ?? []).filter(({ scope }) => scope === 'global');
   const common = { name: 'network-card', gravity: 'warning', isAlone: true, opens } as const;
   return links.filter(isPort).flatMap((link): readonly NodeFinding[] => {
     const { name, duplex, speedMegabits } = link;
@@ -79,15 +79,15 @@ function missingLinks(links: readonly Link[], wanted: readonly WantedLink[]): re
     }));
 }
 
-export const linksCheck = (patient: Patient): DoctorCheck =>
-  checkOf(patient.node, {
+export const linksCheck = (diagnosed: DiagnosedNode): DoctorCheck =>
+  checkOf(diagnosed.node, {
     name: 'links',
     command: 'get links',
-    loaded: patient.exam('links'),
+    loaded: diagnosed.getDetail('links'),
     findings: (links) => [
-      ...missingLinks(links, lastValue(patient.exam('wantedLinks')) ?? []),
+      ...missingLinks(links, lastValue(diagnosed.getDetail('wantedLinks')) ?? []),
       ...bondFindings(links),
-      ...portFindings(links, patient),
+      ...portFindings(links, diagnosed),
       ...mtuFindings(links),
     ],
     fine: (links) => `${links.filter((link) => !isVirtualLink(link) && isLinkUp(link)).length} up`,

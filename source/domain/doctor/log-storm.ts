@@ -8,12 +8,12 @@ import { isRunning } from '../tabs/containers.ts';
 import type { DoctorFinding } from './finding.ts';
 import { isHarmlessIn } from './harmless.ts';
 import { oncePerLog } from './kernel-log.ts';
-import type { Patient } from './patient.ts';
+import type { DiagnosedNode } from './patient.ts';
 import { kindOfMessage, type Recurrence, recurrenceOf } from './recurring.ts';
 import { componentOf } from './static-pods.ts';
 import { isNetworkWorkload, isSystemPod, workloadOf } from './system-pods.ts';
 import type { LogToRead } from './witness.ts';
-import { readWitnessLine } from './witness-line.ts';
+import { parseEvidenceLine } from './witness-line.ts';
 import { findKeyErrorLines, joinValues } from './witness-words.ts';
 
 /** These errors concern a single application or request. A missing CNI config is already reported as NotReady. */
@@ -21,9 +21,9 @@ const ordinary =
   /CrashLoopBackOff|ImagePull|ErrImage|PullImage|ExecSync|(?:Start|Create)Container|NotFound|took too long|context canceled|use of closed network connection|Post-timeout|reload cni configuration/;
 
 /** Groups warnings and errors by message, largest group first. */
-const complaintsIn = oncePerLog((lines: readonly string[]) => {
-  const complaints = joinValues(lines).flatMap((line) => {
-    const { level, time, message } = readWitnessLine(line, 0);
+const groupLogErrors = oncePerLog((lines: readonly string[]) => {
+  const logErrors = joinValues(lines).flatMap((line) => {
+    const { level, time, message } = parseEvidenceLine(line, 0);
     const pod = /(?:"pod":(?:\{"name":)?| pod=)"([^"]+)"/.exec(line)?.[1];
     return level < 3 || time === null || ordinary.test(line) || isHarmlessIn('service', line)
       ? []
@@ -31,8 +31,8 @@ const complaintsIn = oncePerLog((lines: readonly string[]) => {
   });
   // Also group by the final reason, because CoreDNS names a different host in each line.
   const kinds = [
-    Map.groupBy(complaints, ({ message }) => kindOfMessage(message)),
-    Map.groupBy(complaints, ({ message }) => kindOfMessage(message.split(': ').at(-1) ?? '')),
+    Map.groupBy(logErrors, ({ message }) => kindOfMessage(message)),
+    Map.groupBy(logErrors, ({ message }) => kindOfMessage(message.split(': ').at(-1) ?? '')),
   ];
   return kinds.flatMap((kind) => [...kind.values()]).toSorted((a, b) => b.length - a.length);
 });
@@ -44,8 +44,8 @@ interface Running extends Pick<LogToRead, 'part' | 'name'> {
 }
 
 /** Lists a node's control plane pods, system pods and extensions. DNS is first because all pods need it. */
-function runningOn({ node, exam }: Patient): readonly Running[] {
-  const containers = (lastValue(exam('pods')) ?? []).flatMap((one): readonly Running[] => {
+function runningOn({ node, getDetail }: DiagnosedNode): readonly Running[] {
+  const containers = (lastValue(getDetail('pods')) ?? []).flatMap((one): readonly Running[] => {
     const { pod } = containerParts(one.id);
     const id = componentOf(pod) ?? (isSystemPod(pod) ? workloadOf(pod) : null);
     return id !== null && one.isInPod && isRunning(one) ? [{ id, part: 'containerLog', name: one.id }] : [];
@@ -58,29 +58,32 @@ function runningOn({ node, exam }: Patient): readonly Running[] {
   return [...containers, ...extensions].filter(({ name }) => isUsableName(name)).toSorted((a, b) => rank(a) - rank(b));
 }
 
-const isSettled = ({ node, now }: Patient): boolean =>
+const isSettled = ({ node, now }: DiagnosedNode): boolean =>
   node.contact.state === 'answering' && now - (bootedAt(node) ?? 0) > freshBoot;
 
 /** Reading each log starts a process. */
 const maxLogsToRead = 18;
 
 /** Selects every API server, one instance of each other workload, and everything on unhealthy nodes. */
-export function logsOfRunning(patients: readonly Patient[], findings: readonly DoctorFinding[]): readonly LogToRead[] {
+export function logsOfRunning(
+  diagnosedNodes: readonly DiagnosedNode[],
+  findings: readonly DoctorFinding[],
+): readonly LogToRead[] {
   const ill = findings.flatMap(({ node }) => node ?? []);
-  const rank = ({ node }: Patient): number => (ill.includes(node.address) ? 0 : 1);
-  const all = patients
+  const rank = ({ node }: DiagnosedNode): number => (ill.includes(node.address) ? 0 : 1);
+  const all = diagnosedNodes
     .filter(isSettled)
     .toSorted((a, b) => rank(a) - rank(b))
-    .flatMap((patient) => runningOn(patient).map((one) => ({ ...one, patient })));
+    .flatMap((diagnosed) => runningOn(diagnosed).map((one) => ({ ...one, diagnosedNode: diagnosed })));
   const logs = [...Map.groupBy(all, ({ name }) => name).values()].flatMap((same) =>
     same.slice(0, 1).map((one) => ({
       ...one,
-      addresses: same.slice(0, maxLogsToRead).map(({ patient }) => patient.node.address),
+      addresses: same.slice(0, maxLogsToRead).map(({ diagnosedNode }) => diagnosedNode.node.address),
     })),
   );
   return [...Map.groupBy(logs, ({ id }) => id).values()]
     .flatMap((same) => same.map((log, turn) => ({ log, turn: log.id === 'kube-apiserver' ? 0 : turn })))
-    .filter(({ log, turn }) => turn === 0 || ill.includes(log.patient.node.address))
+    .filter(({ log, turn }) => turn === 0 || ill.includes(log.diagnosedNode.node.address))
     .toSorted((a, b) => a.turn - b.turn)
     .slice(0, maxLogsToRead)
     .map(({ log: { part, name, addresses } }) => ({ part, name, addresses }));
@@ -101,11 +104,11 @@ function isStorm(errorLines: readonly string[], { times, lastsMs }: Recurrence, 
 function stormIn(
   { id, part, name }: Running,
   lines: readonly string[],
-  { node, now }: Patient,
+  { node, now }: DiagnosedNode,
   from: number,
 ): readonly DoctorFinding[] {
   const itsNow = now + node.clockDifferenceMs;
-  const storms = complaintsIn(lines).flatMap((same): readonly DoctorFinding[] => {
+  const storms = groupLogErrors(lines).flatMap((same): readonly DoctorFinding[] => {
     // etcd logs nearly everything that goes wrong as a warning.
     const errors = same.filter(({ level }) => id === 'etcd' || level > 3);
     const times = errors.map(({ time }) => time);
@@ -128,7 +131,7 @@ function stormIn(
         text: `${id} is running, but keeps logging the same error`,
         next: 'If something does not work, start with this error.',
         opens: part === 'serviceLog' ? { log: id } : { tab: 'containers' },
-        witness: [],
+        evidenceLogs: [],
         since: series.since - node.clockDifferenceMs,
         evidence: [{ label: `${id} log`, text: quote }],
         command: part === 'serviceLog' ? `logs ${id}` : `logs -k ${name}`,
@@ -143,7 +146,10 @@ const services = ['kubelet', 'cri', 'etcd'].map((id): Running => ({ id, part: 's
 const ofPodNetwork: readonly FindingName[] = ['system-pod', 'network-pod', 'cni', 'condition'];
 
 /** Finds recurring errors on otherwise healthy nodes. During a cluster outage, every node logs errors. */
-export function logStorms(patients: readonly Patient[], findings: readonly DoctorFinding[]): readonly DoctorFinding[] {
+export function logStorms(
+  diagnosedNodes: readonly DiagnosedNode[],
+  findings: readonly DoctorFinding[],
+): readonly DoctorFinding[] {
   if (findings.some(({ gravity }) => gravity === 'bad')) return [];
   const explaining = findings.filter(({ isAlone }) => !isAlone);
   const ill = new Set(explaining.map(({ node }) => node));
@@ -154,19 +160,19 @@ export function logStorms(patients: readonly Patient[], findings: readonly Docto
   const echoes = (id: string): boolean =>
     arePodsStuck && ['kubelet', 'cri', 'kube-controller-manager', 'kube-scheduler'].includes(id);
   // Every component logs errors while a control plane reboots.
-  const boots = patients.flatMap(({ node }) => (roleOfNode(node) === 'controlplane' && bootedAt(node)) || []);
+  const boots = diagnosedNodes.flatMap(({ node }) => (roleOfNode(node) === 'controlplane' && bootedAt(node)) || []);
   const from = Math.max(0, ...boots) + freshBoot;
-  return patients.filter(isSettled).flatMap((patient) => {
-    const { address } = patient.node;
-    const logs = [...services, ...runningOn(patient)].filter(
+  return diagnosedNodes.filter(isSettled).flatMap((diagnosed) => {
+    const { address } = diagnosed.node;
+    const logs = [...services, ...runningOn(diagnosed)].filter(
       ({ id }) =>
         !echoes(id) &&
         !failing.has(`${address} pod:${id}`) &&
         (!ill.has(address) || (isNetworkWorkload(id) && !down.has(address))),
     );
     const storms = logs.flatMap((one) => {
-      const log = one.id === 'etcd' ? patient.exam('etcdLog') : patient.exam(one.part, one.name);
-      return stormIn(one, lastValue(log) ?? [], patient, from);
+      const log = one.id === 'etcd' ? diagnosed.getDetail('etcdLog') : diagnosed.getDetail(one.part, one.name);
+      return stormIn(one, lastValue(log) ?? [], diagnosed, from);
     });
     return storms.filter(({ key }, index) => storms.findIndex((one) => one.key === key) === index);
   });

@@ -9,14 +9,14 @@ import { isMemoryFull } from '../tabs/diagnostics.ts';
 import { isClockOff, type TimeCheck, timeCheckText } from '../tabs/overview.ts';
 import { counted, listed } from '../words.ts';
 import { checkOf, type DoctorCheck, type DoctorFinding, type FindingPlace, type NodeFinding } from './finding.ts';
-import { lacksAddress, type MemoryAction, type Patient, silentSince } from './patient.ts';
+import { type DiagnosedNode, lacksAddress, type MemoryAction, silentSince } from './patient.ts';
 import { stuckBoot, stuckEnding } from './stuck.ts';
 
-type Machine = Pick<Patient, 'node' | 'now' | 'exam' | 'object'>;
+type Machine = Pick<DiagnosedNode, 'node' | 'now' | 'getDetail' | 'object'>;
 
 /** A request without credentials can reveal why a machine rejects the talosconfig or does not respond. */
 const strangers: Partial<
-  Record<NonNullable<Patient['withoutCredentials']>, Pick<NodeFinding, 'name' | 'text' | 'next'>>
+  Record<NonNullable<DiagnosedNode['withoutCredentials']>, Pick<NodeFinding, 'name' | 'text' | 'next'>>
 > = {
   answers: {
     name: 'maintenance',
@@ -47,10 +47,10 @@ const stillReady =
 
 /** A single failure is ignored because it may be a lost packet. `overrides` holds what other sources know. */
 export function contactCheck(
-  patient: Pick<Patient, 'node' | 'object' | 'withoutCredentials'>,
+  diagnosed: Pick<DiagnosedNode, 'node' | 'object' | 'withoutCredentials'>,
   overrides: Partial<Pick<DoctorFinding, 'text' | 'next' | 'gravity' | 'since' | 'evidence'>> = {},
 ): DoctorCheck {
-  const { node, withoutCredentials } = patient;
+  const { node, withoutCredentials } = diagnosed;
   const { contact } = node;
   const errorText = contact.error?.message ?? 'no response';
   // The machine correctly demands a certificate when contacted directly, so only the route via the endpoint fails.
@@ -70,9 +70,9 @@ export function contactCheck(
     node: node.address,
     gravity: 'bad',
     text: `not responding: ${errorText}`,
-    next: patient.object?.ready === true ? `${stillReady} ${advice}` : advice,
+    next: diagnosed.object?.ready === true ? `${stillReady} ${advice}` : advice,
     opens: { tab: 'overview' },
-    since: silentSince(patient),
+    since: silentSince(diagnosed),
     ...overrides,
     ...stranger,
   };
@@ -128,31 +128,31 @@ function conditionFinding(name: string, reason: string, { object }: Machine): No
     text: `waiting for ${name}: ${reason}`,
     next,
     opens,
-    ...(isOnlyTalos && { witness: [{ kind: 'service', name: 'kubelet' }] }),
+    ...(isOnlyTalos && { evidenceLogs: [{ kind: 'service', name: 'kubelet' }] }),
   };
 }
 
-function stageFindings(patient: Machine): readonly NodeFinding[] {
-  return signsOf(patient.node).flatMap((sign): readonly NodeFinding[] => {
-    if (sign.kind === 'condition') return [conditionFinding(sign.name, sign.reason, patient)];
+function stageFindings(diagnosed: Machine): readonly NodeFinding[] {
+  return signsOf(diagnosed.node).flatMap((sign): readonly NodeFinding[] => {
+    if (sign.kind === 'condition') return [conditionFinding(sign.name, sign.reason, diagnosed)];
     if (sign.kind !== 'stage' && sign.kind !== 'not ready') return [];
     const [next, opens] = seeEventsAdvice;
-    const stuck = isEnding(patient.node) ? stuckEnding(patient) : stuckBoot(patient);
+    const stuck = isEnding(diagnosed.node) ? stuckEnding(diagnosed) : stuckBoot(diagnosed);
     const text = sign.kind === 'stage' ? `stage ${sign.stage}` : 'not ready; Talos gives no reason';
     return [stuck ?? { name: 'stage', key: 'stage', gravity: 'warning', text, next, opens }];
   });
 }
 
-export const examineStage = (patient: Machine): DoctorCheck =>
-  checkOf(patient.node, {
+export const examineStage = (diagnosed: Machine): DoctorCheck =>
+  checkOf(diagnosed.node, {
     name: 'machine',
     command: 'get machinestatus',
-    loaded: patient.node.facts.machineStatus,
-    findings: () => stageFindings(patient),
+    loaded: diagnosed.node.facts.machineStatus,
+    findings: () => stageFindings(diagnosed),
     fine: ({ stage, ready }) => (ready ? `${stage}, ready` : stage),
   });
 
-export const memoryCheck = ({ node }: Patient): DoctorCheck =>
+export const memoryCheck = ({ node }: DiagnosedNode): DoctorCheck =>
   checkOf(node, {
     name: 'memory',
     command: 'memory',
@@ -198,11 +198,11 @@ function memoryFindings(actions: readonly MemoryAction[], now: number): readonly
   ];
 }
 
-export const outOfMemoryCheck = ({ node, now, exam }: Patient): DoctorCheck =>
+export const outOfMemoryCheck = ({ node, now, getDetail }: DiagnosedNode): DoctorCheck =>
   checkOf(node, {
     name: 'out of memory',
     command: 'get oomactions',
-    loaded: exam('memoryActions'),
+    loaded: getDetail('memoryActions'),
     findings: (actions) => memoryFindings(actions, now),
     fine: () => 'no process was killed',
   });
@@ -230,9 +230,9 @@ export function clockFindings(node: NodeRecord): readonly DoctorFinding[] {
 }
 
 /** Checks whether the clock is synchronised, and how far it is off. */
-export function clockChecks({ node, exam }: Patient): readonly DoctorCheck[] {
-  const sync = exam('timeStatus');
-  const timeCheck: Loaded<TimeCheck> = exam('timeCheck');
+export function clockChecks({ node, getDetail }: DiagnosedNode): readonly DoctorCheck[] {
+  const sync = getDetail('timeStatus');
+  const timeCheck: Loaded<TimeCheck> = getDetail('timeCheck');
   const isSyncOff = lastValue(sync)?.syncDisabled === true;
   const off = clockFindings(node);
   const compare = lastValue(timeCheck);
@@ -261,7 +261,7 @@ export function clockChecks({ node, exam }: Patient): readonly DoctorCheck[] {
 }
 
 /** It is normal for a machine that has just booted not to be ready yet. */
-export function isStarting({ node, now }: Pick<Patient, 'node' | 'now'>): boolean {
+export function isStarting({ node, now }: Pick<DiagnosedNode, 'node' | 'now'>): boolean {
   const at = bootedAt(node);
   return at !== null && now - at < freshBoot;
 }

@@ -6,7 +6,7 @@ import { counted, listed } from '../words.ts';
 import { quoteTalos, talosMessagesOf } from './complaint-log.ts';
 import type { DoctorCheck } from './finding.ts';
 import { checkOf, type NodeFinding, toOurClock } from './finding.ts';
-import type { KubeSpanPeer, NameServer, Patient } from './patient.ts';
+import type { DiagnosedNode, KubeSpanPeer, NameServer } from './patient.ts';
 
 const opens = { tab: 'network' } as const;
 
@@ -29,11 +29,11 @@ function nameServerFindings(servers: readonly NameServer[], node: NodeRecord): r
   ];
 }
 
-export const nameServersCheck = ({ node, exam }: Patient): DoctorCheck =>
+export const nameServersCheck = ({ node, getDetail }: DiagnosedNode): DoctorCheck =>
   checkOf(node, {
     name: 'name servers',
     command: 'get dnsupstreams',
-    loaded: exam('nameServers'),
+    loaded: getDetail('nameServers'),
     findings: (servers) => nameServerFindings(servers, node),
     fine: (servers) => `${counted(servers.filter(({ isHealthy }) => isHealthy).length, 'server')} healthy`,
   });
@@ -41,7 +41,7 @@ export const nameServersCheck = ({ node, exam }: Patient): DoctorCheck =>
 /** A peer is "unknown" until its first handshake, which is due soon after both machines have booted. */
 function isLost(
   { name, state, handshakeAt }: KubeSpanPeer,
-  { node, now }: Patient,
+  { node, now }: DiagnosedNode,
   others: readonly NodeRecord[],
 ): boolean {
   if (state !== 'unknown') return state === 'down';
@@ -51,14 +51,14 @@ function isLost(
 }
 
 /** @param others - all nodes, to tell a broken tunnel from a machine that is off */
-export const kubeSpanCheck = (patient: Patient, others: readonly NodeRecord[]): DoctorCheck =>
-  checkOf(patient.node, {
+export const kubeSpanCheck = (diagnosed: DiagnosedNode, others: readonly NodeRecord[]): DoctorCheck =>
+  checkOf(diagnosed.node, {
     name: 'KubeSpan',
     command: 'get kubespanpeerstatuses',
-    loaded: patient.exam('kubeSpanPeers'),
+    loaded: diagnosed.getDetail('kubeSpanPeers'),
     findings: (peers) =>
       peers
-        .filter((peer) => isLost(peer, patient, others))
+        .filter((peer) => isLost(peer, diagnosed, others))
         .map(({ name, state, handshakeAt }) => ({
           name: 'kubespan',
           key: `kubespan:${name}`,
@@ -74,18 +74,18 @@ export const kubeSpanCheck = (patient: Patient, others: readonly NodeRecord[]): 
   });
 
 /** Reports a virtual IP that no control plane has. The result is unknown if an unresponsive one might have it. */
-export function virtualAddressCheck(patients: readonly Patient[]): DoctorCheck {
-  const controlPlanes = patients.filter(({ node }) => roleOfNode(node) === 'controlplane');
+export function virtualAddressCheck(diagnosedNodes: readonly DiagnosedNode[]): DoctorCheck {
+  const controlPlanes = diagnosedNodes.filter(({ node }) => roleOfNode(node) === 'controlplane');
   const responding = controlPlanes.filter(({ node }) => !isSilent(node));
-  const readings = responding.flatMap(({ exam }) => [exam('addresses'), exam('sharedAddresses')]);
+  const readings = responding.flatMap(({ getDetail }) => [getDetail('addresses'), getDetail('sharedAddresses')]);
   const error = readings.map(errorOf).find((one) => one !== null) ?? null;
-  const isRead = error === null && responding.every(({ exam }) => exam('addresses').status === 'ok');
+  const isRead = error === null && responding.every(({ getDetail }) => getDetail('addresses').status === 'ok');
   const own = new Set(
     responding
-      .flatMap(({ exam }) => lastValue(exam('addresses')) ?? [])
+      .flatMap(({ getDetail }) => lastValue(getDetail('addresses')) ?? [])
       .map(({ address }) => hostOf(address.split('/')[0] ?? '')),
   );
-  const wanted = responding.flatMap(({ exam }) => lastValue(exam('sharedAddresses')) ?? []);
+  const wanted = responding.flatMap(({ getDetail }) => lastValue(getDetail('sharedAddresses')) ?? []);
   const missing = [...new Map(wanted.map((one) => [one.address, one])).values()].filter(
     ({ address }) => !own.has(hostOf(address)),
   );

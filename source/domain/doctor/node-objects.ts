@@ -2,7 +2,7 @@ import { minute } from '../duration.ts';
 import { isMachineOf, type KubernetesMachine } from '../kubernetes-nodes.ts';
 import { isSilent } from '../node.ts';
 import type { DoctorFinding } from './finding.ts';
-import type { Patient } from './patient.ts';
+import type { DiagnosedNode } from './patient.ts';
 
 const advice: Readonly<Record<string, string>> = {
   DiskPressure: 'The kubelet evicts pods until space is free. The disks tab shows what fills the disk.',
@@ -12,7 +12,7 @@ const advice: Readonly<Record<string, string>> = {
 };
 
 /** A node can be Ready and still evict or refuse pods. */
-export const conditionFindings = ({ node, object }: Patient): readonly DoctorFinding[] =>
+export const conditionFindings = ({ node, object }: DiagnosedNode): readonly DoctorFinding[] =>
   (isSilent(node) ? [] : (object?.problems ?? [])).map(({ type, message, since }) => ({
     name: 'node-condition',
     key: `node-condition:${type}`,
@@ -21,7 +21,7 @@ export const conditionFindings = ({ node, object }: Patient): readonly DoctorFin
     text: `Kubernetes reports ${type}`,
     next: advice[type] ?? 'Check the kernel log and the kubelet log.',
     opens: { tab: type === 'DiskPressure' ? 'disks' : 'overview' },
-    witness: [{ kind: 'service', name: 'kubelet' }],
+    evidenceLogs: [{ kind: 'service', name: 'kubelet' }],
     since,
     evidence: message === '' ? [] : [{ label: type, text: message }],
   }));
@@ -29,14 +29,14 @@ export const conditionFindings = ({ node, object }: Patient): readonly DoctorFin
 /** Finds NotReady Nodes that have no listed machine. Discovery forgets a dead machine after 30 minutes. */
 export function lostNodeFindings(
   machines: readonly KubernetesMachine[],
-  patients: readonly Patient[],
+  diagnosedNodes: readonly DiagnosedNode[],
   now: number,
 ): readonly DoctorFinding[] {
   // With `--nodes`, the other machines are left out on purpose.
-  if (patients.some(({ node }) => node.sources.includes('configuration'))) return [];
+  if (diagnosedNodes.some(({ node }) => node.sources.includes('configuration'))) return [];
   return machines
     .filter(({ ready, changedAt }) => !ready && now - (changedAt ?? now) > 10 * minute)
-    .filter((machine) => !patients.some(({ node }) => isMachineOf(node, machine)))
+    .filter((machine) => !diagnosedNodes.some(({ node }) => isMachineOf(node, machine)))
     .map(({ name, changedAt = null }) => ({
       name: 'lost-node',
       key: `lost-node:${name}`,

@@ -65,7 +65,7 @@ export interface ServiceHistory {
 }
 
 /** The data that the doctor reads from a machine in addition to the live view. */
-export interface Exam {
+export interface NodeDetails {
   readonly diagnostics: readonly Diagnostic[];
   readonly mounts: readonly Mount[];
   readonly volumes: readonly VolumeStatus[];
@@ -103,15 +103,15 @@ export interface Exam {
   readonly pods: readonly Container[];
 }
 
-export type ExamPart = keyof Exam;
+export type NodeDetailName = keyof NodeDetails;
 
 /** A node with everything that the doctor knows about it. */
-export interface Patient {
+export interface DiagnosedNode {
   readonly node: NodeRecord;
   /** The current time in ms since the epoch. */
   readonly now: number;
   /** Returns `loading` for a detail that has not been requested. */
-  readonly exam: <K extends ExamPart>(part: K, argument?: string) => Loaded<Exam[K]>;
+  readonly getDetail: <K extends NodeDetailName>(part: K, argument?: string) => Loaded<NodeDetails[K]>;
   /** The node's etcd member, or undefined for a worker. */
   readonly member: MemberView | undefined;
   readonly etcd: EtcdSummary;
@@ -124,20 +124,20 @@ export interface Patient {
 }
 
 /** Returns null if the node is Ready in Kubernetes, or if its Node object has not been read. */
-export const notReadySince = ({ object }: Pick<Patient, 'object'>): number | null =>
+export const notReadySince = ({ object }: Pick<DiagnosedNode, 'object'>): number | null =>
   object?.ready === false ? (object.changedAt ?? null) : null;
 
 /** Returns null if unknown. If the machine has never responded since talos-tui started, only Kubernetes knows the time. */
-export function silentSince(patient: Pick<Patient, 'node' | 'object'>): number | null {
-  const { contact, facts } = patient.node;
-  return lastValue(facts.machineStatus) === null ? notReadySince(patient) : contact.since;
+export function silentSince(diagnosed: Pick<DiagnosedNode, 'node' | 'object'>): number | null {
+  const { contact, facts } = diagnosed.node;
+  return lastValue(facts.machineStatus) === null ? notReadySince(diagnosed) : contact.since;
 }
 
 /** Wraps a node from the live view, which has no details. Only the doctor's page reads those. */
-export const liveView = (node: NodeRecord, now: number): Pick<Patient, 'node' | 'now' | 'exam'> => ({
+export const liveView = (node: NodeRecord, now: number): Pick<DiagnosedNode, 'node' | 'now' | 'getDetail'> => ({
   node,
   now,
-  exam: () => loading,
+  getDetail: () => loading,
 });
 
 /**

@@ -65,7 +65,7 @@ function isOfItsTime(cause: DoctorFinding, effect: DoctorFinding): boolean {
   if (cause.since == null || effect.since == null || effect.name === 'volume') return true;
   const lead = effect.since - cause.since;
   // A process that is killed repeatedly started failing long before the latest kill.
-  if (cause.name === 'out-of-memory' && effect.witness?.some(({ wasKilled }) => wasKilled)) return lead < hour;
+  if (cause.name === 'out-of-memory' && effect.evidenceLogs?.some(({ wasKilled }) => wasKilled)) return lead < hour;
   if (cause.gravity !== 'bad' && incidents.includes(cause.name)) return Math.abs(lead) < hour;
   return !dated.includes(cause.name) || lead > -hour;
 }

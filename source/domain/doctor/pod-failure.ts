@@ -4,8 +4,8 @@ import { readLine } from '../logs/line.ts';
 import { containerParts, isUsableName } from '../logs/source.ts';
 import { type Container, isRunning, type StaticPod } from '../tabs/containers.ts';
 import { counted } from '../words.ts';
-import type { DoctorFinding, Witness } from './finding.ts';
-import type { Patient } from './patient.ts';
+import type { DoctorFinding, EvidenceLog } from './finding.ts';
+import type { DiagnosedNode } from './patient.ts';
 import { cleanMessage } from './witness-line.ts';
 
 /** A failing pod, as reported by the kubelet, the Kubernetes API or the container list. */
@@ -37,9 +37,12 @@ export function restartsOften({ restarts, running, lastExit }: PodFailure, now: 
  * Counts a pod's consecutive crashes from the kubelet's back-off delay, which doubles from 10 s. The kubelet log has
  * this even while Kubernetes is down.
  */
-export function crashesInLog(id: string, { node, now, exam }: Pick<Patient, 'node' | 'now' | 'exam'>): number {
+export function crashesInLog(
+  id: string,
+  { node, now, getDetail }: Pick<DiagnosedNode, 'node' | 'now' | 'getDetail'>,
+): number {
   const pod = ` pod=${id.split('/').toReversed().join('_')}(`;
-  const line = lastValue(exam('serviceLog', 'kubelet'))?.findLast((one) => one.includes(pod)) ?? '';
+  const line = lastValue(getDetail('serviceLog', 'kubelet'))?.findLast((one) => one.includes(pod)) ?? '';
   const [, minutes = '0', seconds] = /back-off (?:(\d+)m)?(\d+)s restarting failed container/.exec(line) ?? [];
   const age = now + node.clockDifferenceMs - (readLine(line, now).time ?? 0);
   if (seconds === undefined || age > 3 * minute) return 0;
@@ -58,7 +61,7 @@ export function exitedPods(containers: readonly Container[]): readonly PodFailur
 }
 
 /** Lists the log of the container that exited last, then one more container's, then the kubelet's. */
-function witnessesOfPod(pod: PodFailure, containers: readonly Container[]): readonly Witness[] {
+function listPodEvidenceLogs(pod: PodFailure, containers: readonly Container[]): readonly EvidenceLog[] {
   const { id, container, lastExit } = pod;
   const listed = containers.filter((one) =>
     one.id.startsWith(container === undefined ? `${id}:` : `${id}:${container}`),
@@ -72,7 +75,7 @@ function witnessesOfPod(pod: PodFailure, containers: readonly Container[]): read
   const others = [...listed.filter(isRunning).map((one) => one.id), ...(container ? [`${id}:${container}`] : [])];
   const isStopped = lastExit !== undefined && pod.running === undefined;
   const logs = [...new Set([...ended, ...others])].filter(isUsableName).map(
-    (name): Witness => ({
+    (name): EvidenceLog => ({
       kind: 'container',
       name,
       hasExited: isStopped || ended.includes(name),
@@ -114,7 +117,7 @@ export function aboutPod(
   pod: PodFailure,
   containers: readonly Container[],
   hasCrashed: boolean,
-): Required<Pick<DoctorFinding, 'next' | 'opens' | 'witness' | 'evidence'>> {
+): Required<Pick<DoctorFinding, 'next' | 'opens' | 'evidenceLogs' | 'evidence'>> {
   const startError = hasCrashed ? pod.lastExit?.startError : undefined;
   const evidence = [
     { label: 'cannot start', text: cleanMessage(startError ?? '') },
@@ -132,7 +135,7 @@ export function aboutPod(
     next: adviceFor(pod, hasCrashed),
     opens: { tab: 'containers' },
     // No logs are needed if the error is known, because the kubelet would only add that it is backing off.
-    witness: startError || pod.waiting?.includes(': ') ? [] : witnessesOfPod(logSource, listed),
+    evidenceLogs: startError || pod.waiting?.includes(': ') ? [] : listPodEvidenceLogs(logSource, listed),
     evidence: evidence.filter(({ text }) => text !== ''),
   };
 }

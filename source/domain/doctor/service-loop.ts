@@ -5,11 +5,11 @@ import { readLine } from '../logs/line.ts';
 import type { NodeRecord, Service } from '../node.ts';
 import { bootedAt } from '../on-the-way.ts';
 import { oncePerLog } from './kernel-log.ts';
-import type { Patient, ServiceHistory } from './patient.ts';
+import type { DiagnosedNode, ServiceHistory } from './patient.ts';
 import { type Recurrence, recurrenceOf } from './recurring.ts';
 
 type Events = ServiceHistory['events'];
-type Machine = Pick<Patient, 'node' | 'now' | 'exam' | 'changes'>;
+type Machine = Pick<DiagnosedNode, 'node' | 'now' | 'getDetail' | 'changes'>;
 
 /** Talos logs one of these messages whenever a process exits unexpectedly (system/runner/restart). */
 export const isExit = ({ message }: Pick<Service, 'message'>): boolean =>
@@ -68,9 +68,9 @@ const eventsInKernelLog = oncePerLog((lines: readonly string[]) => {
 });
 
 /** Looks for a loop in the service's events and in the kernel log, even if the service is running now. */
-export function restartLoopOf(service: Service, { node, now, exam }: Machine): RestartLoop | null {
-  const own = exam('serviceHistory', service.id);
-  const log = exam('kernelLog');
+export function restartLoopOf(service: Service, { node, now, getDetail }: Machine): RestartLoop | null {
+  const own = getDetail('serviceHistory', service.id);
+  const log = getDetail('kernelLog');
   const logged = (eventsInKernelLog(lastValue(log) ?? []).get(service.id) ?? []).map((event) => ({
     ...event,
     at: event.at - node.clockDifferenceMs,
@@ -93,7 +93,7 @@ export interface Repeated extends Recurrence {
 
 function repeatedEvent(
   { id }: Service,
-  { node, now, exam }: Machine,
+  { node, now, getDetail }: Machine,
   minCount: number,
   counts: (event: Events[number], before: Events[number] | undefined) => boolean,
 ): Repeated | null {
@@ -104,8 +104,8 @@ function repeatedEvent(
     return series && wanted[0] ? [{ ...series, message: wanted[0].message }] : [];
   };
   const all = [
-    ...seriesIn(eventsInKernelLog(lastValue(exam('kernelLog')) ?? []).get(id) ?? [], node.clockDifferenceMs),
-    ...seriesIn(lastValue(exam('serviceHistory', id))?.events ?? [], 0),
+    ...seriesIn(eventsInKernelLog(lastValue(getDetail('kernelLog')) ?? []).get(id) ?? [], node.clockDifferenceMs),
+    ...seriesIn(lastValue(getDetail('serviceHistory', id))?.events ?? [], 0),
   ];
   return all.find(({ times }) => times.length >= minCount) ?? null;
 }
@@ -117,8 +117,11 @@ const request = /apply config request|MachineService\/Service(?:Restart|Stop)/;
 export function orderlyLoopOf(service: Service, machine: Machine): Repeated | null {
   const loop = repeatedEvent(service, machine, minLoopStops, ({ state }) => state === 'Finished');
   if (!loop) return null;
-  const { node, now, exam, changes = [] } = machine;
-  const logged = [...(lastValue(exam('kernelLog')) ?? []), ...(lastValue(exam('serviceLog', 'machined')) ?? [])]
+  const { node, now, getDetail, changes = [] } = machine;
+  const logged = [
+    ...(lastValue(getDetail('kernelLog')) ?? []),
+    ...(lastValue(getDetail('serviceLog', 'machined')) ?? []),
+  ]
     .filter((line) => request.test(line))
     .map((line) => (readLine(line, now).time ?? 0) - node.clockDifferenceMs);
   const requests = [...logged, ...changes.filter(({ kind }) => kind !== 'read').map(({ at }) => at)];

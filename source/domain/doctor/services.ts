@@ -3,14 +3,14 @@ import { countServices, hasServiceFailed, isDown, lastEventOf, serviceReason } f
 import { lastValue } from '../loaded.ts';
 import type { Service } from '../node.ts';
 import { explainUnsupportedVerb } from '../service-verbs.ts';
-import { checkOf, type DoctorCheck, type FindingPlace, type NodeFinding, type Witness } from './finding.ts';
-import type { Patient } from './patient.ts';
+import { checkOf, type DoctorCheck, type EvidenceLog, type FindingPlace, type NodeFinding } from './finding.ts';
+import type { DiagnosedNode } from './patient.ts';
 import type { Recurrence } from './recurring.ts';
 import { flappingOf, isExit, orderlyLoopOf, type RestartLoop, restartLoopOf } from './service-loop.ts';
 import { adviceForWait } from './service-waits.ts';
 import { findKeyErrorLines } from './witness-words.ts';
 
-type Machine = Pick<Patient, 'node' | 'now' | 'exam' | 'changes'>;
+type Machine = Pick<DiagnosedNode, 'node' | 'now' | 'getDetail' | 'changes'>;
 
 interface Reason {
   readonly words: RegExp;
@@ -75,7 +75,7 @@ function exitOf(message: string): string {
 const withoutStack = (line: string | null): string | null => (/\.go:\d+ \+0x/.test(line ?? '') ? null : line);
 
 /** A container that could not be created wrote nothing, so its log is from an earlier run. */
-const lastRunOf = (name: string, exit: string, wasKilled: boolean): readonly Witness[] =>
+const lastRunOf = (name: string, exit: string, wasKilled: boolean): readonly EvidenceLog[] =>
   exit.includes('failed to create task')
     ? []
     : [{ kind: 'service', name, hasExited: true, ...(wasKilled && { wasKilled }) }];
@@ -99,7 +99,7 @@ function exitFinding(service: Service, loop: RestartLoop | null): NodeFinding {
     text: loop ? `${id} is in a restart loop${code ? `: ${code}` : ''}` : `${id} failed: ${exit}`,
     next: known?.next ?? `Talos restarts it automatically. Check its log for why it exits, and ${settings}.`,
     opens: { log: id },
-    witness: lastRunOf(id, exit, wasKilled),
+    evidenceLogs: lastRunOf(id, exit, wasKilled),
     since: loop?.since ?? changedAt,
     evidence: [
       ...(lastLog === null ? [] : [{ label: 'last line', text: lastLog }]),
@@ -149,11 +149,11 @@ function adviceFor(service: Service, services: readonly Service[]): Pick<NodeFin
       };
 }
 
-function downFinding(service: Service, { node, exam }: Machine): NodeFinding {
+function downFinding(service: Service, { node, getDetail }: Machine): NodeFinding {
   const { id, state, message, changedAt } = service;
   const known = reasons.find(({ words }) => words.test(message));
   // After a restart, the last event is the start, and a failing health check adds no new event.
-  const health = state === 'Running' ? (lastValue(exam('serviceHistory', id))?.healthError ?? '') : '';
+  const health = state === 'Running' ? (lastValue(getDetail('serviceHistory', id))?.healthError ?? '') : '';
   return {
     name: known?.name ?? (isExtension(id) ? 'extension' : 'service'),
     key: `service:${id}`,
@@ -180,7 +180,7 @@ function orderlyFinding({ id }: Service, { times, since }: Recurrence): NodeFind
     next: 'Talos restarts a service when its settings change, such as an address, the host name or a certificate. Find what keeps changing in the Talos log, and set it in the machine config.',
     opens: { log: 'controller-runtime' },
     // Reading this log also shows which restarts were requested.
-    witness: [{ kind: 'service', name: 'machined', about: `service[${id}](Failed)` }],
+    evidenceLogs: [{ kind: 'service', name: 'machined', about: `service[${id}](Failed)` }],
     since,
     evidence: [{ label: 'restarted', text: `at least ${times.length} times` }],
   };

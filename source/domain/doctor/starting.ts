@@ -8,7 +8,7 @@ import { bootedAt, freshBoot } from '../on-the-way.ts';
 import { joinsInTime } from './etcd-member.ts';
 import { type DoctorFinding, isFailure, toOurClock } from './finding.ts';
 import { isAwayToRestart } from './history.ts';
-import type { Patient } from './patient.ts';
+import type { DiagnosedNode } from './patient.ts';
 
 /** A reason why a machine is not ready for a few minutes. Each one needs evidence and has a time limit. */
 type Transition = 'away' | 'going down' | 'booting' | 'joining' | 'reconfigured';
@@ -44,9 +44,13 @@ function isUpFor({ facts }: NodeRecord, ms: number, now: number): boolean {
 /** A few restarts are normal while the parts of a control plane wait for each other. */
 const maxNormalRestarts = 4;
 
-function hasPodFailed({ key }: DoctorFinding, { node, now, exam }: Patient, transition: Transition): boolean {
+function hasPodFailed(
+  { key }: DoctorFinding,
+  { node, now, getDetail }: DiagnosedNode,
+  transition: Transition,
+): boolean {
   const name = key.replace('static-pod:', '');
-  const pod = lastValue(exam('staticPods'))?.find(({ id }) => id.includes(`/${name}`));
+  const pod = lastValue(getDetail('staticPods'))?.find(({ id }) => id.includes(`/${name}`));
   const { code = 0, ranMs = 0 } = pod?.lastExit ?? {};
   if (code !== 0 && ranMs < restartsMs && (pod?.restarts ?? 0) > maxNormalRestarts) return true;
   const server = name === 'kube-apiserver' ? apiServerProblemOf(node) : null;
@@ -57,29 +61,29 @@ function hasPodFailed({ key }: DoctorFinding, { node, now, exam }: Patient, tran
     : isUpFor(node, restartsMs, now);
 }
 
-function isExpected(finding: DoctorFinding, patient: Patient, transition: Transition): boolean {
+function isExpected(finding: DoctorFinding, diagnosed: DiagnosedNode, transition: Transition): boolean {
   const { name, key } = finding;
   if (!isNormal(name, transition) || isFailure(finding)) return false;
-  return name !== 'static-pods' || !key.includes(':') || !hasPodFailed(finding, patient, transition);
+  return name !== 'static-pods' || !key.includes(':') || !hasPodFailed(finding, diagnosed, transition);
 }
 
 /** An upgrade of Kubernetes restarts the kubelet and the static pods, and nothing else. */
-function isReconfigured(patient: Patient, own: readonly DoctorFinding[], changes: readonly PastChange[]) {
-  const { node, now, exam } = patient;
+function isReconfigured(diagnosed: DiagnosedNode, own: readonly DoctorFinding[], changes: readonly PastChange[]) {
+  const { node, now, getDetail } = diagnosed;
   const ours = changes.findLast(
     ({ node: of, kind, end }) => of === node.address && kind === 'configure' && end !== 'failed',
   );
-  const at = Math.max(ours?.at ?? 0, toOurClock(node, lastValue(exam('configurationAt'))) ?? 0);
+  const at = Math.max(ours?.at ?? 0, toOurClock(node, lastValue(getDetail('configurationAt'))) ?? 0);
   const restarted = own.filter(({ name }) => isNormal(name, 'reconfigured'));
   const isOfChange = (one: DoctorFinding): boolean =>
-    isExpected(one, patient, 'reconfigured') &&
+    isExpected(one, diagnosed, 'reconfigured') &&
     (one.name !== 'service' || one.key === 'service:kubelet') &&
     (one.since ?? at) > at - minute;
   return isWithin(at, restartsMs, now) && restarted.length > 0 && restarted.every(isOfChange);
 }
 
 /** The stage may have been read just before our own command, which is still running, took the machine down. */
-const isBeingRestarted = ({ node, now }: Patient, changes: readonly PastChange[]): boolean =>
+const isBeingRestarted = ({ node, now }: DiagnosedNode, changes: readonly PastChange[]): boolean =>
   changes.some(
     ({ node: of, restarts, endedAt, at }) =>
       of === node.address &&
@@ -90,17 +94,17 @@ const isBeingRestarted = ({ node, now }: Patient, changes: readonly PastChange[]
   );
 
 function transitionOf(
-  patient: Patient,
+  diagnosed: DiagnosedNode,
   own: readonly DoctorFinding[],
   changes: readonly PastChange[],
 ): Transition | null {
-  const { node, now, etcd } = patient;
+  const { node, now, etcd } = diagnosed;
   const { stage, changedAt } = lastValue(node.facts.machineStatus) ?? {};
   if (own.some((one) => one.name === 'reboots' && isFailure(one))) return null;
   if (isSilent(node)) {
     // Without a quorum, every missing control plane is part of the cause.
     const isMissed = etcd.quorum?.held === false && roleOfNode(node) === 'controlplane';
-    return !isMissed && stage !== 'shutting down' && isAwayToRestart(patient, changes) ? 'away' : null;
+    return !isMissed && stage !== 'shutting down' && isAwayToRestart(diagnosed, changes) ? 'away' : null;
   }
   if (isWithin(bootedAt(node), freshBoot, now)) return 'booting';
   // The stage's timestamp is reset whenever a condition changes, so the services' times are checked too.
@@ -109,13 +113,13 @@ function transitionOf(
   const isEnding = stage === 'rebooting' || stage === 'upgrading';
   const isInTime = isEnding
     ? isWithin(toOurClock(node, changedAt), goesDownMs, now)
-    : isBeingRestarted(patient, changes);
+    : isBeingRestarted(diagnosed, changes);
   if (isInTime && !own.some(hangs)) return 'going down';
   if (isEnding) return null;
   const joins = (one: DoctorFinding): boolean =>
     one.name === 'etcd-join' && one.since != null && !isFailure(one) && joinsInTime(one, now);
   if (own.some(joins)) return 'joining';
-  return isReconfigured(patient, own, changes) ? 'reconfigured' : null;
+  return isReconfigured(diagnosed, own, changes) ? 'reconfigured' : null;
 }
 
 /**
@@ -124,31 +128,31 @@ function transitionOf(
  */
 export function withoutStarts(
   findings: readonly DoctorFinding[],
-  patients: readonly Patient[],
+  diagnosedNodes: readonly DiagnosedNode[],
   changes: readonly PastChange[],
 ): { readonly starting: readonly NodeRecord[]; readonly left: readonly DoctorFinding[] } {
   const byNode = Map.groupBy(findings.filter(isProblem), ({ node }) => node);
   const moving = new Map(
-    patients.flatMap((patient) => {
-      const { address } = patient.node;
-      const transition = transitionOf(patient, byNode.get(address) ?? [], changes);
-      return transition === null ? [] : [[address, { patient, transition }] as const];
+    diagnosedNodes.flatMap((diagnosed) => {
+      const { address } = diagnosed.node;
+      const transition = transitionOf(diagnosed, byNode.get(address) ?? [], changes);
+      return transition === null ? [] : [[address, { diagnosedNode: diagnosed, transition }] as const];
     }),
   );
   const isMoving = (address: string): boolean => moving.has(address);
-  const silent = patients.filter(({ node }) => isSilent(node)).map(({ node }) => node.address);
+  const silent = diagnosedNodes.filter(({ node }) => isSilent(node)).map(({ node }) => node.address);
   function isExplained(finding: DoctorFinding): boolean {
     const { name, node, gravity, concerns = [] } = finding;
     // The endpoint may be the machine that restarts.
     if (name === 'access') return silent.length > 0 && silent.every(isMoving);
     const own = node === null ? undefined : moving.get(node);
-    if (own && isExpected(finding, own.patient, own.transition)) return true;
+    if (own && isExpected(finding, own.diagnosedNode, own.transition)) return true;
     if (!aboutOthers.includes(name) || concerns.length === 0 || isFailure(finding)) return false;
     // A virtual IP stays on a control plane whose API server restarts.
     return name === 'api-down' && gravity === 'warning' ? concerns.some(isMoving) : concerns.every(isMoving);
   }
   const left = findings.filter((one) => !isExplained(one));
   const failed = new Set(left.filter((one) => one.name === 'task' || isFailure(one)).map(({ node }) => node));
-  const starting = [...moving.values()].map(({ patient }) => patient.node);
+  const starting = [...moving.values()].map(({ diagnosedNode }) => diagnosedNode.node);
   return { starting: starting.filter(({ address }) => !failed.has(address)), left };
 }

@@ -6,7 +6,7 @@ import { type Container, isRunning, type StaticPod } from '../tabs/containers.ts
 import { counted } from '../words.ts';
 import { apiServerCheck, apiServerKey } from './api-server.ts';
 import { checkOf, type DoctorCheck, type DoctorFinding, type NodeFinding, toOurClock } from './finding.ts';
-import type { Patient } from './patient.ts';
+import type { DiagnosedNode } from './patient.ts';
 import {
   aboutPod,
   crashesInLog,
@@ -21,21 +21,21 @@ import {
 export const componentOf = (id: string): string | undefined =>
   staticPods.find((name) => id.startsWith(`kube-system/${name}-`));
 
-function isInLoop(pod: PodFailure, { node, now }: Pick<Patient, 'node' | 'now'>): boolean {
+function isInLoop(pod: PodFailure, { node, now }: Pick<DiagnosedNode, 'node' | 'now'>): boolean {
   const ahead = node.clockDifferenceMs;
   return isBetweenCrashes(pod, now + ahead) || restartsOften(pod, now + ahead, (bootedAt(node) ?? 0) + ahead);
 }
 
 /** The scheduler and controller manager exit a few times while they wait for the API server, so they get more tries. */
-const failureOf = (id: string, patient: Patient) =>
-  crashesInLog(id, patient) >= (componentOf(id) === 'kube-apiserver' ? 3 : 5) && ({ hasFailed: true } as const);
+const failureOf = (id: string, diagnosed: DiagnosedNode) =>
+  crashesInLog(id, diagnosed) >= (componentOf(id) === 'kube-apiserver' ? 3 : 5) && ({ hasFailed: true } as const);
 
 function podFinding(
   pod: PodFailure & Partial<StaticPod>,
-  patient: Patient,
+  diagnosed: DiagnosedNode,
   containers: readonly Container[],
 ): NodeFinding {
-  const { node, now } = patient;
+  const { node, now } = diagnosed;
   const { id, phase, unmet = [], changedAt, lastExit, running, isReady } = pod;
   const container = componentOf(id);
   // The node name is removed so that the same problem on several nodes is reported once.
@@ -52,7 +52,7 @@ function podFinding(
     key: `static-pod:${name}`,
     // These components exit whenever they lose their lease, and another control plane then takes over.
     gravity: isReady && container !== 'kube-apiserver' && (lastExit?.ranMs ?? 0) >= longRunMs ? 'notice' : 'warning',
-    ...failureOf(id, patient),
+    ...failureOf(id, diagnosed),
     text: `${name} ${hasCrashed && pod.waiting === undefined ? 'keeps crashing' : 'is not ready'}`,
     since: isReady ? null : toOurClock(node, changedAt),
     evidence: about.evidence.length > 0 ? about.evidence : conditions,
@@ -67,7 +67,7 @@ const none: NodeFinding = {
   next: 'Fix the error in the kubelet log or the machined log. If they show none, restart the kubelet, then the machine.',
   fix: { does: 'restart', service: 'kubelet' },
   opens: { log: 'machined' },
-  witness: [
+  evidenceLogs: [
     // Without an API server, most kubelet errors are about its absence, so filtered logs are tried first.
     { kind: 'service', name: 'kubelet', about: 'kube-apiserver' },
     { kind: 'service', name: 'controller-runtime', about: 'k8s.Render' },
@@ -76,44 +76,46 @@ const none: NodeFinding = {
 };
 
 /** The kubelet reports no pods while no API server authorises Talos. The list of containers still has them. */
-function unreported(patient: Patient, containers: readonly Container[]): readonly NodeFinding[] {
+function unreported(diagnosed: DiagnosedNode, containers: readonly Container[]): readonly NodeFinding[] {
   const own = containers.filter(({ id }) => componentOf(id) !== undefined);
-  if (own.length > 0) return exitedPods(own).map((pod) => podFinding(pod, patient, own));
-  return patient.exam('pods').status === 'failed' ? [] : [none];
+  if (own.length > 0) return exitedPods(own).map((pod) => podFinding(pod, diagnosed, own));
+  return diagnosed.getDetail('pods').status === 'failed' ? [] : [none];
 }
 
 /** Adds the pod's last exit and logs to an API server finding from the live view. */
-function withPod(finding: DoctorFinding, patient: Patient, containers: readonly Container[]): DoctorFinding {
+function withPod(finding: DoctorFinding, diagnosed: DiagnosedNode, containers: readonly Container[]): DoctorFinding {
   const isServer = ({ id }: { readonly id: string }): boolean => componentOf(id) === 'kube-apiserver';
   const listed = containers.find(isServer);
   const pod =
-    lastValue(patient.exam('staticPods'))?.find(isServer) ??
+    lastValue(diagnosed.getDetail('staticPods'))?.find(isServer) ??
     (listed && { id: containerParts(listed.id).pod, restarts: null });
   if (!pod) {
-    const hasNone = patient.exam('pods').status === 'ok' && !containers.some(({ id }) => componentOf(id));
+    const hasNone = diagnosed.getDetail('pods').status === 'ok' && !containers.some(({ id }) => componentOf(id));
     // Without static pods, there is no API server log to check.
     return hasNone ? { ...finding, ...none, key: finding.key } : finding;
   }
   const isUp = containers.some((one) => one.isInPod && isServer(one) && isRunning(one));
-  const hasCrashed = patient.node.apiServer?.kind !== 'not serving' || !isUp;
+  const hasCrashed = diagnosed.node.apiServer?.kind !== 'not serving' || !isUp;
   const { next, ...about } = aboutPod({ ...pod, container: 'kube-apiserver' }, containers, hasCrashed);
-  const since = 'isReady' in pod && !pod.isReady ? toOurClock(patient.node, pod.changedAt) : null;
-  return { ...finding, ...about, ...failureOf(pod.id, patient), since, ...(hasCrashed && { next }) };
+  const since = 'isReady' in pod && !pod.isReady ? toOurClock(diagnosed.node, pod.changedAt) : null;
+  return { ...finding, ...about, ...failureOf(pod.id, diagnosed), since, ...(hasCrashed && { next }) };
 }
 
-export function staticPodsCheck(patient: Patient): readonly DoctorCheck[] {
-  const { node, now, exam } = patient;
+export function staticPodsCheck(diagnosed: DiagnosedNode): readonly DoctorCheck[] {
+  const { node, now, getDetail } = diagnosed;
   if (roleOfNode(node) !== 'controlplane') return [];
-  const containers = lastValue(exam('pods')) ?? [];
+  const containers = lastValue(getDetail('pods')) ?? [];
   const server = apiServerCheck({ node }).map((check) => ({
     ...check,
-    findings: check.findings.map((one) => withPod(one, patient, containers)),
+    findings: check.findings.map((one) => withPod(one, diagnosed, containers)),
   }));
   const isServerKnown = server.some(({ findings }) => findings.length > 0);
   function findings(pods: readonly StaticPod[]): readonly NodeFinding[] {
     const failing = pods.filter((pod) => pod.isReady === false || isInLoop(pod, { node, now }));
     const podFindings =
-      pods.length === 0 ? unreported(patient, containers) : failing.map((pod) => podFinding(pod, patient, containers));
+      pods.length === 0
+        ? unreported(diagnosed, containers)
+        : failing.map((pod) => podFinding(pod, diagnosed, containers));
     if (!isServerKnown && !podFindings.some(({ key }) => key === apiServerKey)) return podFindings;
     const next = 'It needs the API server on this node. Fix that first.';
     return podFindings
@@ -125,7 +127,7 @@ export function staticPodsCheck(patient: Patient): readonly DoctorCheck[] {
     checkOf(node, {
       name: 'static pods',
       command: 'get staticpodstatus',
-      loaded: exam('staticPods'),
+      loaded: getDetail('staticPods'),
       findings,
       fine: (pods) => (pods.length === 0 ? 'not reported by the kubelet' : `${counted(pods.length, 'pod')} ready`),
     }),

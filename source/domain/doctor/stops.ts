@@ -10,14 +10,14 @@ import { counted } from '../words.ts';
 import { buildCheckIfFound, type DoctorCheck, type DoctorFinding } from './finding.ts';
 import { kernelMessagesBefore } from './kernel-log.ts';
 import type { PodWarning } from './kubernetes.ts';
-import type { Patient } from './patient.ts';
+import type { DiagnosedNode } from './patient.ts';
 
 const days = 7;
 export const stopsCountMs = days * 24 * hour;
 /** One or two stops may be a power cut or a pulled plug, so they are only shown for an hour. */
 const minRepeatedStops = 3;
 
-const common = { name: 'reboots', key: 'reboots', opens: { log: 'kernel' }, witness: [] } as const;
+const common = { name: 'reboots', key: 'reboots', opens: { log: 'kernel' }, evidenceLogs: [] } as const;
 
 const single = {
   gravity: 'notice',
@@ -28,7 +28,7 @@ const single = {
 /** Talos gives up on a boot after 70 minutes, so a machine in such a loop reboots within this time. */
 const bootTimeoutMs = 75 * minute;
 
-function failedBootFindings({ node, now }: Patient, boots: readonly KnownBoot[]): readonly DoctorFinding[] {
+function failedBootFindings({ node, now }: DiagnosedNode, boots: readonly KnownBoot[]): readonly DoctorFinding[] {
   const last = boots.at(-1);
   if (!last || now - last.at > bootTimeoutMs) return [];
   const times = boots.filter(({ at }) => now - at < 24 * hour).length;
@@ -48,13 +48,13 @@ function failedBootFindings({ node, now }: Patient, boots: readonly KnownBoot[])
 }
 
 /** @param boots - the boots that followed an unexpected stop or a Talos failure, oldest first */
-export function stopsCheck(patient: Patient, boots: readonly KnownBoot[] = []): readonly DoctorCheck[] {
+export function stopsCheck(diagnosed: DiagnosedNode, boots: readonly KnownBoot[] = []): readonly DoctorCheck[] {
   const { failed = [], stopped = [] } = Object.groupBy(boots, ({ cause }) => (cause === 'failed' ? cause : 'stopped'));
-  const findings = [...failedBootFindings(patient, failed), ...stopFindings(patient, stopped)];
+  const findings = [...failedBootFindings(diagnosed, failed), ...stopFindings(diagnosed, stopped)];
   return buildCheckIfFound('earlier boots', 'read /var/log/kernel.log', findings);
 }
 
-function stopFindings({ node, now }: Patient, boots: readonly KnownBoot[]): readonly DoctorFinding[] {
+function stopFindings({ node, now }: DiagnosedNode, boots: readonly KnownBoot[]): readonly DoctorFinding[] {
   const recent = boots.filter(({ at }) => now - at < stopsCountMs);
   const [first, last] = [recent[0], recent.at(-1)];
   const isRare = recent.length < minRepeatedStops;
@@ -88,18 +88,18 @@ function stopFindings({ node, now }: Patient, boots: readonly KnownBoot[]): read
  * XFS logs a recovery if a volume was not unmounted cleanly. Pod volumes do not count, as they mount after the kubelet
  * starts.
  */
-const recoveryBefore = (kubeletAt: number, patient: Patient): string | undefined =>
-  kernelMessagesBefore(kubeletAt, 5 * minute, patient).find(
-    ({ at, text }) => at < kubeletAt + patient.node.clockDifferenceMs && /^XFS .*: Starting recovery/.test(text),
+const recoveryBefore = (kubeletAt: number, diagnosed: DiagnosedNode): string | undefined =>
+  kernelMessagesBefore(kubeletAt, 5 * minute, diagnosed).find(
+    ({ at, text }) => at < kubeletAt + diagnosed.node.clockDifferenceMs && /^XFS .*: Starting recovery/.test(text),
   )?.text;
 
 /** A machine forgets its earlier boots, but its kubelet reports each as an event, which Kubernetes keeps for an hour. */
 export function rebootFindings(
-  patient: Patient,
+  diagnosed: DiagnosedNode,
   warnings: readonly PodWarning[],
   changes: readonly PastChange[],
 ): readonly DoctorFinding[] {
-  const { node, now } = patient;
+  const { node, now } = diagnosed;
   const name = `Node/${kubernetesNameOf(node)}`;
   const events = warnings.filter(({ object, reason }) => reason === 'Rebooted' && object === name);
   // The message contains the boot ID, so it identifies the boot.
@@ -109,7 +109,7 @@ export function rebootFindings(
   const [others, last] = [times.length - ours.length, Math.max(...times)];
   const about = { ...common, node: node.address, since: Math.min(...times) };
   const evidence = [{ label: 'Kubernetes', text: `${counted(times.length, 'reboot')} in the last hour` }];
-  const text = others > 0 ? recoveryBefore(last, patient) : undefined;
+  const text = others > 0 ? recoveryBefore(last, diagnosed) : undefined;
   if (others >= minRepeatedStops && now - last <= hour / 2) {
     const next =
       'Unless somebody rebooted it on purpose, check its power, cooling and watchdog. Watch its console, or follow its kernel log until the next reboot.';

@@ -7,7 +7,7 @@ import { counted } from '../words.ts';
 import { checkOf, type DoctorCheck, type NodeFinding, toOurClock } from './finding.ts';
 import { diskEvidence, diskFinder, diskTitle, systemVolumes } from './kernel-devices.ts';
 import { isEnding } from './machine.ts';
-import type { Patient } from './patient.ts';
+import type { DiagnosedNode } from './patient.ts';
 
 const sizeText = (bytes: number | null): string => (bytes === null ? '–' : bytesText(bytes));
 
@@ -38,11 +38,11 @@ function fullFindings(fileSystem: FileSystem): readonly NodeFinding[] {
   ];
 }
 
-export const fileSystemsCheck = ({ node, exam }: Patient): DoctorCheck =>
+export const fileSystemsCheck = ({ node, getDetail }: DiagnosedNode): DoctorCheck =>
   checkOf(node, {
     name: 'file systems',
     command: 'mounts',
-    loaded: exam('mounts'),
+    loaded: getDetail('mounts'),
     findings: (mounts) => fileSystemsOf(mounts).flatMap(fullFindings),
     fine: (mounts) => `${counted(fileSystemsOf(mounts).length, 'file system')} with free space`,
   });
@@ -92,11 +92,11 @@ function volumeFinding({ name, phase, error, changedAt }: VolumeStatus, node: No
 const isClosedOnPurpose = (node: NodeRecord, { phase, error }: VolumeStatus): boolean =>
   phase === 'closed' && error === null && isEnding(node);
 
-export const volumesCheck = ({ node, exam }: Patient): DoctorCheck =>
+export const volumesCheck = ({ node, getDetail }: DiagnosedNode): DoctorCheck =>
   checkOf(node, {
     name: 'volumes',
     command: 'get volumestatus',
-    loaded: exam('volumes'),
+    loaded: getDetail('volumes'),
     findings: (volumes) =>
       volumes
         .filter((one) => isTroubled(one) && !isNeverThere(node, one) && !isClosedOnPurpose(node, one))
@@ -105,12 +105,12 @@ export const volumesCheck = ({ node, exam }: Patient): DoctorCheck =>
   });
 
 /** Checks the SMART status. A failing disk may still work, so it is not used to explain other findings. */
-export function diskHealthChecks(patient: Patient): readonly DoctorCheck[] {
-  const loaded = patient.exam('diskHealth');
+export function diskHealthChecks(diagnosed: DiagnosedNode): readonly DoctorCheck[] {
+  const loaded = diagnosed.getDetail('diskHealth');
   // Talos reports no SMART status before version 1.15.
   if (errorOf(loaded)?.kind === 'unimplemented') return [];
   const failing = ({ id, message }: DiskHealth): NodeFinding => {
-    const disk = diskFinder(patient, [])(id);
+    const disk = diskFinder(diagnosed, [])(id);
     return {
       name: 'disk',
       key: `smart:${id}`,
@@ -123,7 +123,7 @@ export function diskHealthChecks(patient: Patient): readonly DoctorCheck[] {
     };
   };
   return [
-    checkOf(patient.node, {
+    checkOf(diagnosed.node, {
       name: 'disk health',
       command: 'get smartstatuses',
       loaded,

@@ -6,10 +6,10 @@ import { freshBoot } from '../on-the-way.ts';
 import { cleanError, talosMessagesOf } from './complaint-log.ts';
 import { type NodeFinding, toOurClock } from './finding.ts';
 import { oncePerLog } from './kernel-log.ts';
-import type { Patient } from './patient.ts';
+import type { DiagnosedNode } from './patient.ts';
 import { cleanLine } from './witness-line.ts';
 
-type Machine = Pick<Patient, 'node' | 'now' | 'exam'>;
+type Machine = Pick<DiagnosedNode, 'node' | 'now' | 'getDetail'>;
 
 /** A step of a boot, reboot, upgrade or reset that Talos has started but not finished. */
 interface OpenTask {
@@ -40,11 +40,11 @@ function lastPhaseAt(log: readonly string[]): number | null {
   return phase && /(?:reboot|shutdown) sequence: \d/.test(sequence) ? readLine(phase, 0).time : null;
 }
 
-function evidenceOf(task: OpenTask | null, { node, exam }: Machine): NonNullable<NodeFinding['evidence']> {
-  const log = lastValue(exam('kernelLog')) ?? [];
+function evidenceOf(task: OpenTask | null, { node, getDetail }: Machine): NonNullable<NodeFinding['evidence']> {
+  const log = lastValue(getDetail('kernelLog')) ?? [];
   const from = toOurClock(node, task?.startedAt) ?? Number.POSITIVE_INFINITY;
   // The task waits for work that a volume controller does, so that controller's error is relevant.
-  const failure = talosMessagesOf({ node, exam }).findLast(
+  const failure = talosMessagesOf({ node, getDetail }).findLast(
     ({ at, controller, error }) => at >= from && error !== '' && controller?.startsWith('block.'),
   );
   const blocked = log.findLast((line) => line.includes('blocked for more than'));
@@ -97,9 +97,9 @@ const stuckAfterMs = 10 * 60_000;
 
 /** Reports a shutdown that has stopped making progress, usually because a volume cannot be unmounted. */
 export function stuckEnding(machine: Machine): NodeFinding | null {
-  const { node, now, exam } = machine;
+  const { node, now, getDetail } = machine;
   const { stage = '', changedAt } = lastValue(node.facts.machineStatus) ?? {};
-  const log = lastValue(exam('kernelLog')) ?? [];
+  const log = lastValue(getDetail('kernelLog')) ?? [];
   const open = openTaskIn(log).task;
   // A start task is left over from the boot, which means that the log predates the current stage.
   const task = open?.name.startsWith('start') ? null : open;
@@ -125,9 +125,9 @@ export function stuckEnding(machine: Machine): NodeFinding | null {
 
 /** Reports a boot that is stuck at one task. The cause usually has a finding of its own. */
 export function stuckBoot(machine: Machine): NodeFinding | null {
-  const { node, now, exam } = machine;
+  const { node, now, getDetail } = machine;
   if (lastValue(node.facts.machineStatus)?.stage !== 'booting') return null;
-  const log = lastValue(exam('kernelLog')) ?? [];
+  const log = lastValue(getDetail('kernelLog')) ?? [];
   const { task } = openTaskIn(log);
   const since = toOurClock(node, task?.startedAt);
   if (task === null || (since !== null && now - since < freshBoot)) return null;

@@ -2,7 +2,7 @@ import { kubernetesNameOf } from '../kubernetes-nodes.ts';
 import { type Loaded, lastValue } from '../loaded.ts';
 import { buildCheckIfFound, type DoctorCheck, type DoctorFinding } from './finding.ts';
 import type { PodWarning } from './kubernetes.ts';
-import type { Patient } from './patient.ts';
+import type { DiagnosedNode } from './patient.ts';
 import { aboutPod, crashesInLog, exitedPods, isBetweenCrashes, longRunMs, type PodFailure } from './pod-failure.ts';
 import { componentOf } from './static-pods.ts';
 import { cleanMessage } from './witness-line.ts';
@@ -67,9 +67,9 @@ function failingOf(
   return [{ pod, hasCrashed, since: isReady ? null : at, event: event?.message }];
 }
 
-function findingsOfNode(patient: Patient, reported: readonly Failing[]): readonly DoctorFinding[] {
-  const { node, exam } = patient;
-  const containers = lastValue(exam('pods')) ?? [];
+function findingsOfNode(diagnosed: DiagnosedNode, reported: readonly Failing[]): readonly DoctorFinding[] {
+  const { node, getDetail } = diagnosed;
+  const containers = lastValue(getDetail('pods')) ?? [];
   // A node lists containers even while Kubernetes is down. After a drain, they may be stopped on purpose.
   const exited = exitedPods(lastValue(node.facts.kubernetes)?.cordoned ? [] : containers)
     .filter(({ id }) => isSystemPod(id))
@@ -86,7 +86,7 @@ function findingsOfNode(patient: Patient, reported: readonly Failing[]): readonl
         gravity: 'warning',
         text: `${workload} ${hasCrashed ? 'keeps crashing' : 'is not ready'}`,
         since,
-        ...(hasCrashed && (keepsExiting(pod) || crashesInLog(pod.id, patient) >= 5) && { hasFailed: true }),
+        ...(hasCrashed && (keepsExiting(pod) || crashesInLog(pod.id, diagnosed) >= 5) && { hasFailed: true }),
       }),
     ),
   );
@@ -95,14 +95,14 @@ function findingsOfNode(patient: Patient, reported: readonly Failing[]): readonl
 /** Checks CoreDNS, the CNI, kube-proxy and the other system pods on the nodes that respond. */
 export function systemPodChecks(
   warnings: Loaded<readonly PodWarning[]>,
-  patients: readonly Patient[],
+  diagnosedNodes: readonly DiagnosedNode[],
 ): readonly DoctorCheck[] {
   const all = lastValue(warnings) ?? [];
   const byNode = Map.groupBy(all.filter(servesNode), ({ pod }) => pod?.node);
-  return patients.flatMap((patient) => {
-    const { node, now } = patient;
+  return diagnosedNodes.flatMap((diagnosed) => {
+    const { node, now } = diagnosed;
     const reported = (byNode.get(kubernetesNameOf(node) ?? '') ?? []).flatMap((one) => failingOf(one, all, now));
-    const findings = node.contact.state === 'answering' ? findingsOfNode(patient, reported) : [];
+    const findings = node.contact.state === 'answering' ? findingsOfNode(diagnosed, reported) : [];
     return buildCheckIfFound('system pods', 'containers -k', findings);
   });
 }

@@ -35,7 +35,7 @@ export const goPanic = /^(?:panic|fatal error): /;
 export const bodyOfLine = (line: string): string => line.slice(criPrefix(line)?.end ?? 0);
 
 /** Works like `readLine`, but also handles Go panics and JSON lines without a message. */
-export function readWitnessLine(text: string, near: number): LogLine {
+export function parseEvidenceLine(text: string, near: number): LogLine {
   const line = readLine(text, near);
   if (goPanic.test(bodyOfLine(text))) return { ...line, level: 5, message: bodyOfLine(text), rest: '' };
   if (!line.message.startsWith('{"')) return line;
@@ -61,4 +61,4 @@ export function quoteOf({ message, rest }: Pick<LogLine, 'message' | 'rest'>): s
 }
 
 /** Strips the time, level, caller, stack and JSON syntax from a line of any log. */
-export const cleanLine = (text: string): string => quoteOf(readWitnessLine(text, 0));
+export const cleanLine = (text: string): string => quoteOf(parseEvidenceLine(text, 0));

@@ -1,6 +1,6 @@
 import { minute } from '../duration.ts';
 import { isHarmlessIn } from './harmless.ts';
-import { bodyOfLine, goPanic, quoteOf, readWitnessLine } from './witness-line.ts';
+import { bodyOfLine, goPanic, parseEvidenceLine, quoteOf } from './witness-line.ts';
 
 /** Describes the program that wrote a log. Times are epoch milliseconds by the machine's clock. */
 export interface Hearing {
@@ -28,7 +28,7 @@ const stack =
   /^(?:\s|$|goroutine \d|created by |\[signal |exit status \d|runtime stack:|stack backtrace:|note: .*RUST_BACKTRACE|[\w./*()[\]{}-]+\(.*\)$)/;
 const usage = /^\s*usage\b/i;
 /** This applies only to lines without a level and to warnings, since etcd logs most errors as warnings. */
-const complaint =
+const errorKeywordPattern =
   /\b(?:error|fail(?:ed|ure)?|fatal|panicked|cannot|unable|invalid|denied|refused|rejected|unhealthy|timeout|fault|illegal|unknown|missing|no such|not (?:found|permitted))\b/i;
 /** Matches a logged Talos API request, which most likely came from this program. */
 const request = /\[\/[\w.]+\/\w+\] /;
@@ -60,11 +60,11 @@ function statementsOf(lines: readonly string[], now: number): readonly Statement
   let at: number | null = null;
   return joinValues(lines).flatMap((line): readonly Statement[] => {
     const body = bodyOfLine(line);
-    const read = readWitnessLine(line, now);
+    const read = parseEvidenceLine(line, now);
     at = read.time ?? at;
     if (usage.test(body)) return [{ text: '', at, weight: 'usage' }];
     const text = stack.test(body) || request.test(body) ? '' : quoteOf(read);
-    const weight = read.level === 0 && complaint.test(text) ? 'error' : weights[read.level];
+    const weight = read.level === 0 && errorKeywordPattern.test(text) ? 'error' : weights[read.level];
     return text === '' ? [] : [{ text, at, weight }];
   });
 }
@@ -140,7 +140,7 @@ export function findKeyErrorLines(lines: readonly string[], hearing: Hearing): r
   const errors = [final ?? [], byFrequency(own.filter(isError))].flat();
   const others = [
     ...byFrequency(recent.filter(isError)),
-    ...byFrequency(own.filter(({ weight, text }) => weight === 'warning' && complaint.test(text))),
+    ...byFrequency(own.filter(({ weight, text }) => weight === 'warning' && errorKeywordPattern.test(text))),
   ];
   const best = errors.length > 0 ? errors : others.slice(0, 1);
   return [...Map.groupBy(best, shapeOf).values()].flatMap(([first]) => first?.text ?? []).slice(0, 2);

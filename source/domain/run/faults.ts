@@ -1,7 +1,7 @@
-import { checksOfPatient } from '../doctor/diagnose.ts';
+import { runAllNodeChecks } from '../doctor/diagnose.ts';
 import { type DoctorCheck, type DoctorFinding, toOurClock } from '../doctor/finding.ts';
 import { kernelMessagesOf } from '../doctor/kernel-log.ts';
-import type { Patient } from '../doctor/patient.ts';
+import type { DiagnosedNode } from '../doctor/patient.ts';
 import { findingKinds, isProblem } from '../finding-kinds.ts';
 import { lastValue } from '../loaded.ts';
 import { bootedAt } from '../on-the-way.ts';
@@ -14,36 +14,36 @@ export const diskDetailParts = ['disks', 'systemDisk', 'mounts'] as const;
 
 const commands = ['dmesg', 'get volumestatus', 'get links', 'get smartstatuses'];
 
-const checksOf = (patient: Patient): readonly DoctorCheck[] =>
-  checksOfPatient(patient, [patient.node], []).filter(({ command }) => commands.includes(command));
+const checksOf = (diagnosed: DiagnosedNode): readonly DoctorCheck[] =>
+  runAllNodeChecks(diagnosed, [diagnosed.node], []).filter(({ command }) => commands.includes(command));
 
 const idOf = ({ key, subject = '' }: DoctorFinding): string => `${key} ${subject}`.trim();
 
 const stopsRun = ({ name }: DoctorFinding): boolean => findingKinds[name].afterStep === 'stop';
 
-const kernelLogOf = ({ exam }: Patient): readonly string[] => lastValue(exam('kernelLog')) ?? [];
+const kernelLogOf = ({ getDetail }: DiagnosedNode): readonly string[] => lastValue(getDetail('kernelLog')) ?? [];
 
-const lastBootMessage = (patient: Patient) =>
-  kernelMessagesOf(kernelLogOf(patient)).findLast(({ isOfBoot }) => isOfBoot);
+const lastBootMessage = (diagnosed: DiagnosedNode) =>
+  kernelMessagesOf(kernelLogOf(diagnosed)).findLast(({ isOfBoot }) => isOfBoot);
 
 /**
  * Whether the kernel may have logged this once at every boot. A failing disk or link keeps logging, so even a wrapped log
  * would have shown it, and an oops is too grave to pass.
  */
-function isBootError({ name, since, cannotBeMuted }: DoctorFinding, patient: Patient): boolean {
-  const bootEnd = toOurClock(patient.node, lastBootMessage(patient)?.at);
+function isBootError({ name, since, cannotBeMuted }: DoctorFinding, diagnosed: DiagnosedNode): boolean {
+  const bootEnd = toOurClock(diagnosed.node, lastBootMessage(diagnosed)?.at);
   const isLoggedOnce = ['driver', 'hardware', 'kernel'].includes(name) && !cannotBeMuted;
   return isLoggedOnce && since != null && bootEnd != null && since <= bootEnd;
 }
 
 /** Records a machine's faults before it goes down, so that they are not blamed on the step. */
-export function noteFaults(patient: Patient): NotedFaults {
+export function noteFaults(diagnosed: DiagnosedNode): NotedFaults {
   // Checking as of the boot time also catches old log entries, which the next boot will probably repeat.
-  const checks = [patient, { ...patient, now: bootedAt(patient.node) ?? patient.now }].flatMap(checksOf);
+  const checks = [diagnosed, { ...diagnosed, now: bootedAt(diagnosed.node) ?? diagnosed.now }].flatMap(checksOf);
   return {
     read: [...new Set(checks.filter(({ state }) => state === 'read').map(({ command }) => command))],
     found: [...new Set(checks.flatMap(({ findings }) => findings.filter(stopsRun).map(idOf)))],
-    ...(kernelLogOf(patient).length > 0 && !lastBootMessage(patient) && { isLogWrapped: true }),
+    ...(kernelLogOf(diagnosed).length > 0 && !lastBootMessage(diagnosed) && { isLogWrapped: true }),
   };
 }
 
@@ -51,12 +51,12 @@ export function noteFaults(patient: Patient): NotedFaults {
  * A rebooted machine with steady workloads is still not done if it has a fault that it did not have before.
  * @param isLate - true once the time allowed for a volume or link to come up has passed
  */
-export function judgeFaults(noted: NotedFaults, patient: Patient, isLate: boolean): WorkloadReport {
-  const checks = checksOf(patient).filter(({ command }) => noted.read.includes(command));
+export function judgeFaults(noted: NotedFaults, diagnosed: DiagnosedNode, isLate: boolean): WorkloadReport {
+  const checks = checksOf(diagnosed).filter(({ command }) => noted.read.includes(command));
   const faults = checks
     .flatMap(({ findings }) => findings)
     .filter((one) => isProblem(one) && stopsRun(one) && !noted.found.includes(idOf(one)))
-    .filter((one) => !(noted.isLogWrapped && isBootError(one, patient)));
+    .filter((one) => !(noted.isLogWrapped && isBootError(one, diagnosed)));
   // After a rollback, Talos may be too old for a check.
   const unread = checks.flatMap(({ command, error }) =>
     error === null || error.kind === 'unimplemented' ? [] : `talosctl ${command} failed: ${error.message}`,

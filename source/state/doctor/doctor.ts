@@ -17,8 +17,14 @@ import type { ClusterStore } from '../store.ts';
 import { readTabs } from '../tabs/read-tabs.ts';
 import { noReadings } from '../tabs/tab-store.ts';
 import { publishProblems } from './publish.ts';
-import { readWitnesses, withoutOldLogs } from './read-witnesses.ts';
-import { type DoctorState, type DoctorStore, diagnosisOf, logsWanted, patientsOf } from './select-diagnosis.ts';
+import { readEvidenceLogs, withoutOldLogs } from './read-witnesses.ts';
+import {
+  type DoctorState,
+  type DoctorStore,
+  diagnosisOf,
+  logsWanted,
+  selectDiagnosedNodes,
+} from './select-diagnosis.ts';
 import { fewNodes, firstPass, secondPass, type Wanted, wantedLog } from './wanted-parts.ts';
 
 export interface Doctor {
@@ -129,13 +135,13 @@ export function createDoctor(options: DoctorOptions): Doctor {
     const ill = new Set(
       groups.flatMap(({ addresses, follows }) => [addresses, ...follows.map((one) => one.addresses)]).flat(),
     );
-    await readParts(secondPass(patientsOf(cluster.getState(), store.getState()), ill), signal);
+    await readParts(secondPass(selectDiagnosedNodes(cluster.getState(), store.getState()), ill), signal);
     if (signal.aborted || !findingsOf(checks).some(isOfKubernetes)) return;
     store.setState({ wayBack: await options.readWayBack(signal) });
   }
 
   async function readLogs(signal: AbortSignal): Promise<void> {
-    const keys = await readWitnesses(
+    const keys = await readEvidenceLogs(
       (round) => logsWanted(cluster.getState(), store.getState(), round),
       (logs) => readParts(logs.map(wantedLog), signal),
     );

@@ -4,7 +4,7 @@ import { partKey, type TabsState } from '../tabs/tab-store.ts';
 const keyOf = ({ part, name }: LogToRead): string => partKey({ part, words: [name] });
 
 /** Reads the logs of failing components in rounds, each log once per node. Returns the keys of the needed logs. */
-export async function readWitnesses(
+export async function readEvidenceLogs(
   wanted: (round: number) => readonly LogToRead[],
   read: (logs: readonly LogToRead[]) => Promise<void>,
 ): Promise<ReadonlySet<string>> {

@@ -3,7 +3,7 @@ import { type Diagnosis, diagnose } from '../../domain/doctor/diagnose.ts';
 import { findingsOf } from '../../domain/doctor/finding.ts';
 import type { KubernetesRollback, PodWarning } from '../../domain/doctor/kubernetes.ts';
 import { logsOfRunning } from '../../domain/doctor/log-storm.ts';
-import type { Patient } from '../../domain/doctor/patient.ts';
+import type { DiagnosedNode } from '../../domain/doctor/patient.ts';
 import { type LogToRead, logsToRead } from '../../domain/doctor/witness.ts';
 import { type PastChange, placeChanges } from '../../domain/history.ts';
 import type { Loaded } from '../../domain/loaded.ts';
@@ -15,8 +15,8 @@ import { memoize, selectNodes } from '../selectors.ts';
 import { noReadings, readingOf, type TabsState } from '../tabs/tab-store.ts';
 
 /** Looks up what was read from one machine. The cast is safe, because a part's name determines its value type. */
-export const examOf =
-  (read: TabsState = noReadings): Patient['exam'] =>
+export const createDetailsLookup =
+  (read: TabsState = noReadings): DiagnosedNode['getDetail'] =>
   (part, argument) =>
     readingOf(read, part, argument === undefined ? [] : [argument]).loaded as Loaded<never>;
 
@@ -44,12 +44,15 @@ export interface DoctorState {
 export type DoctorStore = StoreApi<DoctorState>;
 
 /** Returns every machine, with the data that the live view and the doctor have about it. */
-export function patientsOf(cluster: ClusterState, { nodes, strangers }: DoctorState): readonly Patient[] {
-  return liveCluster(cluster).patients.map((patient) => {
-    const stranger = strangers[patient.node.address];
+export function selectDiagnosedNodes(
+  cluster: ClusterState,
+  { nodes, strangers }: DoctorState,
+): readonly DiagnosedNode[] {
+  return liveCluster(cluster).diagnosedNodes.map((diagnosed) => {
+    const stranger = strangers[diagnosed.node.address];
     return {
-      ...patient,
-      exam: examOf(nodes.get(patient.node.address)),
+      ...diagnosed,
+      getDetail: createDetailsLookup(nodes.get(diagnosed.node.address)),
       ...(stranger && { withoutCredentials: stranger }),
     };
   });
@@ -58,8 +61,8 @@ export function patientsOf(cluster: ClusterState, { nodes, strangers }: DoctorSt
 function diagnoseAnew(cluster: ClusterState, read: DoctorState): Diagnosis {
   const { warnings, wayBack, stops, muted } = read;
   const changes = placeChanges(read.changes, selectNodes(cluster.nodes));
-  const patients = patientsOf(cluster, read);
-  return diagnose({ ...liveCluster(cluster), patients, warnings, changes, wayBack, stops }, muted);
+  const diagnosedNodes = selectDiagnosedNodes(cluster, read);
+  return diagnose({ ...liveCluster(cluster), diagnosedNodes, warnings, changes, wayBack, stops }, muted);
 }
 
 const byState = memoize((cluster: ClusterState) => memoize((read: DoctorState) => diagnoseAnew(cluster, read)));
@@ -74,7 +77,7 @@ export function logsWanted(cluster: ClusterState, read: DoctorState, round: numb
     ...groups.map(({ cause, addresses }) => ({ finding: cause, addresses })),
     ...groups.flatMap(({ follows }) => follows),
   ].flatMap(({ finding, addresses }) => addresses.flatMap((one) => byPlace.get(`${finding.key} ${one}`) ?? []));
-  const patients = patientsOf(cluster, read);
+  const patients = selectDiagnosedNodes(cluster, read);
   // In an outage every service logs errors, so the time is better spent on the logs of the failing ones.
   const seemsHealthy = !shown.some(({ gravity }) => gravity === 'bad');
   const running = seemsHealthy && round === 0 ? logsOfRunning(patients, shown) : [];

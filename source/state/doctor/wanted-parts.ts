@@ -1,6 +1,6 @@
 import { withOtherEndpoint } from '../../domain/doctor/compare.ts';
 import { namesDisks } from '../../domain/doctor/kernel-disks.ts';
-import type { ExamPart, Patient } from '../../domain/doctor/patient.ts';
+import type { DiagnosedNode, NodeDetailName } from '../../domain/doctor/patient.ts';
 import { historiesToRead } from '../../domain/doctor/service-loop.ts';
 import type { LogToRead } from '../../domain/doctor/witness.ts';
 import { signsOf } from '../../domain/health.ts';
@@ -43,7 +43,7 @@ const needsBootLog: NodeFilter = (node, { read }) =>
   (lastValue(node.facts.machineStatus)?.stage === 'booting' ||
     readingOf(read, 'serviceLog', ['machined']).loaded.status !== 'loading');
 
-const hasDiskComplaint: NodeFilter = (_, { read }) =>
+const hasDiskErrors: NodeFilter = (_, { read }) =>
   namesDisks(lastValue(readingOf(read, 'kernelLog').loaded) ?? []) ||
   (lastValue(readingOf(read, 'diskHealth').loaded) ?? []).some(({ isHealthy }) => !isHealthy);
 
@@ -51,7 +51,7 @@ const hasDiskComplaint: NodeFilter = (_, { read }) =>
 const isCompared: NodeFilter = (node, { all }) => all.length <= fewNodes || isControlPlane(node) || isNotReady(node);
 
 /** A part to read, a filter for the nodes to read it from (all by default), and the part's argument. */
-export type Wanted = readonly [part: ExamPart & PartName, isAsked?: NodeFilter, word?: string | undefined];
+export type Wanted = readonly [part: NodeDetailName & PartName, isAsked?: NodeFilter, word?: string | undefined];
 
 /** The most informative parts come first. */
 const wanted: readonly Wanted[] = [
@@ -83,15 +83,15 @@ const wanted: readonly Wanted[] = [
 ];
 
 /** The log shows whether an endpoint that differs from the others works. */
-function wantedToCompare(patients: readonly Patient[]): Wanted {
+function wantedToCompare(patients: readonly DiagnosedNode[]): Wanted {
   const odd = withOtherEndpoint(patients);
   return ['serviceLog', ({ address }) => odd.has(address), 'controller-runtime'];
 }
 
 /** talosctl reads a file from one node at a time, so in a large cluster only unhealthy nodes are read. */
-const wantedDefaults = (patients: readonly Patient[], ill: ReadonlySet<string>): readonly Wanted[] =>
+const wantedDefaults = (patients: readonly DiagnosedNode[], ill: ReadonlySet<string>): readonly Wanted[] =>
   patients
-    .filter(({ exam }) => lastValue(exam('bootedEntry')))
+    .filter(({ getDetail }) => lastValue(getDetail('bootedEntry')))
     .filter(({ node }) => patients.length <= fewNodes || ill.has(node.address))
     .slice(0, fewNodes)
     .map(({ node }): Wanted => ['defaultVersion', ({ address }) => address === node.address]);
@@ -101,8 +101,8 @@ const wantedOfIll: readonly Wanted[] = [
   ['configurationAt'],
   // This log has the levels and each controller's first errors, which the kernel log lacks.
   ['serviceLog', (node, known) => !isContainer(node) && needsKernelLog(node, known), 'controller-runtime'],
-  ['disks', hasDiskComplaint],
-  ['systemDisk', hasDiskComplaint],
+  ['disks', hasDiskErrors],
+  ['systemDisk', hasDiskErrors],
 ];
 
 /** The first pass includes the events of services that may be in a restart loop. */
@@ -114,7 +114,7 @@ export const firstPass = (nodes: readonly NodeRecord[], now: number): readonly W
 ];
 
 /** `unhealthy` holds the addresses of the nodes that have a problem after the first pass. */
-export const secondPass = (patients: readonly Patient[], ill: ReadonlySet<string>): readonly Wanted[] => [
+export const secondPass = (patients: readonly DiagnosedNode[], ill: ReadonlySet<string>): readonly Wanted[] => [
   ...wantedOfIll.map(
     ([part, shouldRead = () => true, argument]): Wanted => [
       part,

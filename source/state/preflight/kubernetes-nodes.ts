@@ -14,7 +14,7 @@ import type { Result } from './survey-store.ts';
 /** Adds the nodes that Kubernetes knows but Talos discovery does not list. */
 export interface KubernetesNodes {
   /** Reads the Node objects once and stores any error. `canWait` gives a snapshot the normal, longer timeout. */
-  read(isPatient?: boolean): Promise<void>;
+  read(canWait?: boolean): Promise<void>;
   /** Reads the Node objects after the first complete refresh, then occasionally, and when the members change. */
   keepUp(): void;
   stop(): void;
@@ -93,9 +93,9 @@ export function createKubernetesNodes(options: KubernetesNodesOptions): Kubernet
     }
   }
 
-  async function read(isPatient = false): Promise<void> {
+  async function read(canWait = false): Promise<void> {
     if (fixedNodes || stopped.signal.aborted) return;
-    currentRead ??= readOnce(isSnapshot && !isPatient ? limits.snapshot : limits.usual).finally(() => {
+    currentRead ??= readOnce(isSnapshot && !canWait ? limits.snapshot : limits.usual).finally(() => {
       currentRead = null;
     });
     await currentRead;

@@ -122,7 +122,7 @@ const logOf = (service: string, lines: number) =>
   readPart(proxied(['logs', service, '--tail', String(lines)], parseLogLines));
 
 /** This many lines are enough to reach the error above a stack trace or a usage text. */
-const witnessTail = ['--tail', '300'];
+const evidenceTailFlags = ['--tail', '300'];
 
 export const doctorParts = {
   kubeSpanPeers: readPart(resource('kubespanpeerstatuses', readKubeSpanPeers, 'null-when-none')),
@@ -141,10 +141,10 @@ export const doctorParts = {
   etcdLog: logOf('etcd', 200),
   kubeletLog: logOf('kubelet', 50),
   /** These two parts take a service ID. */
-  serviceLog: readPart(([id = '']) => proxied(['logs', id, ...witnessTail], parseLogLines)),
+  serviceLog: readPart(([id = '']) => proxied(['logs', id, ...evidenceTailFlags], parseLogLines)),
   serviceHistory: readPart(([id = '']) => proxied(['service', id], parseServiceHistories)),
   /** These two parts take the ID of a Kubernetes container. */
-  containerLog: readPart(([id = '']) => proxied(['logs', '-k', id, ...witnessTail], parseLogLines)),
+  containerLog: readPart(([id = '']) => proxied(['logs', '-k', id, ...evidenceTailFlags], parseLogLines)),
   containerLogEnd: readPart(([id = '']) => proxied(['logs', '-k', id, '--tail', '1'], parseLogLines)),
   /** This reads the whole log since the last boot, because talosctl cannot print just its tail and exit. */
   kernelLog: readPart(proxied(['dmesg'], parseLogLines)),

@@ -1,10 +1,10 @@
 import type { DoctorFinding } from '../../domain/doctor/finding.ts';
-import type { Patient } from '../../domain/doctor/patient.ts';
-import { cleanLine, quoteOf, readWitnessLine } from '../../domain/doctor/witness-line.ts';
+import type { DiagnosedNode } from '../../domain/doctor/patient.ts';
+import { cleanLine, parseEvidenceLine, quoteOf } from '../../domain/doctor/witness-line.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import { levelLetters } from '../../domain/logs/level.ts';
 import { clockText } from '../../domain/logs/times.ts';
-import { examOf } from '../../state/doctor/select-diagnosis.ts';
+import { createDetailsLookup } from '../../state/doctor/select-diagnosis.ts';
 import { clip } from '../../text/width.ts';
 import type { DoctorRow } from '../../views/doctor.ts';
 import type { Screen } from '../core/screen.ts';
@@ -24,8 +24,8 @@ interface ReadLog {
 }
 
 /** The logs that the finding names and the doctor has already read, the most telling first. */
-function listLogs({ witness = [], opens }: DoctorFinding, exam: Patient['exam']): readonly ReadLog[] {
-  const named = witness.filter(({ about }) => about === undefined);
+function listLogs({ evidenceLogs = [], opens }: DoctorFinding, exam: DiagnosedNode['getDetail']): readonly ReadLog[] {
+  const named = evidenceLogs.filter(({ about }) => about === undefined);
   const opened = 'log' in opens ? [{ kind: 'service', name: opens.log }] : [];
   return [...named, ...opened].flatMap(({ kind, name }) => {
     const own = name === 'kernel' ? 'kernelLog' : name === 'etcd' ? 'etcdLog' : null;
@@ -54,10 +54,12 @@ export function evidenceLogLines(screen: Screen, columns: number, rows: number):
   const { finding } = row;
   const address = finding.node ?? nodeAtCursor(screen, 'doctor');
   if (address === null) return [];
-  const logs = listLogs(finding, examOf(screen.sources.doctor.getState().nodes.get(address))).map((log) => ({
-    ...log,
-    quoted: findQuotedLine(finding, log.lines),
-  }));
+  const logs = listLogs(finding, createDetailsLookup(screen.sources.doctor.getState().nodes.get(address))).map(
+    (log) => ({
+      ...log,
+      quoted: findQuotedLine(finding, log.lines),
+    }),
+  );
   const log = logs.find(({ quoted }) => quoted >= 0) ?? logs[0];
   if (!log) return [];
   const { name, lines, quoted } = log;
@@ -70,7 +72,7 @@ export function evidenceLogLines(screen: Screen, columns: number, rows: number):
     blank,
     lineOf(clip(` ${heading}`, columns), 'bold'),
     ...lines.slice(start, end).map((text, at) => {
-      const line = readWitnessLine(text, clock);
+      const line = parseEvidenceLine(text, clock);
       const isQuoted = start + at === quoted;
       const head = ` ${isQuoted ? '→' : ' '} ${clockText(line.time, 'local', clock)} `;
       const tone = line.level >= 4 ? 'blocked' : line.level === 3 ? 'warning' : isQuoted ? 'bold' : 'dim';

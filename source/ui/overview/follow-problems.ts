@@ -28,7 +28,7 @@ function logThatMatters(node: NodeRecord, { service, shownLog, log }: ViewState)
 }
 
 /** An unreachable control plane has no log to show, but a peer's etcd log records when it went down. */
-function witnessOf(node: NodeRecord, nodes: readonly NodeRecord[]): LogSource | null {
+function findPeerEtcdLog(node: NodeRecord, nodes: readonly NodeRecord[]): LogSource | null {
   const isMember = (one: NodeRecord): boolean => roleOfNode(one) === 'controlplane';
   const other = nodes.find((one) => isMember(one) && !isSilent(one));
   return isSilent(node) && isMember(node) && other ? serviceLog(other.address, 'etcd') : null;
@@ -50,7 +50,7 @@ interface ProblemFollower {
  * stays there when the problem is over.
  */
 export function createProblemFollower(view: ViewStore, cluster: () => ClusterState): ProblemFollower {
-  let witness: LogSource | null = null;
+  let peerLog: LogSource | null = null;
   let followed: string | null = null;
   let isUsers = false;
   view.subscribe(({ selected }) => {
@@ -62,12 +62,12 @@ export function createProblemFollower(view: ViewStore, cluster: () => ClusterSta
     if (isUsers || isBusy(now)) return;
     const shown = shownNodes(cluster().nodes, now);
     const worst = worstOf(shown, now.selected);
-    witness = null;
+    peerLog = null;
     if (!worst) return;
     // If the node's own log is open, its last lines before the outage are more useful.
     const hasOwnLog = now.shownLog?.address === worst.address;
-    if (!hasOwnLog) witness = witnessOf(worst, shown);
-    const shownLog = witness ? null : logThatMatters(worst, now);
+    if (!hasOwnLog) peerLog = findPeerEtcdLog(worst, shown);
+    const shownLog = peerLog ? null : logThatMatters(worst, now);
     if (followed === worst.address && shownLog === null) return;
     followed = worst.address;
     view.setState({ selected: followed, ...(shownLog && { shownLog }) });
@@ -77,7 +77,7 @@ export function createProblemFollower(view: ViewStore, cluster: () => ClusterSta
     follow,
     otherLog() {
       const { pane, service } = view.getState();
-      return isUsers || pane === 'services' || service !== null ? null : witness;
+      return isUsers || pane === 'services' || service !== null ? null : peerLog;
     },
   };
 }

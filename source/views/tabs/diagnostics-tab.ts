@@ -26,7 +26,7 @@ const ownChecks = ({ node, cluster, now, read }: TabInput): readonly DoctorCheck
     node,
     now,
     // The cast is safe, because each part holds the value of the same name.
-    exam: (part) => read(part).loaded as never,
+    getDetail: (part) => read(part).loaded as never,
     member: selectMembers(cluster).find(({ address }) => address === node.address),
     etcd: selectEtcd(cluster),
   }),

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { muteIdOf } from '../../../source/domain/doctor/mute.ts';
-import type { Exam } from '../../../source/domain/doctor/patient.ts';
+import type { NodeDetails } from '../../../source/domain/doctor/patient.ts';
 import { parseBoots } from '../../../source/domain/timeline/boots.ts';
 import { diagnosisOf } from '../../../source/state/doctor/select-diagnosis.ts';
 import { doctorReport } from '../../../source/views/doctor.ts';
@@ -19,7 +19,7 @@ function report(wanted: Case) {
   };
 }
 
-const onRyzen = (ryzen: Partial<Exam>): Case => ({ read: { ryzen } });
+const onRyzen = (ryzen: Partial<NodeDetails>): Case => ({ read: { ryzen } });
 const withRyzen = (...facts: Parameters<typeof homelabNode> extends [unknown, ...infer Rest] ? Rest : never) =>
   clusterOf([homelabNode('ryzen', ...facts), ...homelabNodes.slice(1)]);
 const kernel = (level: string, minutes: number, text: string) => `kern: ${level}: [${iso(minutes)}]: ${text}`;

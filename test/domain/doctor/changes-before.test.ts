@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { changesBefore } from '../../../source/domain/doctor/changes-before.ts';
 import type { PastChange } from '../../../source/domain/history.ts';
 import { summaryOfChange } from '../../../source/domain/run/change-summary.ts';
-import { patientsOf } from '../../../source/state/doctor/select-diagnosis.ts';
+import { selectDiagnosedNodes } from '../../../source/state/doctor/select-diagnosis.ts';
 import { addresses, doctorInput } from '../../helpers/doctor.ts';
 import { pastChange, succeeded } from '../../helpers/history.ts';
 import { readAt } from '../../helpers/nodes.ts';
@@ -19,7 +19,7 @@ const step = (minutes: number, node?: string) => [
 
 function before(changes: readonly PastChange[], configurationAt: number | null = null) {
   const { cluster, own } = doctorInput({ read: { ryzen: { configurationAt } } });
-  return changesBefore({ cause: {}, addresses: [] }, changes, patientsOf(cluster, own), readAt);
+  return changesBefore({ cause: {}, addresses: [] }, changes, selectDiagnosedNodes(cluster, own), readAt);
 }
 
 const wordsOf = (...input: Parameters<typeof before>) => before(...input).map(({ what }) => what);

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import type { Exam } from '../../../source/domain/doctor/patient.ts';
+import type { NodeDetails } from '../../../source/domain/doctor/patient.ts';
 import type { EtcdStatus, Service } from '../../../source/domain/node.ts';
 import { diagnosisOf } from '../../../source/state/doctor/select-diagnosis.ts';
 import { parseLogLines } from '../../../source/talosctl/tabs/doctor-parts.ts';
@@ -27,7 +27,8 @@ function causesOf(wanted: Case) {
   return diagnosisOf(cluster, own).groups.map(({ cause }) => cause);
 }
 const keysOf = (wanted: Case) => causesOf(wanted).map(({ key }) => key);
-const each = (read: (name: Name) => Partial<Exam>) => Object.fromEntries(names.map((name) => [name, read(name)]));
+const each = (read: (name: Name) => Partial<NodeDetails>) =>
+  Object.fromEntries(names.map((name) => [name, read(name)]));
 
 const line = (secondsAgo: number, msg: string, fields: object = {}): string =>
   JSON.stringify({ level: 'warn', ts: new Date(readAt - secondsAgo * 1000), msg, ...fields });

@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { talosMessagesOf } from '../../../source/domain/doctor/complaint-log.ts';
-import { complaintsCheck } from '../../../source/domain/doctor/complaints.ts';
-import type { Patient } from '../../../source/domain/doctor/patient.ts';
+import { checkTalosLog } from '../../../source/domain/doctor/complaints.ts';
+import type { DiagnosedNode } from '../../../source/domain/doctor/patient.ts';
 import { loading } from '../../../source/domain/loaded.ts';
 import type { Service } from '../../../source/domain/node.ts';
-import { diagnosisOf, patientsOf } from '../../../source/state/doctor/select-diagnosis.ts';
+import { diagnosisOf, selectDiagnosedNodes } from '../../../source/state/doctor/select-diagnosis.ts';
 import { parseLogLines } from '../../../source/talosctl/tabs/doctor-parts.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { doctorInput } from '../../helpers/doctor.ts';
@@ -138,10 +138,10 @@ it('finds nothing at any moment of the recorded start of a healthy control plane
     return parseLogLines(stdout, ['10.77.0.11'], () => true, 0).values.get('10.77.0.11') ?? [];
   };
   const logs = new Map(['machined', 'controller-runtime'].map((name) => [name, logOf(name)]));
-  const patientAt = (now: number, isShown: (line: string) => boolean): Patient => ({
-    ...(patientsOf(cluster, own)[0] as Patient),
+  const patientAt = (now: number, isShown: (line: string) => boolean): DiagnosedNode => ({
+    ...(selectDiagnosedNodes(cluster, own)[0] as DiagnosedNode),
     now,
-    exam: (_, word = '') =>
+    getDetail: (_, word = '') =>
       word === '' ? loading : { status: 'ok', at: now, value: logs.get(word)?.filter(isShown) as never },
   });
   const all = talosMessagesOf(patientAt(0, () => true));
@@ -149,6 +149,6 @@ it('finds nothing at any moment of the recorded start of a healthy control plane
   for (const { at } of all) {
     const time = new Date(at).toISOString().slice(11, 19);
     const patient = patientAt(at, (line) => line.slice(11, 19) <= time);
-    expect(complaintsCheck(patient).findings).toEqual([]);
+    expect(checkTalosLog(patient).findings).toEqual([]);
   }
 });

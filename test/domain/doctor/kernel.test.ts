@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import type { Disk } from '../../../source/domain/disks.ts';
-import type { Exam } from '../../../source/domain/doctor/patient.ts';
+import type { NodeDetails } from '../../../source/domain/doctor/patient.ts';
 import { diagnosisOf } from '../../../source/state/doctor/select-diagnosis.ts';
 import { parseLogLines } from '../../../source/talosctl/tabs/doctor-parts.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
@@ -41,7 +41,7 @@ const kubeletDown = homelabNode('ryzen', {
   services: [{ id: 'kubelet', state: 'Failed', health: '?', message: 'Failed', changedAt: readAt - 3_600_000 }],
 });
 
-function findingsIn(kernelLog: readonly string[], more: Partial<Exam> = {}, ryzen = homelabNode('ryzen')) {
+function findingsIn(kernelLog: readonly string[], more: Partial<NodeDetails> = {}, ryzen = homelabNode('ryzen')) {
   const { cluster, own } = doctorInput({
     cluster: clusterOf([ryzen, ...homelabNodes.slice(1)]),
     read: { ryzen: { kernelLog, disks, systemDisk: 'nvme0n1', ...more } },

@@ -131,7 +131,7 @@ describe('pods', () => {
     };
     const [found] = causesOf({ warnings: ok([pod('cilium-7cb21', own)]) });
     expect(found?.evidence?.[0]?.text).toBe(terminated.message);
-    expect(found?.witness).toEqual([]);
+    expect(found?.evidenceLogs).toEqual([]);
   });
 
   it('of the control plane that restart often are a problem while they are ready', () => {

@@ -1,5 +1,5 @@
 import { afterEach, expect, it, vi } from 'vitest';
-import type { ExamPart } from '../../../source/domain/doctor/patient.ts';
+import type { NodeDetailName } from '../../../source/domain/doctor/patient.ts';
 import type { FactName } from '../../../source/domain/node.ts';
 import { nothingExamined } from '../../../source/state/doctor/doctor.ts';
 import { diagnosisOf } from '../../../source/state/doctor/select-diagnosis.ts';
@@ -16,7 +16,7 @@ const first = '10.77.0.11';
 const all = [first, '10.77.0.12', '10.77.0.13', '10.77.0.14'];
 const via = { endpoint: first, timeoutMs: 1000 };
 const facts: readonly FactName[] = ['machineStatus', 'services', 'kubernetes', 'etcdMemberId', 'etcdStatus'];
-const parts: readonly (ExamPart & PartName)[] = [
+const parts: readonly (NodeDetailName & PartName)[] = [
   'addresses',
   'timeStatus',
   'volumes',

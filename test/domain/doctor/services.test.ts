@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { examineStage } from '../../../source/domain/doctor/machine.ts';
-import type { Exam, Patient, ServiceHistory } from '../../../source/domain/doctor/patient.ts';
+import type { DiagnosedNode, NodeDetails, ServiceHistory } from '../../../source/domain/doctor/patient.ts';
 import { historiesToRead } from '../../../source/domain/doctor/service-loop.ts';
 import { examineServices } from '../../../source/domain/doctor/services.ts';
 import { lastValue, loading } from '../../../source/domain/loaded.ts';
@@ -13,9 +13,9 @@ const ago = (seconds: number): number => readAt - seconds * 1000;
 const talos = (seconds: number, text: string): string =>
   `user: warning: [${new Date(ago(seconds)).toISOString()}]: [talos] ${text}`;
 
-function machine(node: NodeRecord, read: Partial<Exam> = {}, now = readAt) {
-  const exam = (part: keyof Exam) => (read[part] ? { status: 'ok', value: read[part], at: readAt } : loading);
-  return { node, now, exam: exam as Patient['exam'] };
+function machine(node: NodeRecord, read: Partial<NodeDetails> = {}, now = readAt) {
+  const exam = (part: keyof NodeDetails) => (read[part] ? { status: 'ok', value: read[part], at: readAt } : loading);
+  return { node, now, getDetail: exam as DiagnosedNode['getDetail'] };
 }
 
 const id = 'ext-tailscale';
@@ -33,7 +33,7 @@ const exitsAt = (...seconds: number[]): ServiceHistory => ({
   healthError: '',
   events: seconds.map((one) => ({ state: 'Waiting', message: crashed, at: ago(one) })),
 });
-const findingOf = (one: Service, read: Partial<Exam> = {}, now = readAt) =>
+const findingOf = (one: Service, read: Partial<NodeDetails> = {}, now = readAt) =>
   examineServices(machine(homelabNode('ryzen', { services: [one] }), read, now)).findings[0];
 
 describe('a restart loop', () => {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Exam } from '../../../source/domain/doctor/patient.ts';
+import type { NodeDetails } from '../../../source/domain/doctor/patient.ts';
 import { findingNames } from '../../../source/domain/finding-kinds.ts';
 import { diagnosisOf } from '../../../source/state/doctor/select-diagnosis.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
@@ -300,7 +300,7 @@ describe('a healthy cluster shows nothing', () => {
       'with a cordoned node',
       clusterOf([homelabNode('ryzen', { kubernetes: { name: 'ryzen', ready: true, cordoned: true } }), ...others]),
     ],
-  ] as const)('%s', (_, cluster, exam: Partial<Exam> = {}) => {
+  ] as const)('%s', (_, cluster, exam: Partial<NodeDetails> = {}) => {
     const { own } = doctorInput({ read: { ryzen: exam } });
     const [read] = own.nodes.values();
     const nodes = new Map(cluster.nodes.ids.flatMap((address) => (read ? [[address, read] as const] : [])));

@@ -1,14 +1,14 @@
 import { expect, it } from 'vitest';
-import type { Exam } from '../../../source/domain/doctor/patient.ts';
+import type { NodeDetails } from '../../../source/domain/doctor/patient.ts';
 import { judgeFaults, noteFaults } from '../../../source/domain/run/faults.ts';
-import { patientsOf } from '../../../source/state/doctor/select-diagnosis.ts';
+import { selectDiagnosedNodes } from '../../../source/state/doctor/select-diagnosis.ts';
 import { doctorInput } from '../../helpers/doctor.ts';
 import { iso } from '../../helpers/doctor-findings.ts';
 import { readAt } from '../../helpers/nodes.ts';
 
-function ryzen(exam: Partial<Exam> = {}) {
+function ryzen(exam: Partial<NodeDetails> = {}) {
   const { cluster, own } = doctorInput({ read: { ryzen: { kernelLog: [], ...exam } } });
-  return patientsOf(cluster, own)[0] ?? expect.unreachable();
+  return selectDiagnosedNodes(cluster, own)[0] ?? expect.unreachable();
 }
 
 const logged = (minutes: number, text: string) => ryzen({ kernelLog: [`kern: err: [${iso(minutes)}]: ${text}`] });
@@ -62,7 +62,7 @@ it('a log that can no longer be read is not fine, and one that could not be read
   const patient = ryzen();
   const unread: typeof patient = {
     ...patient,
-    exam: (part) => (part === 'kernelLog' ? { status: 'failed', at: readAt, error } : patient.exam(part)),
+    getDetail: (part) => (part === 'kernelLog' ? { status: 'failed', at: readAt, error } : patient.getDetail(part)),
   };
   expect(judgeFaults(clean, unread, false)).toEqual({
     state: 'starting',

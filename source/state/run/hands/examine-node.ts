@@ -1,9 +1,9 @@
 import { namesDisks } from '../../../domain/doctor/kernel-disks.ts';
-import type { Patient } from '../../../domain/doctor/patient.ts';
+import type { DiagnosedNode } from '../../../domain/doctor/patient.ts';
 import { lastValue } from '../../../domain/loaded.ts';
 import { diskDetailParts, faultParts } from '../../../domain/run/faults.ts';
 import type { PartName } from '../../../talosctl/tabs/parts.ts';
-import { examOf } from '../../doctor/select-diagnosis.ts';
+import { createDetailsLookup } from '../../doctor/select-diagnosis.ts';
 import { selectEtcd } from '../../selectors.ts';
 import { readTabs } from '../../tabs/read-tabs.ts';
 import type { HandlerOptions } from '../hands.ts';
@@ -13,7 +13,7 @@ export async function examineNode(
   { cluster, client, feed, now }: Pick<HandlerOptions, 'cluster' | 'client' | 'feed' | 'now'>,
   address: string,
   signal: AbortSignal,
-): Promise<Patient | null> {
+): Promise<DiagnosedNode | null> {
   const state = cluster.getState();
   const node = state.nodes.byId[address];
   if (!node) return null;
@@ -25,7 +25,13 @@ export async function examineNode(
       before,
     );
   const first = await read(faultParts);
-  const hasDiskErrors = namesDisks(lastValue(examOf(first.get(address))('kernelLog')) ?? []);
+  const hasDiskErrors = namesDisks(lastValue(createDetailsLookup(first.get(address))('kernelLog')) ?? []);
   const all = hasDiskErrors ? await read(diskDetailParts, first) : first;
-  return { node, now: now(), exam: examOf(all.get(address)), member: undefined, etcd: selectEtcd(state) };
+  return {
+    node,
+    now: now(),
+    getDetail: createDetailsLookup(all.get(address)),
+    member: undefined,
+    etcd: selectEtcd(state),
+  };
 }

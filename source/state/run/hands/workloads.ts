@@ -87,28 +87,28 @@ export function createWorkloadWatch(
     signal: AbortSignal,
   ) {
     if (!faults || report.state !== 'steady') return report;
-    const patient = await examineNode(options, address, signal);
+    const diagnosed = await examineNode(options, address, signal);
     const isLate = options.now() - (timer.runningSince ?? 0) >= workloadStartMs;
-    return patient ? judgeFaults(faults, patient, isLate) : report;
+    return diagnosed ? judgeFaults(faults, diagnosed, isLate) : report;
   }
 
   return {
     async note(run, node, found, signal) {
       const { starts = 0, before } = turnOf(run)?.own ?? {};
       const earlier = starts > 0 ? before?.workloads : undefined;
-      const [reading, patient] = await Promise.all([
+      const [reading, diagnosed] = await Promise.all([
         read(node, undefined, signal),
         // A retry keeps the first baseline, so that faults caused by the failed attempt still count as new.
         earlier ? null : examineNode(options, node.address, signal),
       ]);
-      const faults = patient ? noteFaults(patient) : earlier?.faults;
+      const faults = diagnosed ? noteFaults(diagnosed) : earlier?.faults;
       const workloads = { ...noteWorkloads(reading, earlier), ...(faults && { faults }) };
       // The checks have their own warning if Kubernetes cannot be read at all.
       const isWarned = options.surveyStore.getState().cluster.kubernetes.status !== 'ok';
       const warnings = Object.entries(reading.unread)
         .filter(([kind]) => kind !== 'DaemonSet pod' || (!isWarned && reading.kubernetesName !== null))
         .map(([kind, reason]) => `the ${kind}s of ${node.name} will not be verified: ${reason}`);
-      if (patient && !faults?.read.includes('dmesg') && !isContainer(patient.node)) {
+      if (diagnosed && !faults?.read.includes('dmesg') && !isContainer(diagnosed.node)) {
         warnings.push(`the kernel log of ${node.name} cannot be read, so new errors in it will not be noticed`);
       }
       last = { step: '', timer: newWorkloadTimer };
