@@ -27,10 +27,10 @@ const plainInAnyShell = /^[A-Za-z0-9_@+:,./-][A-Za-z0-9_@%+=:,./-]*$/;
 export function quoteRemoteWord(word: string): string {
   if (word.includes('\0')) throw new Error('an argument cannot have a NUL');
   if (plainInAnyShell.test(word)) return word;
-  return word === '' ? "''" : word.replaceAll(/['\\!]|[^'\\!]+/g, quotePiece);
+  return word === '' ? "''" : word.replaceAll(/['\\!]|[^'\\!]+/g, quoteSegment);
 }
 
-const quotePiece = (piece: string): string => (/['\\!]/.test(piece) ? `\\${piece}` : `'${piece}'`);
+const quoteSegment = (chunk: string): string => (/['\\!]/.test(chunk) ? `\\${chunk}` : `'${chunk}'`);
 
 /** Joins the arguments into a command line for the remote shell. Throws an Error if one contains a NUL. */
 export function quoteLine(args: readonly string[]): string {

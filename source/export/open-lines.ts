@@ -44,9 +44,9 @@ const parts = new RegExp(part.source, 'g');
  */
 export function splitCommand(text: string): readonly string[] | null {
   const words = text.match(shellWordPattern) ?? [];
-  const pieces = words.map((each) => each.match(parts) ?? []);
-  if (pieces.flat().some((piece) => piece === "'" || piece === '"')) return null;
-  return pieces.map((each) => each.map((piece) => piece.replace(/^(['"])(.*)\1$/s, '$2')).join(''));
+  const segments = words.map((each) => each.match(parts) ?? []);
+  if (segments.flat().some((segment) => segment === "'" || segment === '"')) return null;
+  return segments.map((each) => each.map((segment) => segment.replace(/^(['"])(.*)\1$/s, '$2')).join(''));
 }
 
 const isFile = (path: string): Promise<boolean> =>

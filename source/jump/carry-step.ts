@@ -82,8 +82,8 @@ function follow(access: Access, step: string, known: { out: number; err: number 
     });
     let code: number | null = null;
     let sshOutput = '';
-    ssh.stderr.setEncoding('utf8').on('data', (piece: string) => {
-      sshOutput = (sshOutput + piece).slice(-kept);
+    ssh.stderr.setEncoding('utf8').on('data', (chunk: string) => {
+      sshOutput = (sshOutput + chunk).slice(-kept);
     });
     const read = createFrameReader((frame) => {
       // The result is unknown, so this is reported as a killed talosctl. The cluster's state shows what happened.
@@ -95,7 +95,7 @@ function follow(access: Access, step: string, known: { out: number; err: number 
       }
     });
     const filter = createMarkFilter();
-    ssh.stdout.on('data', (piece: Buffer) => read(filter(piece)));
+    ssh.stdout.on('data', (chunk: Buffer) => read(filter(chunk)));
     ssh.on('error', () => resolve(null));
     ssh.on('close', (exitCode) => {
       if (exitCode === 255) access.failed(behindMark(sshOutput));

@@ -17,18 +17,18 @@ export function dialThrough(sshTarget: SshTarget, to: string): Duplex {
   // `Duplex.from` is not used, because it drops received data when the other side closes first, as servers do.
   const stream = new Duplex({
     read: () => void ssh.stdout.resume(),
-    write: (piece: Buffer, _, done) => void ssh.stdin.write(piece, () => done()),
+    write: (chunk: Buffer, _, done) => void ssh.stdin.write(chunk, () => done()),
     final: (done) => void ssh.stdin.end(() => done()),
     destroy(error, done) {
       ssh.kill();
       done(error);
     },
   });
-  ssh.stdout.on('data', (piece: Buffer) => {
-    if (!stream.push(piece)) ssh.stdout.pause();
+  ssh.stdout.on('data', (chunk: Buffer) => {
+    if (!stream.push(chunk)) ssh.stdout.pause();
   });
-  ssh.stderr.setEncoding('utf8').on('data', (piece: string) => {
-    stderrTail = (stderrTail + piece).slice(-kept);
+  ssh.stderr.setEncoding('utf8').on('data', (chunk: string) => {
+    stderrTail = (stderrTail + chunk).slice(-kept);
   });
   // stdin breaks when the connection is lost, which the `close` handler reports.
   ssh.stdin.on('error', () => {});

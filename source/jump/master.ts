@@ -48,13 +48,13 @@ export function startMaster(
   /** This is true once our remote script runs. Until then, the last line comes from another program. */
   let hasBegun = false;
   let last = '';
-  ssh.stderr.setEncoding('utf8').on('data', (piece: string) => {
-    sshOutput = (sshOutput + piece).slice(-kept);
+  ssh.stderr.setEncoding('utf8').on('data', (chunk: string) => {
+    sshOutput = (sshOutput + chunk).slice(-kept);
     // A refused session is not printed, because either our own message reports it or it does not matter.
-    if (isAsking && !isConnected && !refusedSession.test(piece)) process.stderr.write(piece);
+    if (isAsking && !isConnected && !refusedSession.test(chunk)) process.stderr.write(chunk);
   });
-  ssh.stdout.setEncoding('utf8').on('data', (piece: string) => {
-    const lines = (line + piece).split('\n');
+  ssh.stdout.setEncoding('utf8').on('data', (chunk: string) => {
+    const lines = (line + chunk).split('\n');
     line = lines.pop() ?? '';
     isConnected ||= lines.length > 0;
     hasBegun ||= lines.some((one) => one.endsWith(mark));
@@ -129,9 +129,9 @@ export function startBareMaster(sshTarget: SshTarget, isAsking: boolean, events:
       const done = (): void => resolve();
       spawn('ssh', controlArguments(sshTarget, order), { stdio: 'ignore' }).on('error', done).on('exit', done);
     });
-  ssh.stderr.setEncoding('utf8').on('data', (piece: string) => {
-    sshOutput = (sshOutput + piece).slice(-kept);
-    if (isAsking) process.stderr.write(piece);
+  ssh.stderr.setEncoding('utf8').on('data', (chunk: string) => {
+    sshOutput = (sshOutput + chunk).slice(-kept);
+    if (isAsking) process.stderr.write(chunk);
   });
   ssh.on('error', () => end('', 'not-started'));
   ssh.on('close', (code) => {

@@ -25,8 +25,8 @@ function collector(maxLength: number) {
   const decoder = new StringDecoder('utf8');
   let text = '';
   return {
-    add(piece: Buffer): string {
-      const more = decoder.write(piece);
+    add(chunk: Buffer): string {
+      const more = decoder.write(chunk);
       text += more;
       if (text.length > maxLength) text = text.slice(text.length - maxLength);
       return more;
@@ -97,13 +97,13 @@ export function createRunnerThere(
     const end = await own(call, call.timeoutMs, (worker, args, endEarly) =>
       worker.run(
         args,
-        (piece) => {
-          if (onOutput) return onOutput(stdout.add(piece));
-          length += piece.length;
+        (chunk) => {
+          if (onOutput) return onOutput(stdout.add(chunk));
+          length += chunk.length;
           if (length > outputLimit.stdout) endEarly('output-limit');
-          else stdout.add(piece);
+          else stdout.add(chunk);
         },
-        (piece) => void stderr.add(piece),
+        (chunk) => void stderr.add(chunk),
       ),
     );
     return { ...end, stdout: stdout.text(), stderr: stderr.text() || end.stderr };
@@ -114,11 +114,11 @@ export function createRunnerThere(
     const end = await own(call, Number.POSITIVE_INFINITY, (worker, args) =>
       worker.run(
         args,
-        (piece) => {
-          if (!call.signal.aborted) call.onBytes(piece);
+        (chunk) => {
+          if (!call.signal.aborted) call.onBytes(chunk);
         },
-        (piece) => {
-          const more = stderr.add(piece);
+        (chunk) => {
+          const more = stderr.add(chunk);
           if (!call.signal.aborted) call.onErrors?.(more);
         },
       ),

@@ -11,11 +11,11 @@ const line = Buffer.from(`${mark}\n`);
 const nothing = Buffer.alloc(0);
 
 /** Returns a filter for chunked output that lets through only what follows the marker. */
-export function createMarkFilter(): (piece: Buffer) => Buffer {
+export function createMarkFilter(): (chunk: Buffer) => Buffer {
   let before: Buffer | null = nothing;
-  return (piece) => {
-    if (before === null) return piece;
-    const known = Buffer.concat([before, piece]);
+  return (chunk) => {
+    if (before === null) return chunk;
+    const known = Buffer.concat([before, chunk]);
     const at = known.indexOf(line);
     before = at < 0 ? known.subarray(-line.length) : null;
     return at < 0 ? nothing : known.subarray(at + line.length);

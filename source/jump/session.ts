@@ -22,8 +22,8 @@ interface SessionOptions {
 /** Pipes the output that follows the marker. Resolves to the write error's message, or null on success. */
 function write(output: Readable, into: Writable): Promise<string | null> {
   const filter = createMarkFilter();
-  async function* behind(pieces: AsyncIterable<Buffer>) {
-    for await (const piece of pieces) yield filter(piece);
+  async function* behind(chunks: AsyncIterable<Buffer>) {
+    for await (const chunk of chunks) yield filter(chunk);
   }
   return promises.pipeline(output, behind, into).then(
     () => null,
@@ -46,12 +46,12 @@ export function runThere(
     const captured = { stdout: '', stderr: '' };
     const written = into ? write(ssh.stdout, into) : null;
     if (!into) {
-      ssh.stdout.setEncoding('utf8').on('data', (piece: string) => {
-        captured.stdout += piece;
+      ssh.stdout.setEncoding('utf8').on('data', (chunk: string) => {
+        captured.stdout += chunk;
       });
     }
-    ssh.stderr.setEncoding('utf8').on('data', (piece: string) => {
-      captured.stderr += piece;
+    ssh.stderr.setEncoding('utf8').on('data', (chunk: string) => {
+      captured.stderr += chunk;
     });
     ssh.on('error', ({ message }) => resolve({ exitCode: 255, stdout: '', stderr: message }));
     ssh.on('close', async (exitCode) => {

@@ -119,7 +119,7 @@ export type StepReply =
   | { readonly kind: 'gone' };
 
 /** Parses frames from chunks of any length. Throws an Error for anything that is not a frame. */
-export function createFrameReader(onFrame: (frame: StepReply) => void): (piece: Buffer) => void {
+export function createFrameReader(onFrame: (frame: StepReply) => void): (chunk: Buffer) => void {
   let head = '';
   let open: { readonly kind: 'out' | 'err'; readonly left: number } | null = null;
 
@@ -132,26 +132,26 @@ export function createFrameReader(onFrame: (frame: StepReply) => void): (piece: 
   }
 
   /** Returns how many bytes of the chunk belong to the frame. */
-  function takeBytes({ kind, left }: NonNullable<typeof open>, piece: Buffer): number {
-    const bytes = piece.subarray(0, left);
+  function takeBytes({ kind, left }: NonNullable<typeof open>, chunk: Buffer): number {
+    const bytes = chunk.subarray(0, left);
     open = bytes.length === left ? null : { kind, left: left - bytes.length };
     onFrame({ kind, bytes });
     return bytes.length;
   }
 
   /** Returns how many bytes of the chunk belong to the header, including its line ending. */
-  function takeHead(piece: Buffer): number {
-    const end = piece.indexOf(10);
-    head += piece.toString('latin1', 0, end === -1 ? piece.length : end);
-    if (end === -1) return piece.length;
+  function takeHead(chunk: Buffer): number {
+    const end = chunk.indexOf(10);
+    head += chunk.toString('latin1', 0, end === -1 ? chunk.length : end);
+    if (end === -1) return chunk.length;
     const line = head;
     head = '';
     begin(line);
     return end + 1;
   }
 
-  return (piece) => {
-    for (let rest = piece; rest.length > 0; ) {
+  return (chunk) => {
+    for (let rest = chunk; rest.length > 0; ) {
       rest = rest.subarray(open === null ? takeHead(rest) : takeBytes(open, rest));
     }
   };

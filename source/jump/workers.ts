@@ -4,7 +4,7 @@ import { mark as beginning, behindMark, requestLine } from './scripts.ts';
 
 /** Receives the stdout or the stderr of a program on the jump host (`workerLine` in scripts.ts). */
 interface MarkedListener {
-  onBytes(piece: Buffer): void;
+  onBytes(chunk: Buffer): void;
   /** No output follows this call. */
   onEnd(exitCode: number): void;
 }
@@ -20,7 +20,7 @@ function begun(bytes: Buffer, mark: Buffer): number {
 }
 
 /** Reads output in chunks of any length, and passes on the text between the markers as soon as it arrives. */
-export function readMarked(name: string, { onBytes, onEnd }: MarkedListener): (piece: Buffer) => void {
+export function readMarked(name: string, { onBytes, onEnd }: MarkedListener): (chunk: Buffer) => void {
   const mark = Buffer.from(`\x1e${name} `);
   let place: 'before' | 'between' | 'behind' | 'over' = 'before';
   let held: Buffer = nothing;
@@ -44,8 +44,8 @@ export function readMarked(name: string, { onBytes, onEnd }: MarkedListener): (p
     onEnd(Number(bytes.toString('latin1', 0, end)));
   }
 
-  return (piece) => {
-    let rest: Buffer | null = held.length === 0 ? piece : Buffer.concat([held, piece]);
+  return (chunk) => {
+    let rest: Buffer | null = held.length === 0 ? chunk : Buffer.concat([held, chunk]);
     while (rest !== null && (place === 'before' || place === 'between')) rest = behindMark(rest);
     if (rest !== null && place === 'behind') readExitCode(rest);
   };
@@ -63,7 +63,7 @@ export interface Worker {
   kill(): void;
 }
 
-type Hear = (piece: Buffer) => void;
+type Hear = (chunk: Buffer) => void;
 
 interface WorkerEvents {
   /** This is called when the worker can run programs. */
@@ -85,17 +85,17 @@ function openWorker(session: ChildProcessWithoutNullStreams, { onReady, onEnd }:
   let finish: ((exitCode: number | null) => void) | null = null;
   const { stdin, stdout, stderr } = session;
 
-  stdout.on('data', (piece: Buffer) => {
-    hearStdout(piece);
+  stdout.on('data', (chunk: Buffer) => {
+    hearStdout(chunk);
     if (isReady) return;
-    heard = (heard + piece.toString('latin1')).slice(-kept);
+    heard = (heard + chunk.toString('latin1')).slice(-kept);
     if (!heard.includes(`${beginning}\n`)) return;
     isReady = true;
     onReady();
   });
-  stderr.on('data', (piece: Buffer) => {
-    if (finish) hearStderr(piece);
-    else errorOutput = (errorOutput + piece.toString()).slice(-kept);
+  stderr.on('data', (chunk: Buffer) => {
+    if (finish) hearStderr(chunk);
+    else errorOutput = (errorOutput + chunk.toString()).slice(-kept);
   });
   // stdin breaks when the connection is lost, which the `close` handler reports.
   stdin.on('error', () => {});

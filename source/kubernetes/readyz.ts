@@ -48,8 +48,8 @@ async function readResponse(sent: http.ClientRequest): Promise<{ readonly status
     sent.on('response', resolve).on('error', reject).end();
   });
   let text = '';
-  for await (const piece of response.setEncoding('utf8')) {
-    text += piece;
+  for await (const chunk of response.setEncoding('utf8')) {
+    text += chunk;
     if (text.length > maxResponseLength) break;
   }
   return { status: response.statusCode ?? 0, text };

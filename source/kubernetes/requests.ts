@@ -86,14 +86,14 @@ function send(url: URL, options: http.RequestOptions, body?: string): Promise<ht
 const maxResponseBytes = 32 * 1024 * 1024;
 
 async function textOf(connection: ApiConnection, response: http.IncomingMessage): Promise<string> {
-  const pieces: Buffer[] = [];
+  const chunks: Buffer[] = [];
   let size = 0;
-  for await (const piece of response as AsyncIterable<Buffer>) {
-    size += piece.length;
+  for await (const chunk of response as AsyncIterable<Buffer>) {
+    size += chunk.length;
     if (size > maxResponseBytes) throw tooMuch(connection);
-    pieces.push(piece);
+    chunks.push(chunk);
   }
-  return Buffer.concat(pieces).toString();
+  return Buffer.concat(chunks).toString();
 }
 
 export interface ApiResponse {

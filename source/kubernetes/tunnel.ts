@@ -54,11 +54,11 @@ const socks5: Handshake = async (socket, read, { username, password }, server) =
   return null;
 };
 
-function readerOf(pieces: AsyncIterator<Buffer[]>): Read {
+function readerOf(chunks: AsyncIterator<Buffer[]>): Read {
   let held = Buffer.alloc(0);
   return async (count) => {
     while (held.length < count) {
-      const { done, value } = await pieces.next();
+      const { done, value } = await chunks.next();
       if (done) throw new Error('closed');
       held = Buffer.concat([held, ...value]);
     }
@@ -101,16 +101,16 @@ const tunnelMs = 10_000;
 async function negotiate(socket: Socket, proxy: URL, server: URL): Promise<string | null> {
   const late = Object.assign(new Error('timed out'), { code: 'ETIMEDOUT' });
   const timer = setTimeout(() => socket.destroy(late), tunnelMs);
-  const pieces = on(socket, 'data', { close: ['close'] });
+  const chunks = on(socket, 'data', { close: ['close'] });
   try {
     const handshake = proxy.protocol.startsWith('socks') ? socks5 : httpConnect;
-    return await handshake(socket, readerOf(pieces), proxy, server);
+    return await handshake(socket, readerOf(chunks), proxy, server);
   } catch (error) {
     const { code = 'ECONNRESET' } = error as NodeJS.ErrnoException;
     return socketProblems[code] ?? `failed (${code})`;
   } finally {
     clearTimeout(timer);
-    await pieces.return?.();
+    await chunks.return?.();
   }
 }
 
@@ -132,13 +132,13 @@ export function tunnelThrough(proxy: URL, server: URL, failure: (what: string) =
       tunnel.destroy(failure(problem));
       return false;
     }
-    socket.on('data', (piece: Buffer) => tunnel.push(piece) || socket.pause());
+    socket.on('data', (chunk: Buffer) => tunnel.push(chunk) || socket.pause());
     socket.on('close', () => tunnel.push(null));
     return true;
   });
   const tunnel: Duplex = new Duplex({
     read: () => void socket.resume(),
-    write: (piece: Buffer, _, done) => void isOpen.then((is) => is && socket.write(piece, () => done())),
+    write: (chunk: Buffer, _, done) => void isOpen.then((is) => is && socket.write(chunk, () => done())),
     final: (done) => void socket.end(() => done()),
     destroy(error, done) {
       socket.destroy();

@@ -5,7 +5,7 @@ import { type StepState, stateOfStep, stepFiles } from './step-state.ts';
 const readMs = 100;
 /** The process is checked less often than its output, because without /proc each check starts `ps`. */
 const pollsPerProcessCheck = 10;
-const pieceBytes = 256 * 1024;
+const maxChunkBytes = 256 * 1024;
 
 export type StepOutput = 'stdout' | 'stderr';
 
@@ -24,14 +24,14 @@ interface Reader {
 
 function openReader(file: string): Reader {
   const decoder = new StringDecoder('utf8');
-  const bytes = Buffer.alloc(pieceBytes);
+  const bytes = Buffer.alloc(maxChunkBytes);
   let descriptor: number | null = null;
   let position = 0;
   return {
     next() {
       try {
         descriptor ??= openSync(file, 'r');
-        const length = readSync(descriptor, bytes, 0, pieceBytes, position);
+        const length = readSync(descriptor, bytes, 0, maxChunkBytes, position);
         position += length;
         return decoder.write(bytes.subarray(0, length));
       } catch {

@@ -40,8 +40,8 @@ function signalGroup({ pid }: ChildProcess, signal: 'SIGTERM' | 'SIGKILL'): void
 function keepEnd(...streams: readonly Readable[]): () => string {
   let text = '';
   for (const stream of streams) {
-    stream.setEncoding('utf8').on('data', (piece: string) => {
-      text = (text + piece).slice(-kept);
+    stream.setEncoding('utf8').on('data', (chunk: string) => {
+      text = (text + chunk).slice(-kept);
     });
   }
   return () => text;

@@ -180,8 +180,8 @@ const maxKeyLength = 300;
 export async function nodesIn(file: string, signal: AbortSignal): Promise<readonly string[]> {
   const names = new Set<string>();
   let end = '';
-  for await (const piece of createReadStream(file, { encoding: 'latin1', highWaterMark: 2 ** 20, signal })) {
-    const text = `${end}${piece}`;
+  for await (const chunk of createReadStream(file, { encoding: 'latin1', highWaterMark: 2 ** 20, signal })) {
+    const text = `${end}${chunk}`;
     for (const [, name = ''] of text.matchAll(nodeKey)) names.add(name);
     end = text.slice(-maxKeyLength);
   }

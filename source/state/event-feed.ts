@@ -27,8 +27,8 @@ export function followEvents(
   return channel.follow(nodes, {
     command: ['events', ...past],
     signal,
-    onBytes(piece) {
-      const events = reader.push(splitter.push(piece));
+    onBytes(chunk) {
+      const events = reader.push(splitter.push(chunk));
       onEvents(only === undefined ? events : events.map((event) => ({ ...event, node: only })));
     },
   });

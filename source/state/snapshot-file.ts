@@ -94,8 +94,8 @@ async function digestsOf(file: string, bytes: number, signal: AbortSignal): Prom
   const end = bytes - checksumBytes;
   const checksum: Buffer[] = [];
   let at = 0;
-  for await (const piece of createReadStream(file, { signal })) {
-    const data = piece as Buffer;
+  for await (const chunk of createReadStream(file, { signal })) {
+    const data = chunk as Buffer;
     whole.update(data);
     const ofDatabase = Math.max(0, Math.min(data.length, end - at));
     database.update(data.subarray(0, ofDatabase));

@@ -22,15 +22,15 @@ export async function takeFile(
 ): Promise<TakenFile> {
   const enough = new AbortController();
   const limit = AbortSignal.timeout(readTimeoutMs);
-  const pieces: Buffer[] = [];
+  const chunks: Buffer[] = [];
   let length = 0;
   const end = await follow([address], {
     command: ['read', path],
     signal: AbortSignal.any([wanted, enough.signal, limit]),
-    onBytes(piece) {
+    onBytes(chunk) {
       // The bytes are copied, because the buffer is valid only during this callback.
-      pieces.push(Buffer.from(piece));
-      length += piece.length;
+      chunks.push(Buffer.from(chunk));
+      length += chunk.length;
       if (length > maxNodeFileBytes) enough.abort();
     },
   });
@@ -39,5 +39,5 @@ export async function takeFile(
     : limit.aborted
       ? `only what arrived within ${readTimeoutMs / 1000} s is shown`
       : null;
-  return { bytes: Buffer.concat(pieces).subarray(0, maxNodeFileBytes), cut, end };
+  return { bytes: Buffer.concat(chunks).subarray(0, maxNodeFileBytes), cut, end };
 }

@@ -39,9 +39,9 @@ export function certificateRunner(runner: Runner, notAfter: () => number | null)
     },
     async follow(call) {
       let hasOutput = false;
-      const onBytes = (piece: Buffer): void => {
+      const onBytes = (chunk: Buffer): void => {
         hasOutput = true;
-        call.onBytes(piece);
+        call.onBytes(chunk);
       };
       const end = await runner.follow({ ...call, onBytes });
       const failure = explain(end, hasOutput);

@@ -42,14 +42,14 @@ export function startChild(file: string, args: readonly string[], options: Child
 
 /** Collects up to `limit` characters and drops the rest. Returns a function that gets the text so far. */
 export function collectText(stream: Readable | null, limit: number, onOverflow: () => void): () => string {
-  const pieces: string[] = [];
+  const chunks: string[] = [];
   let room = limit;
-  stream?.setEncoding('utf8').on('data', (piece: string) => {
-    if (room > 0) pieces.push(piece.slice(0, room));
-    if (piece.length > room) onOverflow();
-    room = Math.max(0, room - piece.length);
+  stream?.setEncoding('utf8').on('data', (chunk: string) => {
+    if (room > 0) chunks.push(chunk.slice(0, room));
+    if (chunk.length > room) onOverflow();
+    room = Math.max(0, room - chunk.length);
   });
-  return () => pieces.join('');
+  return () => chunks.join('');
 }
 
 /** A child gets this long to exit after SIGTERM. A stalled `talosctl logs` never does. */

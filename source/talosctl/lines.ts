@@ -4,15 +4,15 @@ const maxLineLength = 65_536;
 /** Splits a stream of bytes into lines of text. Invalid UTF-8 becomes U+FFFD. */
 export interface LineSplitter {
   /** Returns the lines that this chunk completes. */
-  push(piece: Uint8Array): readonly string[];
+  push(chunk: Uint8Array): readonly string[];
 }
 
 export function createLineSplitter(): LineSplitter {
   const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
   let open = '';
   return {
-    push(piece) {
-      const lines = decoder.decode(piece, { stream: true }).split('\n');
+    push(chunk) {
+      const lines = decoder.decode(chunk, { stream: true }).split('\n');
       lines[0] = open + (lines[0] ?? '');
       open = (lines.pop() ?? '').slice(0, maxLineLength);
       return lines.map((line) => line.slice(0, maxLineLength).replace(/\r$/, ''));

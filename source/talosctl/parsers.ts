@@ -76,21 +76,21 @@ interface Sorted<R> {
 
 /** Each entry is a parsed value with the node that it names, or null if it could not be parsed. */
 export function sortByNode<R>(
-  pieces: readonly ({ readonly node: string | null | undefined; readonly value: R } | null)[],
+  entries: readonly ({ readonly node: string | null | undefined; readonly value: R } | null)[],
   requested: readonly string[],
 ): Sorted<R> {
   const byNode = new Map<string, R[]>();
   const ownerOf = ownership(requested);
   let unnamed = false;
   let garbage = false;
-  for (const piece of pieces) {
-    const owner = piece && ownerOf(piece.node);
-    if (piece && owner) {
+  for (const entry of entries) {
+    const owner = entry && ownerOf(entry.node);
+    if (entry && owner) {
       const own = byNode.get(owner);
       // The list is extended in place, because some responses are long.
-      if (own) own.push(piece.value);
-      else byNode.set(owner, [piece.value]);
-    } else if (piece && !piece.node) unnamed = true;
+      if (own) own.push(entry.value);
+      else byNode.set(owner, [entry.value]);
+    } else if (entry && !entry.node) unnamed = true;
     else garbage = true;
   }
   return { byNode, unnamed, garbage };
@@ -103,15 +103,15 @@ export function sortByNode<R>(
 export function resourceParser<T>(read: ResourceReader<T>, absent: 'null-when-none' | 'required'): Parser<T> {
   return (stdout, requested, answered) => {
     const stream = readJsonStream(stdout);
-    const pieces = stream.objects.map((object) => {
+    const entries = stream.objects.map((object) => {
       const resource = asResource(object);
       return resource && { node: resource.node, value: resource };
     });
-    const sorted = sortByNode(pieces, requested);
+    const sorted = sortByNode(entries, requested);
     const garbage = sorted.garbage || stream.broken;
     const mayBeAbsent = (node: string): boolean => absent === 'null-when-none' && !garbage && answered(node);
     // If a node may have any number of resources, the node at which the output broke off may be incomplete.
-    const cutOff = absent === 'null-when-none' && stream.broken ? ownership(requested)(pieces.at(-1)?.node) : null;
+    const cutOff = absent === 'null-when-none' && stream.broken ? ownership(requested)(entries.at(-1)?.node) : null;
     const values = new Map<string, T>();
     const unreadable = new Map<string, string>();
     for (const node of requested) {
@@ -130,14 +130,14 @@ export function resourceParser<T>(read: ResourceReader<T>, absent: 'null-when-no
 /** A line that does not start with a node continues the cell above, and does not count as a bad row. */
 function withUnreadableRows(
   rows: readonly Row[],
-  pieces: readonly unknown[],
+  entries: readonly unknown[],
   requested: readonly string[],
 ): Map<string, string> {
-  const named = new Set([...requested, ...rows.flatMap(({ NODE }, at) => (pieces[at] && NODE) || [])]);
+  const named = new Set([...requested, ...rows.flatMap(({ NODE }, at) => (entries[at] && NODE) || [])]);
   const ownerOf = ownership(requested);
   return new Map(
     rows.flatMap((row, at) => {
-      const owner = !pieces[at] && named.has(row.NODE ?? '') && ownerOf(row.NODE);
+      const owner = !entries[at] && named.has(row.NODE ?? '') && ownerOf(row.NODE);
       return owner ? [[owner, `unknown row ${quoteOutput(Object.values(row).join(' '))}`] as const] : [];
     }),
   );
@@ -151,15 +151,15 @@ function tableParser<R, T>(
 ): Parser<T> {
   return (stdout, requested, _answered, now) => {
     const rows = readTable(stdout, ['NODE', ...firstColumns]);
-    const pieces = (rows ?? []).map((row) => {
+    const entries = (rows ?? []).map((row) => {
       const value = readRow(row, now);
       return value && { node: row.NODE, value };
     });
-    const { byNode, unnamed, garbage } = sortByNode(pieces, requested);
+    const { byNode, unnamed, garbage } = sortByNode(entries, requested);
     // If the output is cut off within a line, that line's node may be missing further rows.
     const isWhole = stdout === '' || stdout.endsWith('\n');
     const cutOff = isWhole ? null : ownership(requested)(rows?.at(-1)?.NODE);
-    const unreadable = withUnreadableRows((rows ?? []).slice(0, isWhole ? undefined : -1), pieces, requested);
+    const unreadable = withUnreadableRows((rows ?? []).slice(0, isWhole ? undefined : -1), entries, requested);
     const whole = [...byNode].filter(([node]) => node !== cutOff && !unreadable.has(node));
     const values = new Map<string, T>();
     for (const [node, list] of whole) {
@@ -271,12 +271,12 @@ export function wholeText<T>(read: (text: string) => T): Parser<T> {
 /** Parses `version --json`, one object per node. 1.14 names no node, so identical objects apply to all. */
 export const parseVersion: Parser<VersionInfo> = (stdout, requested, answered) => {
   const stream = readJsonStream(stdout);
-  const pieces = stream.objects.map(readVersion);
-  const { byNode, unnamed, garbage } = sortByNode(pieces, requested);
+  const entries = stream.objects.map(readVersion);
+  const { byNode, unnamed, garbage } = sortByNode(entries, requested);
   const nodes = requested.filter(answered);
-  const [first, ...others] = new Set(pieces.map((piece) => JSON.stringify(piece)));
-  const isSame = first !== undefined && others.length === 0 && pieces.length === nodes.length && !stream.broken;
-  const value = pieces[0]?.value;
+  const [first, ...others] = new Set(entries.map((entry) => JSON.stringify(entry)));
+  const isSame = first !== undefined && others.length === 0 && entries.length === nodes.length && !stream.broken;
+  const value = entries[0]?.value;
   const unreadable = new Map<string, string>();
   if (unnamed && isSame && value !== undefined) {
     return { values: new Map(nodes.map((node) => [node, value])), unreadable, unnamed: false, garbage };
@@ -288,11 +288,11 @@ export const parseVersion: Parser<VersionInfo> = (stdout, requested, answered) =
 /** Parses plain `version` into one text per node. */
 export const parseVersionNames: Parser<string> = (stdout, requested) => {
   const [, ...blocks] = stdout.split(/^\tNODE: +/m);
-  const pieces = blocks.map((block) => {
+  const entries = blocks.map((block) => {
     const [node = '', ...lines] = block.trimEnd().split('\n');
     return { node: node.trim(), value: lines.join('\n') };
   });
-  const { byNode, unnamed, garbage } = sortByNode(pieces, requested);
+  const { byNode, unnamed, garbage } = sortByNode(entries, requested);
   const values = new Map([...byNode].map(([node, list]) => [node, only(list)]));
   return { values, unreadable: new Map(), unnamed, garbage };
 };

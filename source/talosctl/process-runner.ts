@@ -151,12 +151,12 @@ export function createProcessRunner(program: Program, identity: Identity): Runne
     let stderr = '';
     const listen = (child: Child): void => {
       // Each chunk is handled before the next is read, so talosctl waits and no output piles up here.
-      child.stdout?.on('data', (piece: Buffer) => {
-        if (!call.signal.aborted) call.onBytes(piece);
+      child.stdout?.on('data', (chunk: Buffer) => {
+        if (!call.signal.aborted) call.onBytes(chunk);
       });
-      child.stderr?.setEncoding('utf8').on('data', (piece: string) => {
-        stderr = (stderr + piece).slice(-streamErrorLimit);
-        if (!call.signal.aborted) call.onErrors?.(piece);
+      child.stderr?.setEncoding('utf8').on('data', (chunk: string) => {
+        stderr = (stderr + chunk).slice(-streamErrorLimit);
+        if (!call.signal.aborted) call.onErrors?.(chunk);
       });
     };
     const ended = await own(call, Number.POSITIVE_INFINITY, listen, { environment: forStream });

@@ -115,7 +115,7 @@ export interface RunClient {
     path: string,
     isPlain: boolean,
     via: Via,
-    onOutput?: (piece: string) => void,
+    onOutput?: (chunk: string) => void,
   ): Promise<Reading<SupportReport>>;
 }
 

@@ -21,7 +21,7 @@ export interface Call extends Target {
   /** The path that the command writes to. If talosctl runs on a jump host, it writes the file there. */
   readonly writes?: string;
   /** Receives stdout as it arrives. The output is then left out of the result and has no size limit. */
-  readonly onOutput?: (piece: string) => void;
+  readonly onOutput?: (chunk: string) => void;
 }
 
 /** Even if the call failed, stdout is useful because it has the output of the healthy nodes. */
@@ -44,7 +44,7 @@ export interface StreamCall extends Target {
   readonly command: readonly string[];
   readonly signal: AbortSignal;
   /** Receives stdout as it arrives. The buffer is only valid during the callback, so copy it to retain it. */
-  readonly onBytes: (piece: Buffer) => void;
+  readonly onBytes: (chunk: Buffer) => void;
   /** Receives stderr as it arrives. A stream of several nodes reports one node's errors there and continues. */
   readonly onErrors?: (text: string) => void;
 }

@@ -14,7 +14,7 @@ const maxPayloadBytes = 74_994;
  * GNU screen limits a DCS string to 768 bytes since 4.2.1 (2014), and to 512 or 256 before, and prints the excess as
  * text. The oldest limit works everywhere and costs only four bytes per chunk.
  */
-const screenPiece = 252;
+const screenChunkBytes = 252;
 
 /** This matches the Linux console and serial consoles (systemd sets vt220 for those). */
 const consoles = /^(?:dumb|linux|vt\d+)(?:-|$)/;
@@ -53,6 +53,6 @@ export function clipboardSequence(
 
 /** GNU screen passes everything between DCS and ST through unchanged. */
 export function throughScreen(sequence: string): string {
-  const pieces = sequence.match(new RegExp(`[\\s\\S]{1,${screenPiece}}`, 'g')) ?? [];
-  return pieces.map((piece) => `\x1bP${piece}\x1b\\`).join('');
+  const chunks = sequence.match(new RegExp(`[\\s\\S]{1,${screenChunkBytes}}`, 'g')) ?? [];
+  return chunks.map((chunk) => `\x1bP${chunk}\x1b\\`).join('');
 }

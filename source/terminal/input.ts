@@ -41,7 +41,7 @@ const report = new RegExp(
 const begun = /\x1b(?:\](?:1(?:1(?:;[^\x07\x1b]*\x1b?)?)?)?|\[(?:<[\d;]*|M[\s\S]{0,2}|\?[\d;]*\$?|[03])?)$/;
 
 /** Removes reports from the input, even if they arrive split or late. Pasted text is left unchanged. */
-export function createReportReader(reports: Reports): (piece: string) => string {
+export function createReportReader(reports: Reports): (chunk: string) => string {
   let held = '';
   let isPasting = false;
   let endedInEscape = false;
@@ -65,11 +65,11 @@ export function createReportReader(reports: Reports): (piece: string) => string 
     });
   };
 
-  return (piece) => {
+  return (chunk) => {
     // People type "[I" too, so it is a focus report only right after an escape character that came alone.
-    const isCutFocus = endedInEscape && !isPasting && /^\[[IO]/.test(piece);
-    const parts = ((isCutFocus ? '\x1b' : held) + piece).split(pasteMarks);
-    endedInEscape = piece.endsWith('\x1b');
+    const isCutFocus = endedInEscape && !isPasting && /^\[[IO]/.test(chunk);
+    const parts = ((isCutFocus ? '\x1b' : held) + chunk).split(pasteMarks);
+    endedInEscape = chunk.endsWith('\x1b');
     held = '';
     return parts
       .map((part, index) => {
@@ -168,10 +168,10 @@ export function openInput({ stdin, stdout, output, questions, reports, onUsed }:
   };
 
   const read = (): unknown => {
-    const piece: unknown = stdin.read();
+    const chunk: unknown = stdin.read();
     // Ink sets an encoding on stdin, so data arrives as strings.
-    if (typeof piece !== 'string') return piece;
-    const keys = readReports(piece);
+    if (typeof chunk !== 'string') return chunk;
+    const keys = readReports(chunk);
     if (keys !== '') onUsed();
     return keys;
   };

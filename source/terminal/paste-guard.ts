@@ -25,18 +25,18 @@ export function guardPaste(stdin: ReadStream): { stop(): void } {
   };
 
   const onData = (chunk: string | Buffer): void => {
-    const piece = chunk.toString();
-    if (isOpen && piece === interrupt) {
+    const input = chunk.toString();
+    if (isOpen && input === interrupt) {
       end(interrupt);
       return;
     }
-    const text = before + piece;
+    const text = before + input;
     before = text.slice(1 - pasteEnd.length);
     const [started, ended] = [text.lastIndexOf(pasteStart), text.lastIndexOf(pasteEnd)];
     const wasOpen = isOpen;
     if (started >= 0 || ended >= 0) isOpen = started > ended;
     // A single key press is not part of the paste, so it does not extend the timeout.
-    if (wasOpen && isOpen && piece.length === 1) return;
+    if (wasOpen && isOpen && input.length === 1) return;
     if (timer) clearTimeout(timer);
     timer = isOpen ? setTimeout(() => end(''), cutOffMs) : null;
   };

@@ -130,7 +130,7 @@ export function sliceColumns(text: string, start: number, columns: number): Colu
     : { from, to: Math.max(from, to), halfBefore };
 }
 
-function pieces(word: string, columns: number): readonly string[] {
+function splitLongWord(word: string, columns: number): readonly string[] {
   if (displayWidth(word) <= columns) return [word];
   const parts: string[] = [];
   let part = '';
@@ -149,7 +149,7 @@ export function wrapWords(text: string, columns: number): readonly string[] {
   const width = Math.max(2, columns);
   const lines: string[] = [];
   let line = '';
-  for (const word of text.split(' ').flatMap((whole) => pieces(whole, width))) {
+  for (const word of text.split(' ').flatMap((whole) => splitLongWord(whole, width))) {
     const longer = line === '' ? word : `${line} ${word}`;
     if (displayWidth(longer) <= width) line = longer;
     else {

@@ -8,7 +8,7 @@ import { displayWidth, toWidth, wrapWords } from '../text/width.ts';
 import { Lines, LineText } from './components/lines.tsx';
 import { splitInput } from './input/keys.ts';
 import { inkOptions } from './start.tsx';
-import { blank, type Line, piece } from './text/lines.ts';
+import { blank, type Line, span } from './text/lines.ts';
 
 // ink-table is CommonJS, so the default import is its module.exports with every bundler.
 const Table = inkTable.default;
@@ -120,9 +120,9 @@ function SearchedLocations({ missing, columns }: Pick<WelcomeProps, 'missing'> &
 /** The keys appear right below the text. If the terminal is too short, the text is cut and the keys stay. */
 function choiceLines({ isWithoutCluster }: MissingSetupInfo): readonly Line[] {
   const choice = (key: string, text: string, note = ''): Line => [
-    piece(` ${key}`, 'accent'),
-    piece(` ${text}`),
-    piece(note, 'dim'),
+    span(` ${key}`, 'accent'),
+    span(` ${text}`),
+    span(note, 'dim'),
   ];
   return [
     blank,
@@ -147,7 +147,7 @@ export function Welcome({ missing, onChoice }: WelcomeProps): ReactElement {
     <Box flexDirection="column" width="100%" height={rows} overflow="hidden">
       <Box flexDirection="column" overflow="hidden">
         <Box flexDirection="column" flexShrink={0}>
-          <LineText line={[piece(' talos-tui', 'accent'), piece(' · watch and maintain Talos clusters', 'dim')]} />
+          <LineText line={[span(' talos-tui', 'accent'), span(' · watch and maintain Talos clusters', 'dim')]} />
           <Text> </Text>
           <Paragraph text={missing.message} columns={columns} />
           <Text> </Text>

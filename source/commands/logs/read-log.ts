@@ -113,17 +113,17 @@ export async function readLogOnce(
   if (!first) throw new Error('no log to read');
   const abort = new AbortController();
   let lastAt = Date.now();
-  let feed: ((piece: Buffer) => void) | null = null;
+  let feed: ((chunk: Buffer) => void) | null = null;
   const watch = silence(() => abort.abort());
   const end = await cluster.client.follow({
     command: logCommand(first.source, { tail, follow: false }),
     nodes: takings.map(({ source }) => source.address),
     endpoint,
     signal: AbortSignal.any([signal, abort.signal]),
-    onBytes(piece) {
+    onBytes(chunk) {
       lastAt = Date.now();
       feed ??= createFeeder(takings.map((taking) => taking.begin()));
-      feed(piece);
+      feed(chunk);
       watch.broken();
     },
   });

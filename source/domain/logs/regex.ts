@@ -51,7 +51,7 @@ export interface LineRegex {
 }
 
 /** A token is the start of a group, an escape, a class, a count or a character. */
-const piece =
+const regexTokenPattern =
   /\(\?(?:<?[=!]|<[^>]*>|[a-z-]*[:)])|\\(?:x[0-9a-f]{2}|u[0-9a-f]{4}|u\{[0-9a-f]{1,6}\}|p\{[^}]*\}|c[a-z]|k<|.)|\[(?:\\.|[^\]\\])*\]|\{\d+(?:,\d*)?\}\??|\{,\d+\}|./gisuy;
 
 const refused = 'look-around and back-references are not supported, because they can take forever';
@@ -69,19 +69,19 @@ const maxRepeatCount = 16;
  * JavaScript reads differently from grep, because it would find nothing.
  */
 export function readRegex(source: string): LineRegex | { readonly problem: string } {
-  const typed = source.match(piece) ?? [];
+  const typed = source.match(regexTokenPattern) ?? [];
   if (typed.some((text) => /^\(\?[a-z-]+[:)]$/iu.test(text))) return { problem: modifiers };
   const valid = compile(source);
   if (!(valid instanceof RegExp)) return valid;
   if (typed.some(isRefused)) return { problem: refused };
   const problem = typed.map(misunderstood).find((one) => one !== null);
   if (problem) return { problem };
-  const pieces = typed.map(withLetters);
-  const text = rewritten(pieces);
+  const tokens = typed.map(withLetters);
+  const text = rewritten(tokens);
   if (text === null || text.length > maxExpandedLength || !isLinear(text)) return { problem: tooLarge };
   const regex = compile(text);
   if (!(regex instanceof RegExp)) return regex;
-  return { regex, isCaseSensitive: pieces.some(hasCapital) };
+  return { regex, isCaseSensitive: tokens.some(hasCapital) };
 }
 
 function compile(source: string): RegExp | { readonly problem: string } {
@@ -110,9 +110,9 @@ function hasCapital(text: string): boolean {
 }
 
 /** The result matches the same within a line, never crosses line ends, and repeats single tokens only with small counts. */
-function rewritten(pieces: readonly string[]): string | null {
+function rewritten(tokens: readonly string[]): string | null {
   const parts: string[] = [];
-  for (const text of pieces) {
+  for (const text of tokens) {
     const atom = parts.at(-1);
     const count = /^\{(\d+)(,(\d*))?\}(\??)$/u.exec(text);
     if (count === null || atom === undefined || atom === ')') {

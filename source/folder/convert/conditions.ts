@@ -20,17 +20,17 @@ function withoutStatements(
   template: string,
   certain: readonly boolean[],
 ): { lines: readonly string[]; inside: ReadonlySet<number> } | null {
-  const pieces = scanTemplate(template, new Map());
-  if (!pieces) return null;
+  const segments = scanTemplate(template, new Map());
+  if (!segments) return null;
   const inside = new Set<number>();
   let text = '';
-  for (const [at, piece] of pieces.entries()) {
-    const applies = piece.applies || (certain.length === pieces.length && certain[at]);
+  for (const [at, segment] of segments.entries()) {
+    const applies = segment.applies || (certain.length === segments.length && certain[at]);
     const first = text.split('\n').length - 1;
-    for (const [index, line] of piece.text.split('\n').entries()) {
+    for (const [index, line] of segment.text.split('\n').entries()) {
       if (!applies && line.trim() !== '') inside.add(first + index);
     }
-    text += piece.text + onlyLines(piece.tag);
+    text += segment.text + onlyLines(segment.tag);
   }
   return { lines: text.split(/\r?\n/), inside };
 }

@@ -108,7 +108,7 @@ const withValues = (text: string, names: Names): string =>
   });
 
 /** A segment is the text of a template up to the next statement or the end. */
-interface Piece {
+interface TemplateSegment {
   readonly text: string;
   /** This is null if only the tool knows whether the segment applies. */
   readonly applies: boolean | null;
@@ -121,10 +121,10 @@ interface Piece {
 }
 
 /** Splits a Go or Jinja template at its statements and drops comments. Returns null if only its tool can read it. */
-export function scanTemplate(original: string, given: Names): readonly Piece[] | null {
+export function scanTemplate(original: string, given: Names): readonly TemplateSegment[] | null {
   const source = original.replace(comment, onlyLines);
   const own = new Map(given);
-  const pieces: Piece[] = [];
+  const segments: TemplateSegment[] = [];
   let blocks: readonly Block[] = [];
   let at = 0;
   for (const match of source.matchAll(statement)) {
@@ -133,30 +133,30 @@ export function scanTemplate(original: string, given: Names): readonly Piece[] |
     const holds = word.endsWith('if') ? decideCondition(rest, languageOf(tag), own) : null;
     const next = blocksAfter(blocks, word, rest, holds);
     if (next === null) return null;
-    pieces.push({ text, applies, tag, isClosed: next.length < blocks.length, names: new Map(own) });
+    segments.push({ text, applies, tag, isClosed: next.length < blocks.length, names: new Map(own) });
     if (word === 'set') assign(own, rest, applies);
     [blocks, at] = [next, match.index + tag.length];
   }
   const last = { text: source.slice(at), applies: true, tag: '', isClosed: true, names: own };
-  return blocks.length === 0 ? [...pieces, last] : null;
+  return blocks.length === 0 ? [...segments, last] : null;
 }
 
-const sourceOf = (pieces: readonly Piece[]): string => pieces.map(({ text, tag }) => text + tag).join('');
+const sourceOf = (segments: readonly TemplateSegment[]): string => segments.map(({ text, tag }) => text + tag).join('');
 
 /** Renders a template as far as the known variables allow. Returns null if only its tool can read it. */
 export function fillTemplate(original: string, known: Names): Filled | null {
-  const pieces = scanTemplate(original, known);
-  if (pieces === null) return null;
+  const segments = scanTemplate(original, known);
+  if (segments === null) return null;
   let [text, left] = ['', ''];
-  for (const [index, { text: own, applies, tag, isClosed, names }] of pieces.entries()) {
+  for (const [index, { text: own, applies, tag, isClosed, names }] of segments.entries()) {
     text += applies ? withValues(own, names) : onlyLines(own);
-    const rest = pieces.slice(index + 1);
+    const rest = segments.slice(index + 1);
     if (applies && !isClosed)
-      text = openedAt(text, rest[0]?.applies ?? null, sourceOf(pieces.slice(0, index)) + own, sourceOf(rest));
+      text = openedAt(text, rest[0]?.applies ?? null, sourceOf(segments.slice(0, index)) + own, sourceOf(rest));
     text += onlyLines(tag);
     left += (applies === null ? own : onlyLines(own)) + onlyLines(tag);
   }
-  return { text, left, certain: pieces.map(({ applies }) => applies === true) };
+  return { text, left, certain: segments.map(({ applies }) => applies === true) };
 }
 
 /** Parses the "NAME=value" and "NAME: value" lines of a file, and records the line number of each. */

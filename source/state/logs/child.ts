@@ -23,7 +23,7 @@ export interface LogChildOptions {
   readonly follow: Channel['follow'];
   readonly wanted: AbortSignal;
   /** This is called whenever the process prints something. */
-  readonly onPiece: () => void;
+  readonly onChunk: () => void;
   /** This is called with each complete line of standard error. */
   readonly onError: (line: string) => void;
   /** This is called if the output does not go back far enough, so a new process must read a longer backlog. */
@@ -82,7 +82,7 @@ function getLongestTail(tails: readonly number[]): number {
  * reports nothing more, but may take a moment to exit.
  */
 export async function runChild(options: LogChildOptions): Promise<StreamEnd | null> {
-  const { tracks, follow, wanted, onPiece, onError, onTooShort } = options;
+  const { tracks, follow, wanted, onChunk, onError, onTooShort } = options;
   const [first] = tracks;
   if (!first) return null;
   const isLong = tracks.some(({ needsLongTail }) => needsLongTail);
@@ -105,10 +105,10 @@ export async function runChild(options: LogChildOptions): Promise<StreamEnd | nu
     {
       command: logCommand(first.current, { tail, follow: true }),
       signal: wanted,
-      onBytes(piece) {
+      onBytes(chunk) {
         if (wanted.aborted) return;
-        onPiece();
-        feed(piece);
+        onChunk();
+        feed(chunk);
         silence.break();
         checkTailLength();
       },

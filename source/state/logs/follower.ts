@@ -133,19 +133,19 @@ export async function followLogs(options: FollowerOptions): Promise<void> {
   };
 
   async function watch(during: AbortSignal): Promise<void> {
-    const lastPieceAt = (): number => last.monotonic;
-    const begun = lastPieceAt();
+    const lastChunkAt = (): number => last.monotonic;
+    const begun = lastChunkAt();
     const stalled = await watchForStall({
       tracks,
       follow,
       gate,
       isAnswering,
-      lastPieceAt,
+      lastChunkAt,
       graceMs: grace,
       signal: during,
     });
     if (!stalled || during.aborted) return;
-    if (lastPieceAt() === begun) grace = Math.min(graceMs.longest, Math.max(graceMs.first, 2 * grace));
+    if (lastChunkAt() === begun) grace = Math.min(graceMs.longest, Math.max(graceMs.first, 2 * grace));
     needsMending = true;
     renew();
   }
@@ -162,7 +162,7 @@ export async function followLogs(options: FollowerOptions): Promise<void> {
         tracks,
         follow,
         wanted,
-        onPiece: touch,
+        onChunk: touch,
         onTooShort() {
           needsMending ||= tracks.some(({ needsRecovery }) => needsRecovery);
           renew();

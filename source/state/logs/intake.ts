@@ -24,7 +24,7 @@ type OnLine = (node: number, bytes: Uint8Array, from: number, to: number, text: 
 /** Splits a process's output, for one or several nodes, into sanitised lines. */
 interface Intake {
   /** A line that is unfinished when the output ends is dropped, because the next read gets all of it. */
-  push(piece: Buffer): void;
+  push(chunk: Buffer): void;
   /** The number of lines that were truncated at 64 KiB. */
   readonly cut: number;
 }
@@ -37,8 +37,8 @@ function createOpenLine() {
     get isEmpty() {
       return kept === 0;
     },
-    add(piece: Buffer, limit: number): void {
-      const part = piece.subarray(0, Math.max(0, limit - kept));
+    add(chunk: Buffer, limit: number): void {
+      const part = chunk.subarray(0, Math.max(0, limit - kept));
       if (part.length === 0) return;
       kept += part.length;
       parts.push(Buffer.from(part));
@@ -149,11 +149,11 @@ export function createIntake(nodes: readonly string[], onLine: OnLine, isKernel 
   }
 
   /** Completes the partial line if this chunk contains its end, and returns the position after it. */
-  function closeOpen(piece: Buffer): number {
+  function closeOpen(chunk: Buffer): number {
     if (open.isEmpty) return 0;
-    const end = piece.indexOf(lineFeed);
-    open.add(end < 0 ? piece : piece.subarray(0, end), maxPartialBytes);
-    if (end < 0) return piece.length;
+    const end = chunk.indexOf(lineFeed);
+    open.add(end < 0 ? chunk : chunk.subarray(0, end), maxPartialBytes);
+    if (end < 0) return chunk.length;
     emitBuffered(open.take());
     return end + 1;
   }
@@ -162,28 +162,28 @@ export function createIntake(nodes: readonly string[], onLine: OnLine, isKernel 
     get cut() {
       return cut;
     },
-    push(piece) {
-      let from = closeOpen(piece);
-      if (from >= piece.length) return;
-      const latin1 = piece.toString('latin1');
+    push(chunk) {
+      let from = closeOpen(chunk);
+      if (from >= chunk.length) return;
+      const latin1 = chunk.toString('latin1');
       const isPlain = !notPlainNorLineFeed.test(latin1);
       for (let end = latin1.indexOf('\n', from); end >= 0; end = latin1.indexOf('\n', from)) {
-        const to = end > from && piece[end - 1] === carriageReturn ? end - 1 : end;
-        emitLine(piece, latin1, from, to, isPlain);
+        const to = end > from && chunk[end - 1] === carriageReturn ? end - 1 : end;
+        emitLine(chunk, latin1, from, to, isPlain);
         from = end + 1;
       }
-      if (from < piece.length) open.add(piece.subarray(from), maxPartialBytes);
+      if (from < chunk.length) open.add(chunk.subarray(from), maxPartialBytes);
     },
   };
 }
 
 /** Each event becomes one line, `TIME TYPE ACTOR MESSAGE`, and is identified by its ID. */
-function createEventFeeder(tracks: readonly Track[]): (piece: Buffer) => void {
+function createEventFeeder(tracks: readonly Track[]): (chunk: Buffer) => void {
   const splitter = createLineSplitter();
   const reader = createEventReader();
   const [only] = tracks.length === 1 ? tracks : [];
-  return (piece) => {
-    for (const { node, id, kind, subject, message } of reader.push(splitter.push(piece))) {
+  return (chunk) => {
+    for (const { node, id, kind, subject, message } of reader.push(splitter.push(chunk))) {
       const track = only ?? tracks.find(({ source }) => source.address === node);
       const at = eventTime(id);
       const text = `${new Date(at).toISOString()} ${kind} ${subject} ${message}`.trimEnd();
@@ -194,7 +194,7 @@ function createEventFeeder(tracks: readonly Track[]): (piece: Buffer) => void {
 }
 
 /** Passes a process's output to its logs, line by line. */
-export function createFeeder(tracks: readonly Track[]): (piece: Buffer) => void {
+export function createFeeder(tracks: readonly Track[]): (chunk: Buffer) => void {
   if (tracks[0]?.source.kind === 'events') return createEventFeeder(tracks);
   const nodes = tracks.map(({ source }) => source.address);
   const isKernel = tracks[0]?.source.kind === 'kernel';

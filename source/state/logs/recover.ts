@@ -38,13 +38,13 @@ export async function readTail(
   const reading = follow(nodes, {
     command: logCommand(first, { tail, follow: false }),
     signal: wanted,
-    onBytes(piece) {
+    onBytes(chunk) {
       if (wanted.aborted) return;
       // The timeout restarts with each chunk, because a long tail takes a while over a slow link.
       timer.refresh();
-      bytes += piece.length;
+      bytes += chunk.length;
       if (bytes > maxTailBytes) limit.abort();
-      else intake.push(piece);
+      else intake.push(chunk);
     },
   });
   const end = await streamEndOf(reading, wanted);

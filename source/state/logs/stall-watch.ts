@@ -41,7 +41,7 @@ export interface StallWatchOptions {
   /** Returns whether the node responds to other requests. If it does, the log itself causes the hang. */
   readonly isAnswering: (address: string) => boolean;
   /** Returns when the process last printed something or started, in ms on the monotonic clock. */
-  readonly lastPieceAt: () => number;
+  readonly lastChunkAt: () => number;
   /** The extra time that the process gets for its first output, because an earlier one was stopped too soon. */
   readonly graceMs: number;
   readonly signal: AbortSignal;
@@ -66,9 +66,9 @@ async function probeLogTail(options: StallWatchOptions): Promise<Finding> {
 
 /** Checks whether a silence is a stall. Returns null if lines arrive in the meantime. */
 async function checkSilence(options: StallWatchOptions): Promise<Finding | null> {
-  const { gate, lastPieceAt, signal } = options;
-  const begun = lastPieceAt();
-  const isBroken = (): boolean => signal.aborted || lastPieceAt() !== begun;
+  const { gate, lastChunkAt, signal } = options;
+  const begun = lastChunkAt();
+  const isBroken = (): boolean => signal.aborted || lastChunkAt() !== begun;
   await gate(signal);
   if (isBroken()) return null;
   const requestedAt = performance.now();
@@ -84,9 +84,9 @@ function pauseAfter(silence: number): number {
 }
 
 /** Waits until the process prints something or its grace period ends. */
-async function untilBegun({ lastPieceAt, graceMs, signal }: StallWatchOptions): Promise<void> {
-  const begun = lastPieceAt();
-  const isBeginning = (): boolean => lastPieceAt() === begun && performance.now() < begun + graceMs;
+async function untilBegun({ lastChunkAt, graceMs, signal }: StallWatchOptions): Promise<void> {
+  const begun = lastChunkAt();
+  const isBeginning = (): boolean => lastChunkAt() === begun && performance.now() < begun + graceMs;
   while (!signal.aborted && isBeginning()) await pause(betweenProbesMs, signal);
 }
 
@@ -95,22 +95,22 @@ async function untilBegun({ lastPieceAt, graceMs, signal }: StallWatchOptions): 
  * with a fresh read of its logs' last line. Returns true if it has stalled, or false if aborted.
  */
 export async function watchForStall(options: StallWatchOptions): Promise<boolean> {
-  const { lastPieceAt, signal } = options;
+  const { lastChunkAt, signal } = options;
   await untilBegun(options);
   let wait: number = patience.first;
-  let silentSince = lastPieceAt();
+  let silentSince = lastChunkAt();
   let next = performance.now() + wait;
   let before: Finding | null = null;
   while (!signal.aborted) {
     await pause(Math.max(0, next - performance.now()), signal);
-    const isOther = lastPieceAt() !== silentSince;
+    const isOther = lastChunkAt() !== silentSince;
     if (isOther && before === 'well') wait = Math.min(patience.longest, wait + patience.more);
     const finding = isOther || signal.aborted ? null : await checkSilence(options);
     if (finding === 'behind' || (finding === 'hung' && before === 'hung')) return true;
     before = finding;
     const now = performance.now();
     if (finding === null) {
-      silentSince = lastPieceAt();
+      silentSince = lastChunkAt();
       next = silentSince + wait;
     } else if (finding === 'well') {
       next = now + pauseAfter(now - silentSince);

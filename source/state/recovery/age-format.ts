@@ -20,7 +20,7 @@ export async function ageFormatOf(file: string): Promise<'binary' | 'armored' | 
   }
 }
 
-const linesPerPiece = 4096;
+const linesPerChunk = 4096;
 
 /** Yields the binary form in chunks, without validation, because decryption detects missing or changed parts. */
 export async function* withoutArmor(file: string, signal: AbortSignal): AsyncGenerator<Buffer> {
@@ -31,7 +31,7 @@ export async function* withoutArmor(file: string, signal: AbortSignal): AsyncGen
       const text = line.trim();
       if (text === armor.end) break;
       if (text !== armor.begin) lines.push(text);
-      if (lines.length < linesPerPiece) continue;
+      if (lines.length < linesPerChunk) continue;
       yield Buffer.from(lines.join(''), 'base64');
       lines = [];
     }

@@ -25,16 +25,16 @@ type Bytes = globalThis.ReadableStream<Uint8Array>;
 
 const bytesOf = (stream: Readable): Bytes => Readable.toWeb(stream) as ReadableStream<Uint8Array> as Bytes;
 
-const piecesOf = (file: string, signal: AbortSignal): Bytes => bytesOf(createReadStream(file, { signal }));
+const openFileStream = (file: string, signal: AbortSignal): Bytes => bytesOf(createReadStream(file, { signal }));
 
 /** The file is written in chunks, because a database can be gigabytes in size. */
-async function write(to: string, pieces: Bytes, expected: number | null): Promise<RunSnapshot> {
+async function write(to: string, chunks: Bytes, expected: number | null): Promise<RunSnapshot> {
   const hash = createHash('sha256');
   const file = await open(to, 'wx', 0o600);
   try {
-    for await (const piece of pieces as unknown as AsyncIterable<Uint8Array>) {
-      hash.update(piece);
-      await file.writeFile(piece);
+    for await (const chunk of chunks as unknown as AsyncIterable<Uint8Array>) {
+      hash.update(chunk);
+      await file.writeFile(chunk);
     }
     await file.sync();
     const { size: bytes } = await file.stat();
@@ -58,7 +58,7 @@ export async function encryptFile(
   const encrypter = new Encrypter();
   for (const recipient of recipients) encrypter.addRecipient(recipient);
   const { size } = await stat(from);
-  const encrypted = await encrypter.encrypt(piecesOf(from, signal));
+  const encrypted = await encrypter.encrypt(openFileStream(from, signal));
   return write(to, encrypted, encrypted.size(size));
 }
 
@@ -85,8 +85,8 @@ export async function decryptFile(
   }
   try {
     const isArmored = (await ageFormatOf(from)) === 'armored';
-    const pieces = isArmored ? bytesOf(Readable.from(withoutArmor(from, signal))) : piecesOf(from, signal);
-    await write(to, await decrypter.decrypt(pieces), null);
+    const chunks = isArmored ? bytesOf(Readable.from(withoutArmor(from, signal))) : openFileStream(from, signal);
+    await write(to, await decrypter.decrypt(chunks), null);
     return null;
   } catch (error) {
     await rm(to, { force: true });

@@ -30,9 +30,9 @@ function createOutputLines(): OutputLines {
   return {
     push(stream, text) {
       // A carriage return also ends a line, because progress bars use them.
-      const pieces = (open[stream] + text).split(/[\r\n]/);
-      open[stream] = (pieces.pop() ?? '').slice(0, maxLineLength);
-      if (pieces.length > 0) add(pieces);
+      const parts = (open[stream] + text).split(/[\r\n]/);
+      open[stream] = (parts.pop() ?? '').slice(0, maxLineLength);
+      if (parts.length > 0) add(parts);
     },
     end() {
       add([open.stderr, open.stdout]);

@@ -86,11 +86,11 @@ function parseProgressLine(line: string): string | null {
 }
 
 /** Reports talosctl's progress bars, where each update replaces the last. */
-function follow(report: (text: string) => void): (piece: string) => void {
+function follow(report: (text: string) => void): (chunk: string) => void {
   let open = '';
   let last = '';
-  return (piece) => {
-    const lines = (open + piece).split(/[\r\n]/);
+  return (chunk) => {
+    const lines = (open + chunk).split(/[\r\n]/);
     open = (lines.pop() ?? '').slice(-1000);
     const text = lines.map(parseProgressLine).findLast((line) => line !== null);
     if (text === undefined || text === null || text === last) return;

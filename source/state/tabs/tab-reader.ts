@@ -91,8 +91,8 @@ async function followPart(
     const end = await follow([address], {
       command: part.command(words),
       signal,
-      onBytes(piece) {
-        value = part.take(value, decoder.decode(piece, { stream: true }));
+      onBytes(chunk) {
+        value = part.take(value, decoder.decode(chunk, { stream: true }));
         take({ value });
       },
     });

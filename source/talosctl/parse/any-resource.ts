@@ -31,11 +31,11 @@ export const parseResourceTable: Parser<ResourceTable> = (stdout, requested, ans
   const table = readCells(stdout, ['NODE', 'NAMESPACE']);
   const hasNode = table?.columns[0] === 'NODE';
   const columns = (table?.columns ?? []).slice(hasNode ? 1 : 0).map(sanitizeLine);
-  const pieces = (table?.rows ?? []).map((cells) => ({
+  const entries = (table?.rows ?? []).map((cells) => ({
     node: hasNode ? cells[0] : null,
     value: cells.slice(hasNode ? 1 : 0).map(sanitizeLine),
   }));
-  const { byNode, unnamed, garbage } = sortByNode(pieces, requested);
+  const { byNode, unnamed, garbage } = sortByNode(entries, requested);
   const isNoTable = table === null && stdout.trim() !== '';
   const isCut = stdout !== '' && !stdout.endsWith('\n');
   const values = new Map<string, ResourceTable>();
@@ -203,8 +203,8 @@ function eventOf(object: unknown): WatchEvent | null {
 }
 
 /** Parses `get TYPE --watch -o json` for one node: one object per event, first one per existing resource. */
-export function readWatch({ watch, rest, hasGaps }: WatchRead, piece: string): WatchRead {
-  const all = rest + piece;
+export function readWatch({ watch, rest, hasGaps }: WatchRead, chunk: string): WatchRead {
+  const all = rest + chunk;
   // talosctl indents its objects, so an object ends at a closing brace at the start of a line.
   const end = all.lastIndexOf('\n}\n');
   const gaps = (isNew: boolean) => (hasGaps || isNew ? ({ hasGaps: true } as const) : {});

@@ -78,8 +78,8 @@ const maxPendingLength = 65_536;
  * Parses the next chunk of one node's `talosctl events`, without side effects. Lines that are not events are skipped,
  * as are the further lines of a multi-line message.
  */
-export function readEvents({ events, rest, notUnderstood }: EventsRead, piece: string): EventsRead {
-  const lines = (rest + piece).split('\n');
+export function readEvents({ events, rest, notUnderstood }: EventsRead, chunk: string): EventsRead {
+  const lines = (rest + chunk).split('\n');
   const open = lines.pop() ?? '';
   // The first line of an event is held back until its second line arrives.
   const begun = /^\S/.test(lines.at(-1) ?? '') ? `${lines.at(-1)}\n` : '';

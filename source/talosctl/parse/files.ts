@@ -44,7 +44,7 @@ function readName(raw: string): Pick<FileEntry, 'name' | 'isWhole'> {
   return isWhole ? { name: raw, isWhole } : { name: sanitizeLine(raw), isWhole };
 }
 
-interface Piece<T> {
+interface NodeRow<T> {
   readonly node: string | null;
   readonly value: T;
 }
@@ -52,17 +52,17 @@ interface Piece<T> {
 /** A line that is not a row continues the previous row's name, which contains a line break. */
 function readRows<T>(
   lines: readonly string[],
-  read: (line: string) => Piece<T> | null,
+  read: (line: string) => NodeRow<T> | null,
   goOn: (value: T, rest: string) => T,
-): readonly Piece<T>[] {
-  const pieces: Piece<T>[] = [];
+): readonly NodeRow<T>[] {
+  const nodeRows: NodeRow<T>[] = [];
   for (const line of lines) {
-    const piece = read(line);
-    const before = pieces.at(-1);
-    if (piece) pieces.push(piece);
-    else if (before) pieces[pieces.length - 1] = { ...before, value: goOn(before.value, line) };
+    const nodeRow = read(line);
+    const before = nodeRows.at(-1);
+    if (nodeRow) nodeRows.push(nodeRow);
+    else if (before) nodeRows[nodeRows.length - 1] = { ...before, value: goOn(before.value, line) };
   }
-  return pieces;
+  return nodeRows;
 }
 
 /** Returns the lines from the header on, or null if there is no header or the last line is cut off. */
@@ -74,13 +74,13 @@ function tableIn(stdout: string, header: RegExp): readonly string[] | null {
 }
 
 function byNode<T, V>(
-  pieces: readonly Piece<T>[] | null,
+  nodeRows: readonly NodeRow<T>[] | null,
   [stdout, requested, answered]: Parameters<Parser<V>>,
   combine: (rows: readonly T[], mayLack: boolean) => V,
 ): Parsed<V> {
-  const sorted = sortByNode(pieces ?? [], requested);
+  const sorted = sortByNode(nodeRows ?? [], requested);
   const values = [...sorted.byNode].map(([node, rows]) => [node, combine(rows, !answered(node))] as const);
-  const garbage = sorted.garbage || (pieces === null && stdout.trim() !== '');
+  const garbage = sorted.garbage || (nodeRows === null && stdout.trim() !== '');
   return { values: new Map(values), unreadable: new Map(), unnamed: sorted.unnamed, garbage };
 }
 
@@ -98,7 +98,7 @@ function readTail(line: string, rest: string, header: string): readonly [string,
   return [label, name.trimStart()];
 }
 
-function readEntry(line: string, header: string, now: number): Piece<FileEntry> | null {
+function readEntry(line: string, header: string, now: number): NodeRow<FileEntry> | null {
   const match = entryRow.exec(line);
   if (!match) return null;
   const [, node = '', mode = '', userId, groupId, bytes, moment = '', rest = ''] = match;
@@ -124,12 +124,12 @@ function readEntry(line: string, header: string, now: number): Piece<FileEntry> 
 export const parseFolder: Parser<Folder> = (...args) => {
   const [stdout, , , now] = args;
   const [header = '', ...lines] = tableIn(stdout, /^NODE +MODE .*NAME$/) ?? [];
-  const pieces = readRows(
+  const nodeRows = readRows(
     lines,
     (line) => readEntry(line, header, now),
     (entry, rest) => ({ ...entry, name: sanitizeLine(`${entry.name} ${rest}`), isWhole: false }),
   );
-  return byNode(header === '' ? null : pieces, args, (entries, mayLack) => {
+  return byNode(header === '' ? null : nodeRows, args, (entries, mayLack) => {
     const isFolder = entries[0]?.name === '.';
     return { isFolder, entries: isFolder ? entries.slice(1) : entries, mayLack };
   });
@@ -139,7 +139,7 @@ export const parseFolder: Parser<Folder> = (...args) => {
 export const parseUsage: Parser<Usage> = (...args) => {
   const [header = '', ...lines] = tableIn(args[0], /^(NODE +)?SIZE +NAME$/) ?? [];
   const row = header.startsWith('NODE') ? /^(\S+) {3,}(\d+) {3,}(.*)$/ : /^()(\d+) {3,}(.*)$/;
-  const pieces = readRows(
+  const nodeRows = readRows(
     lines,
     (line) => {
       const [, node = '', bytes, name = ''] = row.exec(line) ?? [];
@@ -147,7 +147,7 @@ export const parseUsage: Parser<Usage> = (...args) => {
     },
     ({ name, bytes }, rest) => ({ name: `${name}\n${rest}`, bytes }),
   );
-  return byNode(header === '' ? null : pieces, args, (rows, mayLack) => ({
+  return byNode(header === '' ? null : nodeRows, args, (rows, mayLack) => ({
     folders: rows.map(({ name, bytes }) => ({ name: readName(name).name, bytes })),
     mayLack,
   }));

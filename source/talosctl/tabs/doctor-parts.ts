@@ -80,23 +80,23 @@ const readClusterEndpoint: ResourceReader<string | null> = (resources) => {
 
 /** Groups log lines of the form "192.168.1.101: LINE" by node. */
 export const parseLogLines: Parser<readonly string[]> = (stdout, requested, answered) => {
-  const pieces = stdout.split('\n').flatMap((line) => {
+  const entries = stdout.split('\n').flatMap((line) => {
     const [, node, message] = /^(\S+): (.*)$/.exec(line) ?? [];
     return message === undefined ? [] : [{ node, value: sanitizeMessage(message) }];
   });
-  const { byNode, unnamed, garbage } = sortByNode(pieces, requested);
-  const isNoLog = pieces.length === 0 && stdout.trim() !== '';
+  const { byNode, unnamed, garbage } = sortByNode(entries, requested);
+  const isNoLog = entries.length === 0 && stdout.trim() !== '';
   const values = new Map(isNoLog ? [] : requested.filter(answered).map((node) => [node, byNode.get(node) ?? []]));
   return { values, unreadable: new Map(), unnamed, garbage: garbage || isNoLog };
 };
 
 /** Parses when each configuration last changed, by the node's clock. Each date is on the line below its node. */
 export const parseConfigurationDates: Parser<number | null> = (stdout, requested) => {
-  const pieces = [...stdout.matchAll(/^(\S+)\n"?([^"\n]+)"?$/gm)].map(([, node, at]) => ({
+  const entries = [...stdout.matchAll(/^(\S+)\n"?([^"\n]+)"?$/gm)].map(([, node, at]) => ({
     node,
     value: momentOf(at),
   }));
-  const { byNode, unnamed, garbage } = sortByNode(pieces, requested);
+  const { byNode, unnamed, garbage } = sortByNode(entries, requested);
   const values = new Map([...byNode].map(([node, [at = null]]) => [node, at]));
   return { values, unreadable: new Map(), unnamed, garbage };
 };
@@ -104,13 +104,13 @@ export const parseConfigurationDates: Parser<number | null> = (stdout, requested
 /** Parses `talosctl service ID`, which prints one block for each node that has the service. */
 const parseServiceHistories: Parser<ServiceHistory> = (stdout, requested, _, now) => {
   const blocks = stdout.split(/^(?=NODE )/m).filter((block) => block.trim() !== '');
-  const pieces = blocks.map((block) => {
+  const entries = blocks.map((block) => {
     const [, node] = /^NODE +(\S+)\nID /.exec(block) ?? [];
     const [, health = ''] = /^LAST HEALTH MESSAGE +(.*)/m.exec(block) ?? [];
     const value = { healthError: sanitizeMessage(health), events: readServiceEvents(block, now) };
     return node === undefined ? null : { node, value };
   });
-  const { byNode, unnamed, garbage } = sortByNode(pieces, requested);
+  const { byNode, unnamed, garbage } = sortByNode(entries, requested);
   const values = new Map([...byNode].flatMap(([node, all]) => all.map((one) => [node, one] as const)));
   return { values, unreadable: new Map(), unnamed, garbage };
 };

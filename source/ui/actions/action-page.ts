@@ -10,7 +10,7 @@ import { type ConfirmQuestion, confirmField, confirmHint } from '../pages/confir
 import type { PageContent, PageDefinition } from '../pages/page.ts';
 import { exactCommandLines } from '../text/commands.ts';
 import { keyLines } from '../text/key-lines.ts';
-import { blank, hanging, type Line, lineOf, piece, statusGlyphs, type Tone } from '../text/lines.ts';
+import { blank, hanging, type Line, lineOf, span, statusGlyphs, type Tone } from '../text/lines.ts';
 import { wheelAt } from '../text/progress.ts';
 import {
   type ActionStepStatus,
@@ -147,10 +147,10 @@ function rowsOf(steps: readonly StepAt[], now: number): readonly Line[] {
     const tone = actionStatusTones[status];
     const time = timeWidth === 0 ? '' : `${toWidth(times[index] ?? '', timeWidth, 'right')}${gap}`;
     return [
-      piece(`${actionStatusGlyphs[status] ?? wheelAt(now)} `, tone),
-      piece(`${padEnd(clipMiddle(at.step.name, nameWidth), nameWidth)}${gap}`, tone === 'dim' ? 'plain' : tone),
-      piece(`${toWidth(actionStatusLabels[status], statusWidth)}${gap}${time}`, tone),
-      piece(steps.length > 1 ? (at.progress.words ?? '') : '', 'dim'),
+      span(`${actionStatusGlyphs[status] ?? wheelAt(now)} `, tone),
+      span(`${padEnd(clipMiddle(at.step.name, nameWidth), nameWidth)}${gap}`, tone === 'dim' ? 'plain' : tone),
+      span(`${toWidth(actionStatusLabels[status], statusWidth)}${gap}${time}`, tone),
+      span(steps.length > 1 ? (at.progress.words ?? '') : '', 'dim'),
     ];
   });
 }

@@ -7,7 +7,7 @@ import type { Focus } from '../core/view-state.ts';
 import type { Key } from '../input/keys.ts';
 import { changePage, closePage, pageView } from '../pages/commands.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
-import { hanging, type Line, labelled, lineOf, piece } from '../text/lines.ts';
+import { hanging, type Line, labelled, lineOf, span } from '../text/lines.ts';
 import { capital } from './action-view.ts';
 import { targetServices } from './commands.ts';
 import { targetNodes } from './marks.ts';
@@ -294,10 +294,10 @@ function rowsOf(screen: Screen, actions: readonly Action[]): readonly Line[] {
     const [first = '', ...others] = entry.commands(screen);
     const command = others.length === 0 ? first : `${first}, …`;
     return [
-      piece(`${toWidth(keyLabel(key ?? ''), keyWidth)}  `, blocker === null ? 'accent' : 'dim'),
-      piece(`${toWidth(entry.group, groupWidth)}  `, 'dim'),
-      piece(`${toWidth(titles[index] ?? '', titleWidth)}  `, blocker === null ? 'plain' : 'dim'),
-      piece(blocker === null ? command : `– ${blocker}`, 'dim'),
+      span(`${toWidth(keyLabel(key ?? ''), keyWidth)}  `, blocker === null ? 'accent' : 'dim'),
+      span(`${toWidth(entry.group, groupWidth)}  `, 'dim'),
+      span(`${toWidth(titles[index] ?? '', titleWidth)}  `, blocker === null ? 'plain' : 'dim'),
+      span(blocker === null ? command : `– ${blocker}`, 'dim'),
     ];
   });
 }

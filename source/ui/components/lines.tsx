@@ -56,7 +56,7 @@ export function Rule({ title, columns, focused = false, joint }: RuleProps): Rea
 }
 
 /** This must be rendered inside a `Text`. */
-export function Pieces({ line }: { readonly line: Line }): ReactNode {
+export function Spans({ line }: { readonly line: Line }): ReactNode {
   return line.map(({ text, tone }, index) => (
     // biome-ignore lint/suspicious/noArrayIndexKey: pieces of one line have no other identity.
     <Text key={index} {...stylesByTone[tone]}>
@@ -79,7 +79,7 @@ export function LineText({
   return (
     <ListRow isSelected={isSelected} tone={worstTone(line)}>
       {line.length === 0 ? ' ' : null}
-      <Pieces line={line} />
+      <Spans line={line} />
     </ListRow>
   );
 }

@@ -4,7 +4,7 @@ import { isSilent, type NodeRecord, nodeName, type Service } from '../../domain/
 import { memoize } from '../../state/selectors.ts';
 import { toWidth } from '../../text/width.ts';
 import { clockTime } from '../../views/words.ts';
-import { type Line, lineOf, piece } from '../text/lines.ts';
+import { type Line, lineOf, span } from '../text/lines.ts';
 import type { Screen } from './screen.ts';
 
 /** `over` means that the service has finished or is not needed on this node. */
@@ -56,9 +56,9 @@ export function stateLine(service: Service, columns: number): Line {
   const text = toWidth(event === '' ? state : `${state} · ${event}`, columns);
   if (status === 'down') return lineOf(text, 'warning');
   return [
-    piece(text.slice(0, 1), status === 'up' ? 'passed' : 'dim'),
-    piece(text.slice(1, state.length)),
-    piece(text.slice(state.length), 'dim'),
+    span(text.slice(0, 1), status === 'up' ? 'passed' : 'dim'),
+    span(text.slice(1, state.length)),
+    span(text.slice(state.length), 'dim'),
   ];
 }
 

@@ -6,7 +6,7 @@ import type { DeploySource, Screen } from '../core/screen.ts';
 import { pageView } from '../pages/commands.ts';
 import { confirmField } from '../pages/confirm-field.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
-import { hanging, type Line, lineOf, piece, type Tone } from '../text/lines.ts';
+import { hanging, type Line, lineOf, span, type Tone } from '../text/lines.ts';
 import { writeDeployFiles } from './commands.ts';
 import { deployOf, newsLines } from './deploy-view.ts';
 
@@ -66,7 +66,7 @@ function content(screen: Screen, columns: number): PageContent {
     ],
     rows: files.map((one) => {
       const [message, tone] = describeFileStatus(one);
-      return [piece(padEnd(one.file, width)), piece(message, tone)];
+      return [span(padEnd(one.file, width)), span(message, tone)];
     }),
     keys: files.map((one) => one.file),
     title: file?.file ?? '',

@@ -17,7 +17,7 @@ import type { DeployState } from '../../state/deploy/deploy-state.ts';
 import { toWidth } from '../../text/width.ts';
 import type { Screen } from '../core/screen.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
-import { blank, hanging, type Line, labelled, lineOf, piece, type Tone } from '../text/lines.ts';
+import { blank, hanging, type Line, labelled, lineOf, span, type Tone } from '../text/lines.ts';
 import { addressAt, submitAddresses } from './commands.ts';
 import { alreadyInstalledText, deployOf, newsLines } from './deploy-view.ts';
 
@@ -128,9 +128,9 @@ function rowOf(state: DeployState, address: string): Line {
   const [text, tone] = getMachineStatus(state, address);
   const isReading = !machine && state.seen[address]?.situation === 'waiting';
   return [
-    piece(toWidth(address, addressWidth)),
-    piece(toWidth(text, situationWidth), tone),
-    piece(machine ? ` ${machineText(machine)}` : isReading ? ' reading its hardware …' : '', 'dim'),
+    span(toWidth(address, addressWidth)),
+    span(toWidth(text, situationWidth), tone),
+    span(machine ? ` ${machineText(machine)}` : isReading ? ' reading its hardware …' : '', 'dim'),
   ];
 }
 

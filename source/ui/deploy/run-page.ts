@@ -7,7 +7,7 @@ import { fieldByKind, pageView } from '../pages/commands.ts';
 import { confirmField } from '../pages/confirm-field.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
 import { exactCommandLines } from '../text/commands.ts';
-import { blank, hanging, lineOf, piece, type Tone } from '../text/lines.ts';
+import { blank, hanging, lineOf, span, type Tone } from '../text/lines.ts';
 import { progressLines } from '../text/progress.ts';
 import { deployQuestion, machineAt, openQuestion } from './commands.ts';
 import { deployOf, newsLines } from './deploy-view.ts';
@@ -120,10 +120,10 @@ function content(screen: Screen, columns: number): PageContent {
       const [statusText, tone] = one ? getMachineStatus(machine, one.member) : ['connecting', 'reading' as const];
       const role = machine.role === 'controlplane' ? 'control plane' : 'worker';
       return [
-        piece(toWidth(machine.hostname, nameWidth)),
-        piece(toWidth(machine.address, addressWidth), 'dim'),
-        piece(toWidth(role, 15), 'dim'),
-        piece(statusText, tone),
+        span(toWidth(machine.hostname, nameWidth)),
+        span(toWidth(machine.address, addressWidth), 'dim'),
+        span(toWidth(role, 15), 'dim'),
+        span(statusText, tone),
       ];
     }),
     keys: machines.map(({ address }) => address),

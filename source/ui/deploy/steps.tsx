@@ -3,7 +3,7 @@ import { LineText } from '../components/lines.tsx';
 import { deployPages } from '../core/page-names.ts';
 import { practiceMark, type Screen } from '../core/screen.ts';
 import { useView } from '../core/stores.tsx';
-import { piece } from '../text/lines.ts';
+import { span } from '../text/lines.ts';
 import { deployOf } from './deploy-view.ts';
 
 /** Shows all pages and marks the current one: " ▸1 machines 2 choices 3 files 4 run". */
@@ -13,11 +13,11 @@ export function DeploySteps({ screen }: { readonly screen: Screen }): ReactEleme
   return (
     <LineText
       line={[
-        ...(isPractice ? [piece(` ${practiceMark} `, 'bold')] : []),
+        ...(isPractice ? [span(` ${practiceMark} `, 'bold')] : []),
         ...deployPages.map((page, index) => {
           const isOpen = page === open;
           const name = page.replace('deploy-', '');
-          return piece(`  ${isOpen ? '▸' : ' '}${index + 1} ${name}`, isOpen ? 'accent' : 'dim');
+          return span(`  ${isOpen ? '▸' : ' '}${index + 1} ${name}`, isOpen ? 'accent' : 'dim');
         }),
       ]}
     />

@@ -9,7 +9,7 @@ import { clip } from '../../text/width.ts';
 import type { DoctorRow } from '../../views/doctor.ts';
 import type { Screen } from '../core/screen.ts';
 import { nodeAtCursor, viewRowAtCursor } from '../pages/view-table.ts';
-import { blank, type Line, lineOf, piece } from '../text/lines.ts';
+import { blank, type Line, lineOf, span } from '../text/lines.ts';
 
 /** Fewer lines of a log say no more than the quote above them. */
 const minLines = 4;
@@ -77,7 +77,7 @@ export function evidenceLogLines(screen: Screen, columns: number, rows: number):
       const head = ` ${isQuoted ? '→' : ' '} ${clockText(line.time, 'local', clock)} `;
       const tone = line.level >= 4 ? 'blocked' : line.level === 3 ? 'warning' : isQuoted ? 'bold' : 'dim';
       const body = clip(`${levelLetters[line.level]} ${quoteOf(line)}`, columns - head.length - 1);
-      return [piece(head, isQuoted ? 'bold' : 'dim'), piece(body, tone)];
+      return [span(head, isQuoted ? 'bold' : 'dim'), span(body, tone)];
     }),
   ];
 }

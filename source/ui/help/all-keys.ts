@@ -2,7 +2,7 @@ import { keyLabel } from '../../domain/own-keys.ts';
 import { graphemes, toWidth, wrapWords } from '../../text/width.ts';
 import type { Binding, Screen } from '../core/screen.ts';
 import { type Focus, focusOf } from '../core/view-state.ts';
-import { blank, type Line, lineOf, piece } from '../text/lines.ts';
+import { blank, type Line, lineOf, span } from '../text/lines.ts';
 import { keysByUse } from './key-order.ts';
 import { groupOfFocus, groups, groupsOf, type KeyGroup } from './key-words.ts';
 
@@ -14,8 +14,8 @@ function bindingLines(binding: Binding, screen: Screen, columns: number): readon
   const reason = binding.unavailable?.(screen) ?? null;
   const text = `${binding.description}${reason ? ` (not now: ${reason})` : ''}`;
   return wrapWords(text, columns - keysWidth - 5).map((line, index) => [
-    piece(`  ${toWidth(index === 0 ? keys : '', keysWidth)} `, reason ? 'dim' : 'accent'),
-    piece(line, reason ? 'dim' : 'plain'),
+    span(`  ${toWidth(index === 0 ? keys : '', keysWidth)} `, reason ? 'dim' : 'accent'),
+    span(line, reason ? 'dim' : 'plain'),
   ]);
 }
 

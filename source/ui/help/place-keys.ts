@@ -4,7 +4,7 @@ import type { Binding, Screen } from '../core/screen.ts';
 import { type Focus, focusOf } from '../core/view-state.ts';
 import { glyphs } from '../format/cells.ts';
 import { briefly } from '../text/briefly.ts';
-import { blank, type Line, lineOf, piece, textOf } from '../text/lines.ts';
+import { blank, type Line, lineOf, span, textOf } from '../text/lines.ts';
 import { isMinorKey, isMoveKey, type KeySection, keysByUse, sectionOfKey } from './key-order.ts';
 import { groupOfFocus } from './key-words.ts';
 
@@ -17,12 +17,12 @@ const sections: readonly KeySection[] = ['own', 'inspect', 'general', 'maintain'
 const wide = 160;
 
 const legend: Line = [
-  piece(`  ${glyphs.healthy}`, 'passed'),
-  piece(' healthy   ', 'dim'),
-  piece(glyphs.degraded, 'warning'),
-  piece(' degraded   ', 'dim'),
-  piece(glyphs.unhealthy, 'blocked'),
-  piece(` unhealthy or not responding   ${glyphs.unknown} unknown`, 'dim'),
+  span(`  ${glyphs.healthy}`, 'passed'),
+  span(' healthy   ', 'dim'),
+  span(glyphs.degraded, 'warning'),
+  span(' degraded   ', 'dim'),
+  span(glyphs.unhealthy, 'blocked'),
+  span(` unhealthy or not responding   ${glyphs.unknown} unknown`, 'dim'),
 ];
 
 function cellsOf(keys: readonly Binding[], place: Focus): readonly Cell[] {
@@ -69,8 +69,8 @@ function columnLines(screen: Screen, cells: readonly Cell[], columns: number): r
     if (typeof cell === 'string') return lineOf(` ${cell}`, 'bold');
     const reason = cell.unavailable?.(screen) ?? null;
     return [
-      piece(`  ${toWidth(labelOf(cell), width)}  `, reason === null ? 'accent' : 'dim'),
-      piece(briefly(cell.description, reason, columns - width - 4), reason === null ? 'plain' : 'dim'),
+      span(`  ${toWidth(labelOf(cell), width)}  `, reason === null ? 'accent' : 'dim'),
+      span(briefly(cell.description, reason, columns - width - 4), reason === null ? 'plain' : 'dim'),
     ];
   });
 }
@@ -92,7 +92,7 @@ export function placeKeyLines(screen: Screen, columns: number, rows: number): re
   const [left = [], right = []] = fitted(keys, place, count, room).map((cells) => columnLines(screen, cells, width));
   const lines = Array.from({ length: Math.max(left.length, right.length) }, (_, row): Line => {
     const [first = blank, second] = [left[row], right[row]];
-    return second ? [...first, piece(' '.repeat(Math.max(0, width - displayWidth(textOf(first))))), ...second] : first;
+    return second ? [...first, span(' '.repeat(Math.max(0, width - displayWidth(textOf(first))))), ...second] : first;
   });
   return hasLegend ? [...lines, ...(lines.length < room ? [blank] : []), legend] : lines;
 }

@@ -15,7 +15,7 @@ import { changeChoice, choiceLines, findChoiceBlocker } from '../pages/choice-ro
 import { fieldByKind, pageView } from '../pages/commands.ts';
 import { confirmField } from '../pages/confirm-field.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
-import { hanging, type Line, labelled, lineOf, paragraphs, piece, statusGlyphs, type Tone } from '../text/lines.ts';
+import { hanging, type Line, labelled, lineOf, paragraphs, span, statusGlyphs, type Tone } from '../text/lines.ts';
 import {
   changeKubeconfigView,
   findKubeconfigBlocker,
@@ -119,7 +119,7 @@ function content(screen: Screen, columns: number): PageContent {
       ? describeStatus(files, written !== null, pageView(screen, 'kubeconfig').field !== null)
       : ([`${statusGlyphs.blocked} not written`, 'blocked'] as const);
   return {
-    head: [lineOf(` Kubeconfig · ${clusterTitle(screen)}`, 'bold'), [piece(` ${sanitizeLine(message)}`, tone)]],
+    head: [lineOf(` Kubeconfig · ${clusterTitle(screen)}`, 'bold'), [span(` ${sanitizeLine(message)}`, tone)]],
     gapAfter: 2,
     rows: choiceLines(settings),
     keys: settings.map(({ key }) => key),

@@ -3,15 +3,15 @@ import { graphemes, sliceColumns } from '../../text/width.ts';
 import type { Range } from '../core/log-view.ts';
 
 /** A span's kind determines its style. */
-export type PieceKind = 'message' | 'rest' | 'hit' | 'sign';
+export type LogSpanKind = 'message' | 'rest' | 'hit' | 'sign';
 
-export interface LogPiece {
+export interface LogSpan {
   readonly text: string;
-  readonly kind: PieceKind;
+  readonly kind: LogSpanKind;
 }
 
 /** The spans of one screen row. */
-export type PieceRow = readonly LogPiece[];
+export type LogSpanRow = readonly LogSpan[];
 
 /** The text of a line after its time, level and log name. */
 export interface Body {
@@ -52,17 +52,17 @@ function hitsWithin(text: string, row: Range, hits: readonly Range[]): readonly 
 }
 
 /** Splits this range of the body wherever the span kind changes. */
-function piecesOf({ text, messageEnd }: Body, { from, to }: Range, hits: readonly Range[]): LogPiece[] {
-  const pieces: LogPiece[] = [];
+function splitIntoSpans({ text, messageEnd }: Body, { from, to }: Range, hits: readonly Range[]): LogSpan[] {
+  const spans: LogSpan[] = [];
   const push = (start: number, end: number, isHit: boolean): void => {
     if (start >= end) return;
     if (isHit) {
-      pieces.push({ text: text.slice(start, end), kind: 'hit' });
+      spans.push({ text: text.slice(start, end), kind: 'hit' });
       return;
     }
     const middle = Math.min(end, Math.max(start, messageEnd));
-    if (start < middle) pieces.push({ text: text.slice(start, middle), kind: 'message' });
-    if (middle < end) pieces.push({ text: text.slice(middle, end), kind: 'rest' });
+    if (start < middle) spans.push({ text: text.slice(start, middle), kind: 'message' });
+    if (middle < end) spans.push({ text: text.slice(middle, end), kind: 'rest' });
   };
   let at = from;
   for (const hit of hitsWithin(text, { from, to }, hits)) {
@@ -74,13 +74,13 @@ function piecesOf({ text, messageEnd }: Body, { from, to }: Range, hits: readonl
     at = end;
   }
   push(at, to, false);
-  return pieces;
+  return spans;
 }
 
-const cutSign: LogPiece = { text: '…', kind: 'sign' };
+const cutSign: LogSpan = { text: '…', kind: 'sign' };
 
 /** Returns the visible part of the body, with `…` where text is cut off. At width 1, only the `…` fits. */
-export function cutRow(body: Body, hits: readonly Range[], shift: number, columns: number): PieceRow {
+export function cutRow(body: Body, hits: readonly Range[], shift: number, columns: number): LogSpanRow {
   if (columns <= 1) return columns === 1 && body.text !== '' ? [cutSign] : [];
   const signLeft = shift > 0 && body.text !== '';
   const start = signLeft ? shift + 1 : shift;
@@ -92,7 +92,7 @@ export function cutRow(body: Body, hits: readonly Range[], shift: number, column
   return [
     ...(signLeft ? [cutSign] : []),
     ...(blanks > 0 ? [{ text: ' '.repeat(blanks), kind: 'message' as const }] : []),
-    ...piecesOf(body, slice, hits),
+    ...splitIntoSpans(body, slice, hits),
     ...(isCut ? [cutSign] : []),
   ];
 }
@@ -105,9 +105,9 @@ function rowEnd(text: string, fits: number): number {
 }
 
 /** Wraps the body into at most `maxRows` rows, and ends it with `…` if there is more. */
-export function wrapRows(body: Body, hits: readonly Range[], columns: number, maxRows: number): readonly PieceRow[] {
+export function wrapRows(body: Body, hits: readonly Range[], columns: number, maxRows: number): readonly LogSpanRow[] {
   const width = Math.max(2, columns);
-  const rows: PieceRow[] = [];
+  const rows: LogSpanRow[] = [];
   let from = 0;
   while (rows.length < maxRows && (from < body.text.length || rows.length === 0)) {
     // Only text that could fit into a row is measured. Graphemes are rarely longer than 16 code units.
@@ -115,13 +115,13 @@ export function wrapRows(body: Body, hits: readonly Range[], columns: number, ma
     const { to } = sliceColumns(ahead, 0, width);
     const fits = Math.max(to, Math.min(1, ahead.length));
     const end = from + (fits < ahead.length ? rowEnd(ahead, fits) : fits);
-    rows.push(piecesOf(body, { from, to: end }, hits));
+    rows.push(splitIntoSpans(body, { from, to: end }, hits));
     from = end;
   }
   if (from >= body.text.length) return rows;
   const start = from - (rows.at(-1) ?? []).reduce((sum, { text }) => sum + text.length, 0);
   const { to } = sliceColumns(body.text.slice(start, from), 0, width - 1);
-  return [...rows.slice(0, -1), [...piecesOf(body, { from: start, to: start + to }, hits), cutSign]];
+  return [...rows.slice(0, -1), [...splitIntoSpans(body, { from: start, to: start + to }, hits), cutSign]];
 }
 
 export function wrappedHeight({ text }: Body, columns: number, maxRows: number): number {

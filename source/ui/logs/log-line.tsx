@@ -7,7 +7,7 @@ import { Dialog } from '../components/dialog.tsx';
 import { LineText } from '../components/lines.tsx';
 import type { Screen } from '../core/screen.ts';
 import { useView } from '../core/stores.tsx';
-import { blank, type Line, lineOf, piece } from '../text/lines.ts';
+import { blank, type Line, lineOf, span } from '../text/lines.ts';
 import { logLineAt, markText } from './format.ts';
 
 const labelWidth = 10;
@@ -19,8 +19,8 @@ function fullTime(time: number): string {
 
 function labelled(label: string, text: string, columns: number): readonly Line[] {
   return wrapWords(text, columns - labelWidth - 3).map((line, index) => [
-    piece(` ${toWidth(index === 0 ? label : '', labelWidth)} `, 'dim'),
-    piece(line),
+    span(` ${toWidth(index === 0 ? label : '', labelWidth)} `, 'dim'),
+    span(line),
   ]);
 }
 

@@ -10,12 +10,12 @@ import type { LogReader } from '../core/log-view.ts';
 import { levelColours } from '../core/theme.ts';
 import type { Tone } from '../text/lines.ts';
 import { headOf, type LineHead, type LogFormat, logLineAt, markText, maxWrappedRows } from './format.ts';
-import { bodyOf, cutRow, type LogPiece, type PieceRow, wrapRows } from './line-rows.ts';
+import { bodyOf, cutRow, type LogSpan, type LogSpanRow, wrapRows } from './line-rows.ts';
 
 interface DrawnLine {
   readonly head: LineHead;
   readonly level: Level;
-  readonly rows: readonly PieceRow[];
+  readonly rows: readonly LogSpanRow[];
   /** This is true if the line matches the search. */
   readonly isHit: boolean;
 }
@@ -117,7 +117,7 @@ function colour(name: string | null): { color?: string } {
   return name === null ? {} : { color: name };
 }
 
-function PieceText({ piece, level }: { readonly piece: LogPiece; readonly level: Level }): ReactElement {
+function LogSpanText({ piece, level }: { readonly piece: LogSpan; readonly level: Level }): ReactElement {
   if (piece.kind === 'hit') return <Text inverse>{piece.text}</Text>;
   if (piece.kind === 'message') return <Text {...colour(levelColours[level])}>{piece.text}</Text>;
   return <Text dimColor>{piece.text}</Text>;
@@ -137,7 +137,7 @@ function Head({ drawn, isFirst }: { readonly drawn: DrawnLine; readonly isFirst:
   );
 }
 
-function pieceKey(row: PieceRow, index: number): string {
+function getSpanKey(row: LogSpanRow, index: number): string {
   return `${index} ${row[index]?.kind}`;
 }
 
@@ -152,13 +152,13 @@ export const LogRow = memo(function LogRow({ drawn, row, columns, focused, ...si
       </Text>
     );
   }
-  const pieces = drawn.rows[row] ?? [];
+  const spans = drawn.rows[row] ?? [];
   return (
     <ListRow isSelected={signs.isCursor && focused} tone={levelTones[drawn.level]}>
       {sign}
       <Head drawn={drawn} isFirst={row === 0} />
-      {pieces.map((piece, index) => (
-        <PieceText key={pieceKey(pieces, index)} piece={piece} level={drawn.level} />
+      {spans.map((piece, index) => (
+        <LogSpanText key={getSpanKey(spans, index)} piece={piece} level={drawn.level} />
       ))}
     </ListRow>
   );

@@ -9,7 +9,7 @@ import type { LogChoice } from '../core/log-view.ts';
 import type { Screen } from '../core/screen.ts';
 import { useCluster, useView } from '../core/stores.tsx';
 import { windowAround } from '../format/layout.ts';
-import { type Line, piece } from '../text/lines.ts';
+import { type Line, span } from '../text/lines.ts';
 import { chosenPart } from './picker.ts';
 
 export interface LogSourcesProps {
@@ -44,7 +44,7 @@ function labelOf({ name, place, sources }: LogChoice, nameWidth: number, columns
   const count = sources.length > 1 && Number.parseInt(place, 10) !== sources.length ? ` (${sources.length} logs)` : '';
   const rest = place === '' ? '' : `  ${place}${count}`;
   const room = Math.min(nameWidth, Math.max(minNameWidth, columns - displayWidth(rest)));
-  return [piece(clipMiddle(name, room).padEnd(room)), piece(rest, 'dim')];
+  return [span(clipMiddle(name, room).padEnd(room)), span(rest, 'dim')];
 }
 
 /** Decides what fits into this many rows. The field and one line of the list take priority. */
@@ -86,7 +86,7 @@ export function LogSources({ screen, columns, rows, colours }: LogSourcesProps):
           const isCursor = top + index === picker.cursor;
           const box = `${isCursor ? ' ▸ ' : '   '}${boxOf(one, chosen)} `;
           const line = [
-            piece(box, chosenPart(one, chosen) === 'none' ? 'dim' : 'accent'),
+            span(box, chosenPart(one, chosen) === 'none' ? 'dim' : 'accent'),
             ...labelOf(one, nameWidth, room),
           ];
           return (

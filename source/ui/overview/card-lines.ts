@@ -11,7 +11,7 @@ import { getServiceStatus, servicesNotice } from '../core/services.ts';
 import { healthTones } from '../core/theme.ts';
 import { glyphs, type NodeCells, percent, unknownCell } from '../format/cells.ts';
 import { bitRateText } from '../format/graph.ts';
-import { blank, type Line, lineOf, piece, type Tone, textOf } from '../text/lines.ts';
+import { blank, type Line, lineOf, span, type Tone, textOf } from '../text/lines.ts';
 import { graphLines } from './graph-lines.ts';
 import { type PlannedOutage, plannedGlyph } from './planned.ts';
 import { gaugeTones } from './row-line.ts';
@@ -55,7 +55,7 @@ function bothGraphs(input: CardInput, height: number): readonly Line[] {
   const graph = { ...input, width: graphWidth(input), height };
   const right = graphLines({ ...graph, name: 'memory' });
   const left = graphLines({ ...graph, name: 'cpu' });
-  return left.map((line, at) => [...line, piece(' '.repeat(gap)), ...(right[at] ?? [])]);
+  return left.map((line, at) => [...line, span(' '.repeat(gap)), ...(right[at] ?? [])]);
 }
 
 interface Gauge {
@@ -91,8 +91,8 @@ function gaugesLine(input: CardInput): Line {
     gauges
       .slice(0, count)
       .flatMap(({ name, value, tone }, at) => [
-        piece(`${' '.repeat(at === 0 ? 0 : gap)}${name} `, 'dim'),
-        piece(value, tone),
+        span(`${' '.repeat(at === 0 ? 0 : gap)}${name} `, 'dim'),
+        span(value, tone),
       ]);
   return [3, 2, 1].map(first).find((line) => displayWidth(textOf(line)) <= input.columns) ?? blank;
 }
@@ -130,7 +130,7 @@ function belowGraphs(input: CardInput, hasPods: boolean): readonly Line[] {
     if (!gauge) return line;
     const before = ' '.repeat(width + gap - displayWidth(textOf(line)));
     const name = toWidth(gauge.name, Math.max(gaugeNameWidth, ...gauges.map((one) => one.name.length + 1)));
-    return [...line, piece(`${before}${name}`, 'dim'), piece(gauge.value, gauge.tone)];
+    return [...line, span(`${before}${name}`, 'dim'), span(gauge.value, gauge.tone)];
   });
   return [blank, ...beside];
 }
@@ -168,22 +168,22 @@ function problemLines({ node, planned, columns }: CardInput, rows: number): read
 }
 
 function servicesLine({ node, planned, columns }: CardInput): Line {
-  const label = piece('services  ', 'dim');
+  const label = span('services  ', 'dim');
   const services = lastValue(node.facts.services);
   const up = (services ?? []).filter((service) => getServiceStatus(service) === 'up');
   // The line above already gives the reason and the start time.
   if (contactText(node) !== null && (node.contact.state !== 'waiting' || services === null)) {
-    return [label, piece(services ? `last known: ${up.length} healthy` : 'unknown', 'dim')];
+    return [label, span(services ? `last known: ${up.length} healthy` : 'unknown', 'dim')];
   }
   const notice = servicesNotice(node);
   const isCalm = planned?.address === node.address || node.facts.services.status === 'loading';
-  if (notice !== null) return [label, piece(notice, isCalm ? 'dim' : 'warning')];
-  if (up.length === 0) return [label, piece('none is up', 'dim')];
-  const head = [label, piece(`${glyphs.healthy} ${up.length} healthy`, 'passed')];
+  if (notice !== null) return [label, span(notice, isCalm ? 'dim' : 'warning')];
+  if (up.length === 0) return [label, span('none is up', 'dim')];
+  const head = [label, span(`${glyphs.healthy} ${up.length} healthy`, 'passed')];
   const names = `: ${up.map(({ id }) => id).join(', ')}`;
   // The list is cut after a whole name.
   const shown = clip(names, columns - displayWidth(textOf(head))).replace(/(?:, [^,]*|,)…$/, ' …');
-  return [...head, piece(shown, 'dim')];
+  return [...head, span(shown, 'dim')];
 }
 
 function linesWithGraphs(input: CardInput, rows: number): readonly Line[] {

@@ -7,7 +7,7 @@ import { memoryPercent } from '../../domain/steady.ts';
 import { clip, displayWidth, toWidth } from '../../text/width.ts';
 import { percent, unknownCell } from '../format/cells.ts';
 import { graphRows, graphTop, meterBar } from '../format/graph.ts';
-import { type Line, piece } from '../text/lines.ts';
+import { type Line, span } from '../text/lines.ts';
 
 interface GraphInput {
   readonly node: NodeRecord;
@@ -25,9 +25,9 @@ const minCurveColumns = 8;
 function labelOf(name: string, value: string, note: string, width: number): Line {
   const room = width - displayWidth(`${name} ${value}`);
   return [
-    piece(`${name} `, 'dim'),
-    piece(clip(value, width - name.length - 1), 'bold'),
-    piece(toWidth(room > note.length + 1 ? note : '', Math.max(0, room), 'right'), 'dim'),
+    span(`${name} `, 'dim'),
+    span(clip(value, width - name.length - 1), 'bold'),
+    span(toWidth(room > note.length + 1 ? note : '', Math.max(0, room), 'right'), 'dim'),
   ];
 }
 
@@ -51,10 +51,10 @@ export function graphLines(input: GraphInput): readonly Line[] {
   const hasCurve = values.filter((value) => value !== null).length >= Math.min(minCurveColumns, width);
   if (!hasCurve && share !== null && !isSilent(node)) {
     const { filled, rest } = meterBar(share, width);
-    const bar = [piece(filled, name), piece(rest, 'dim')];
+    const bar = [span(filled, name), span(rest, 'dim')];
     return [labelOf(label, text, '0–100 %', width), ...Array.from({ length: height }, () => bar)];
   }
   const top = name === 'cpu' ? graphTop(values) : 100;
   const note = name === 'cpu' ? `0–${top} %` : `last ${spanText(seconds)}`;
-  return [labelOf(label, text, note, width), ...graphRows(values, height, { top }).map((row) => [piece(row, name)])];
+  return [labelOf(label, text, note, width), ...graphRows(values, height, { top }).map((row) => [span(row, name)])];
 }

@@ -4,7 +4,7 @@ import type { WantedMeters } from '../../domain/meters/meters.ts';
 import { rememberedOf } from '../../domain/node.ts';
 import { selectMeters } from '../../state/meters/select-meters.ts';
 import { clip, displayWidth, toWidth } from '../../text/width.ts';
-import { Pieces } from '../components/lines.tsx';
+import { Spans } from '../components/lines.tsx';
 import { MouseRows } from '../components/mouse-areas.tsx';
 import { Notice } from '../components/notice.tsx';
 import type { PageSources } from '../core/data-sources.ts';
@@ -47,7 +47,7 @@ const NodeRow = memo(function NodeRow(props: NodeRowProps): ReactElement {
           {`${selected ? '▸' : ' '} ${name}`}
         </Text>
       </Text>
-      <Pieces line={line} />
+      <Spans line={line} />
     </Text>
   );
   return focused ? <Box backgroundColor={selectedTint}>{row}</Box> : row;

@@ -9,7 +9,7 @@ import { healthTones } from '../core/theme.ts';
 import { glyphs, type NodeCells, percent, unknownCell } from '../format/cells.ts';
 import { columnSpaces, figureWidth, type NodeColumn } from '../format/columns.ts';
 import { graphTop, meterBar, sparkRow } from '../format/graph.ts';
-import { type Line, type Piece, piece, type Tone } from '../text/lines.ts';
+import { type Line, type Span, span, type Tone } from '../text/lines.ts';
 import { type PlannedOutage, plannedGlyph } from './planned.ts';
 
 export const gaugeTones = {
@@ -29,8 +29,8 @@ export interface RowInput {
 
 const graphMinutes = 120;
 
-function healthCell({ node, cells, placed, planned }: RowInput, width: number): Piece {
-  const cell = (text: string, tone: Tone): Piece => piece(toWidth(text, width), tone);
+function healthCell({ node, cells, placed, planned }: RowInput, width: number): Span {
+  const cell = (text: string, tone: Tone): Span => span(toWidth(text, width), tone);
   if (planned?.address === node.address) return cell(`${plannedGlyph} ${planned.doing}`, 'accent');
   const { health } = selectVerdict(node);
   if (health === 'healthy' && cells.age !== '' && !rememberedOf(node)) {
@@ -55,30 +55,30 @@ const minSparkColumns = 3;
 function loadCell({ node, cells, meters }: RowInput, name: 'cpu' | 'memory', width: number, tone: Tone): Line {
   const cpu = name === 'cpu' ? cpuFigure(node) : null;
   const text = name === 'cpu' ? percent(cpu?.percent ?? null) : cells.memory;
-  const value = piece(figure(/\d/.test(text) ? text : unknownCell), cpu?.isRough ? 'dim' : tone);
+  const value = span(figure(/\d/.test(text) ? text : unknownCell), cpu?.isRough ? 'dim' : tone);
   if (width <= figureWidth) return [value];
   const { values } = graphOf(meters, node.address, name, width - figureWidth - 1, graphMinutes);
   const memory = lastValue(node.facts.memory);
   const share = name === 'cpu' ? cpu?.percent : memory && memoryPercent(memory);
   if (values.filter((one) => one !== null).length < minSparkColumns && share != null && !isSilent(node)) {
     const { filled, rest } = meterBar(share, values.length);
-    return [value, piece(` ${filled}`, name), piece(rest, 'dim')];
+    return [value, span(` ${filled}`, name), span(rest, 'dim')];
   }
   // A CPU scale of 100 % would flatten a quiet machine's graph, and one below 50 % would make it look busy.
   const top = name === 'cpu' ? Math.max(50, graphTop(values)) : 100;
   // An eighth stays free, so that a peak does not touch the row above.
   const lower = values.map((one) => one && (one * 7) / 8);
-  return [value, piece(` ${sparkRow(lower, { top })}`, name)];
+  return [value, span(` ${sparkRow(lower, { top })}`, name)];
 }
 
 function diskCell({ node, meters }: RowInput, width: number): Line {
   const { disk } = metersOf(meters, node.address);
-  if (!disk) return [piece(figure(unknownCell).padEnd(width), 'dim')];
+  if (!disk) return [span(figure(unknownCell).padEnd(width), 'dim')];
   const tone = disk.fullness ? gaugeTones[disk.fullness] : 'plain';
-  const value = piece(figure(percent(disk.usedPercent)), tone);
+  const value = span(figure(percent(disk.usedPercent)), tone);
   if (width <= figureWidth) return [value];
   const { filled, rest } = meterBar(disk.usedPercent, width - figureWidth - 1);
-  return [value, piece(` ${filled}`, disk.fullness ? tone : 'dim'), piece(rest, 'dim')];
+  return [value, span(` ${filled}`, disk.fullness ? tone : 'dim'), span(rest, 'dim')];
 }
 
 const briefly = (text: string, width: number): string =>
@@ -86,7 +86,7 @@ const briefly = (text: string, width: number): string =>
 
 function cellOf(input: RowInput, { name, width, align }: NodeColumn, tone: Tone): Line {
   const { node, cells, meters } = input;
-  const cell = (text: string, own: Tone): Line => [piece(toWidth(text, width, align), own)];
+  const cell = (text: string, own: Tone): Line => [span(toWidth(text, width, align), own)];
   if (name === 'health') return [healthCell(input, width)];
   if (name === 'cpu' || name === 'memory') return loadCell(input, name, width, tone);
   if (name === 'disk') return diskCell(input, width);
@@ -102,11 +102,11 @@ function cellOf(input: RowInput, { name, width, align }: NodeColumn, tone: Tone)
 /** Returns the cells after the name. Adjacent spans of one colour are merged, as many spans slow down scrolling. */
 export function rowLine(input: RowInput): Line {
   const isOld = isSilent(input.node) || input.cells.age !== '';
-  const line: Piece[] = [];
+  const line: Span[] = [];
   for (const column of input.placed.slice(1)) {
     for (const [index, { text, tone }] of cellOf(input, column, isOld ? 'dim' : 'plain').entries()) {
       const before = line.at(-1)?.tone === tone ? (line.pop()?.text ?? '') : '';
-      line.push(piece(`${before}${index === 0 ? columnSpaces : ''}${text}`, tone));
+      line.push(span(`${before}${index === 0 ? columnSpaces : ''}${text}`, tone));
     }
   }
   return line;

@@ -10,7 +10,7 @@ import { orderServices, serviceIndex, servicesNotice, stateLine } from '../core/
 import { useCluster, useSelectedNode, useView } from '../core/stores.tsx';
 import { chosenService } from '../core/view-state.ts';
 import { windowAround } from '../format/layout.ts';
-import { type Line, piece } from '../text/lines.ts';
+import { type Line, span } from '../text/lines.ts';
 
 const markWidth = 3;
 const gap = '  ';
@@ -22,9 +22,9 @@ function rowsOf(services: readonly Service[], columns: number, clock: number): r
   const ageWidth = Math.max(0, ...ages.map(displayWidth));
   const stateWidth = Math.max(1, columns - markWidth - nameWidth - ageWidth - 2 * gap.length - 1);
   return services.map((service, index) => [
-    piece(`${toWidth(service.id, nameWidth)}${gap}`),
+    span(`${toWidth(service.id, nameWidth)}${gap}`),
     ...stateLine(service, stateWidth),
-    piece(`${gap}${toWidth(ages[index] ?? '', ageWidth, 'right')}`, 'dim'),
+    span(`${gap}${toWidth(ages[index] ?? '', ageWidth, 'right')}`, 'dim'),
   ]);
 }
 
@@ -69,7 +69,7 @@ export const ServicesPane = memo(function ServicesPane({ columns, rows, focused 
           .map((line, offset) => {
             const id = services[top + offset]?.id ?? '';
             const isSelected = focused && top + offset === cursor;
-            const marks = piece(`${marked.includes(id) ? '*' : ' '}${isSelected ? '▸ ' : '  '}`);
+            const marks = span(`${marked.includes(id) ? '*' : ' '}${isSelected ? '▸ ' : '  '}`);
             return <LineText key={id} line={[marks, ...line]} isSelected={isSelected} />;
           })}
       </MouseRows>

@@ -2,7 +2,7 @@ import { displayWidth, toWidth } from '../../text/width.ts';
 import type { PageName } from '../core/page-names.ts';
 import type { PageField } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
-import { blank, hanging, type Line, piece, type Tone } from '../text/lines.ts';
+import { blank, hanging, type Line, span, type Tone } from '../text/lines.ts';
 import { closePageField, keepField, openPageField } from './commands.ts';
 
 /** Describes one possible value of a setting. `T` holds all settings of the page. */
@@ -119,8 +119,8 @@ export function submitChoice<T>(
 export function choiceLines<T>(rows: readonly ChoiceRow<T>[]): readonly Line[] {
   const width = Math.max(0, ...rows.map(({ label }) => displayWidth(label)));
   return rows.map(({ label, value, problem = null, isRisky = false, isHeading }) => [
-    piece(`${toWidth(label, width)}  `, isHeading ? 'bold' : 'dim'),
-    piece(value, problem === null ? (isRisky ? 'warning' : 'plain') : 'blocked'),
+    span(`${toWidth(label, width)}  `, isHeading ? 'bold' : 'dim'),
+    span(value, problem === null ? (isRisky ? 'warning' : 'plain') : 'blocked'),
   ]);
 }
 

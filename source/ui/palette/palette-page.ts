@@ -5,7 +5,7 @@ import type { Screen } from '../core/screen.ts';
 import { changePage, closePage, keepField, openPage, openPageField } from '../pages/commands.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
 import { briefly } from '../text/briefly.ts';
-import { commandLines, hanging, type Line, piece } from '../text/lines.ts';
+import { commandLines, hanging, type Line, span } from '../text/lines.ts';
 import { entryAtCursor, listedEntries, type PaletteEntry } from './entries.ts';
 
 export function openPalette(screen: Screen): void {
@@ -33,12 +33,12 @@ function rowOf({ names: [name], keys, description, blocker, there, line }: Palet
   // The reason can be left out if it does not fit, because the details also show it.
   const text = blocker !== null && displayWidth(refused) <= room ? refused : briefly(description, null, room);
   return [
-    piece(` ${page}`, 'dim'),
-    piece(`${toWidth(name, Math.max(1, widths.name - page.length))} `, blocker === null ? 'plain' : 'dim'),
+    span(` ${page}`, 'dim'),
+    span(`${toWidth(name, Math.max(1, widths.name - page.length))} `, blocker === null ? 'plain' : 'dim'),
     line === undefined
-      ? piece(`${toWidth(there?.key ?? keys, widths.keys)} `, blocker === null ? 'accent' : 'dim')
-      : piece(`${toWidth('shell', widths.keys)} `, 'dim'),
-    piece(text, 'dim'),
+      ? span(`${toWidth(there?.key ?? keys, widths.keys)} `, blocker === null ? 'accent' : 'dim')
+      : span(`${toWidth('shell', widths.keys)} `, 'dim'),
+    span(text, 'dim'),
   ];
 }
 
@@ -60,7 +60,7 @@ function content(screen: Screen, columns: number): PageContent {
   const entries = listedEntries(screen);
   const selected = entryAtCursor(screen, entries);
   return {
-    head: [[piece(' Actions and pages', 'bold'), piece(' · type to search · ↑ ↓ select · ↵ run · esc back', 'dim')]],
+    head: [[span(' Actions and pages', 'bold'), span(' · type to search · ↑ ↓ select · ↵ run · esc back', 'dim')]],
     rows: entries.map((entry) => rowOf(entry, columns)),
     keys: entries.map(({ id }) => id),
     title: selected?.names[0] ?? 'no match',

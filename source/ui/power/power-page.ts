@@ -10,7 +10,7 @@ import type { PageContent, PageDefinition } from '../pages/page.ts';
 import { findingLines } from '../pages/plan-lines.ts';
 import { foldedText, formatChecks } from '../text/check-lines.ts';
 import { exactCommandLines, quieted } from '../text/commands.ts';
-import { hanging, type Line, labelled, paragraphs, piece, statusGlyphs } from '../text/lines.ts';
+import { hanging, type Line, labelled, paragraphs, span, statusGlyphs } from '../text/lines.ts';
 import { closePower, findPowerStartBlocker, submitOption, targetOfUpgrade } from './commands.ts';
 import { getPowerOverridePrompt, listPowerOverrideWords, overrideHint, overrideTyped } from './override.ts';
 import { findingsAbout, overridden, type PowerNow, powerNow } from './plan.ts';
@@ -120,18 +120,18 @@ function verdictOf({ plan }: PowerNow): Line {
   const note = passed === 0 ? '' : `, ${passed} overridden`;
   switch (plan.verdict) {
     case 'ready': {
-      const ready = piece(`${statusGlyphs.passed} ready${note}`, 'passed');
+      const ready = span(`${statusGlyphs.passed} ready${note}`, 'passed');
       const warnings = plan.checks.flatMap(({ findings }) => findings).length - passed;
       if (warnings === 0) return [ready];
-      return [ready, piece(`  ${statusGlyphs.warning} ${counted(warnings, 'warning')}`, 'warning')];
+      return [ready, span(`  ${statusGlyphs.warning} ${counted(warnings, 'warning')}`, 'warning')];
     }
     case 'reading':
-      return [piece(`${statusGlyphs.reading} reading`, 'reading')];
+      return [span(`${statusGlyphs.reading} reading`, 'reading')];
     case 'nothing to do':
-      return [piece('nothing to apply', 'bold')];
+      return [span('nothing to apply', 'bold')];
     case 'blocked': {
       const { length } = plan.checks.filter(({ status }) => status === 'blocked');
-      return [piece(`${statusGlyphs.blocked} ${length} blocked${note}`, 'blocked')];
+      return [span(`${statusGlyphs.blocked} ${length} blocked${note}`, 'blocked')];
     }
   }
 }
@@ -173,8 +173,8 @@ function headOf(screen: Screen, now: PowerNow, columns: number): readonly Line[]
     : [powerTitle(task), clusterTitle(screen), counted(addresses.length, 'node')].join(' · ');
   const next = nextText(screen, now);
   return [
-    [piece(` ${heading} · `, 'bold'), ...verdictOf(now)],
-    ...(next === null ? [] : [[piece(` ${next}`)]]),
+    [span(` ${heading} · `, 'bold'), ...verdictOf(now)],
+    ...(next === null ? [] : [[span(` ${next}`)]]),
     ...(now.plan.verdict === 'nothing to do' ? nothingToApplyLines(now.plan, columns) : []),
   ];
 }

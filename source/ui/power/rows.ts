@@ -6,7 +6,7 @@ import { fitNames, roleText } from '../format/cells.ts';
 import { pageView } from '../pages/commands.ts';
 import { summarizeNodeFindings } from '../pages/plan-lines.ts';
 import { formatCheckRows, formatFoldedRow, isFolded, listUnfolded } from '../text/check-lines.ts';
-import { type Line, piece, statusGlyphs } from '../text/lines.ts';
+import { type Line, span, statusGlyphs } from '../text/lines.ts';
 import { optionsOf, type PowerOption } from './options.ts';
 import { findingsAbout, type PowerNow } from './plan.ts';
 import { storyOf } from './tasks.ts';
@@ -31,7 +31,7 @@ const widthOf = (texts: readonly string[]): number => Math.max(0, ...texts.map(d
 
 function storyRow({ request, abilities }: PowerNow): PowerRow {
   const { short, isForGood } = storyOf(request.task, abilities);
-  return { key: 'story', kind: 'story', line: [piece(short, isForGood ? 'warning' : 'plain')] };
+  return { key: 'story', kind: 'story', line: [span(short, isForGood ? 'warning' : 'plain')] };
 }
 
 function optionRows({ request, abilities }: PowerNow): readonly PowerRow[] {
@@ -41,13 +41,13 @@ function optionRows({ request, abilities }: PowerNow): readonly PowerRow[] {
     key: `option ${option.key}`,
     kind: 'option',
     option,
-    line: [piece(`${toWidth(option.label, width)}${gap}${option.value}`)],
+    line: [span(`${toWidth(option.label, width)}${gap}${option.value}`)],
   }));
 }
 
 function findingCountLine(plan: PowerPlan, address: string): Line {
   const { text, tone } = summarizeNodeFindings(findingsAbout(plan, address));
-  return text === '' ? [] : [piece(`${text}${gap}`, tone)];
+  return text === '' ? [] : [span(`${text}${gap}`, tone)];
 }
 
 /** Configuration changes have no full stop, so they are separated by semicolons. */
@@ -76,10 +76,10 @@ function nodeRows({ plan, request }: PowerNow, columns: number): readonly PowerR
       kind: 'node',
       node,
       line: [
-        piece(`${order}${gap}${toWidth(names[index] ?? '', width)}${gap}${role}`),
+        span(`${order}${gap}${toWidth(names[index] ?? '', width)}${gap}${role}`),
         // With a single node, the checks below give the same information.
         ...(nodes.length === 1 ? [] : findingCountLine(plan, node.address)),
-        piece(isApply ? changesOf(plan, node) : (node.place ?? ''), 'dim'),
+        span(isApply ? changesOf(plan, node) : (node.place ?? ''), 'dim'),
       ],
     };
   });
@@ -105,7 +105,7 @@ function afterwardsRows({ plan: { afterwards } }: PowerNow): readonly PowerRow[]
     key: `afterwards ${index}`,
     kind: 'afterwards',
     sentence,
-    line: [piece(sentence)],
+    line: [span(sentence)],
   }));
 }
 
@@ -125,7 +125,7 @@ function inGroups(rows: readonly PowerRow[]): readonly PowerRow[] {
     const before = rows[index - 1];
     const groupLabel =
       before && groupLabelsByKind[before.kind] === groupLabelsByKind[row.kind] ? '' : groupLabelsByKind[row.kind];
-    return { ...row, line: [piece(`${toWidth(groupLabel, groupWidth)}${gap}`, 'dim'), ...row.line] };
+    return { ...row, line: [span(`${toWidth(groupLabel, groupWidth)}${gap}`, 'dim'), ...row.line] };
   });
 }
 

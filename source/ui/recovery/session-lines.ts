@@ -5,7 +5,7 @@ import { type RecoveryNote, type RecoverySession, recoveryNouns } from '../../do
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { capital } from '../actions/action-view.ts';
 import { exactCommandLines } from '../text/commands.ts';
-import { blank, hanging, type Line, paragraphs, piece, statusGlyphs, type Tone, textOf } from '../text/lines.ts';
+import { blank, hanging, type Line, paragraphs, span, statusGlyphs, type Tone, textOf } from '../text/lines.ts';
 import { nextKeyLines, resultLines } from '../text/summary.ts';
 
 const statuses = {
@@ -28,9 +28,9 @@ function noteLines({ kind, lines }: RecoveryNote, columns: number): readonly Lin
   if (status === null) return lines.flatMap((line) => messageLines(line, columns));
   // Only the glyph is coloured, because whole paragraphs in yellow are hard to read.
   if (kind === 'loss') {
-    const sign = piece(` ${statusGlyphs.warning} `, status);
+    const sign = span(` ${statusGlyphs.warning} `, status);
     return lines.flatMap((line) =>
-      messageLines(line, columns, '   ').map((row, at) => (at === 0 ? [sign, piece(textOf(row).trimStart())] : row)),
+      messageLines(line, columns, '   ').map((row, at) => (at === 0 ? [sign, span(textOf(row).trimStart())] : row)),
     );
   }
   return lines.flatMap((line, at) =>

@@ -8,7 +8,7 @@ import type { RunProgress, TurnTimes } from '../../state/run/run-view.ts';
 import { displayWidth, padEnd } from '../../text/width.ts';
 import { fitNames } from '../format/cells.ts';
 import { type ColumnLayout, cellText, type PlacedColumn, placeColumns } from '../text/columns.ts';
-import { hanging, type Line, lineOf, piece, type Tone } from '../text/lines.ts';
+import { hanging, type Line, lineOf, span, type Tone } from '../text/lines.ts';
 import { type ProgressPhase, progressLines } from '../text/progress.ts';
 
 export interface NodeLinesInput {
@@ -176,9 +176,9 @@ export function nodeRows({ run, now, columns: room }: NodeLinesInput): readonly 
   const textOf = (cells: readonly string[], column: PlacedColumn | undefined): string =>
     column ? cellText(cells, column) + ' '.repeat(gap) : '';
   return rows.map(({ cells, glyph, tone }) => [
-    piece(` ${glyph} `, tone),
-    piece(textOf(cells, name), tone === 'dim' ? 'plain' : tone),
-    piece(
+    span(` ${glyph} `, tone),
+    span(textOf(cells, name), tone === 'dim' ? 'plain' : tone),
+    span(
       placed
         .slice(0, -1)
         .map((column) => textOf(cells, column))
@@ -186,8 +186,8 @@ export function nodeRows({ run, now, columns: room }: NodeLinesInput): readonly 
       tone === 'bold' ? 'plain' : 'dim',
     ),
     tone === 'passed'
-      ? piece(wholeItems(cells.at(-1) ?? '', placed.at(-1)?.width ?? room))
-      : piece(cells.at(-1) ?? '', tone),
+      ? span(wholeItems(cells.at(-1) ?? '', placed.at(-1)?.width ?? room))
+      : span(cells.at(-1) ?? '', tone),
   ]);
 }
 

@@ -22,7 +22,7 @@ import type { Screen } from '../core/screen.ts';
 import { choiceKeys, choiceName } from '../pages/run-view.ts';
 import { formatChecks, formatFoldedRow } from '../text/check-lines.ts';
 import { exactCommandLines } from '../text/commands.ts';
-import { blank, hanging, type Line, lineOf, type Piece, paragraphs, piece, statusGlyphs } from '../text/lines.ts';
+import { blank, hanging, type Line, lineOf, paragraphs, type Span, span, statusGlyphs } from '../text/lines.ts';
 import { nextKeyLines } from '../text/summary.ts';
 import { findRunControlBlocker } from './commands.ts';
 import { endedRunLines } from './end-lines.ts';
@@ -34,7 +34,7 @@ export interface BodyInput {
   readonly columns: number;
 }
 
-export const items = (texts: readonly string[], columns: number, sign: string, tone: Piece['tone']): readonly Line[] =>
+export const items = (texts: readonly string[], columns: number, sign: string, tone: Span['tone']): readonly Line[] =>
   texts.flatMap((text) => hanging(` ${sign} `, text, columns, tone));
 
 /** Lists each available choice with its key, name and effect. */
@@ -82,7 +82,7 @@ function pullLines({ screen, run, columns }: Input): readonly Line[] {
 function checkLines(checks: readonly RunCheck[], columns: number): readonly Line[] {
   const passed = checks.filter(({ status }) => status === 'passed');
   const others = checks.filter(({ status }) => status !== 'passed' && status !== 'skipped');
-  const folded = passed.length === 0 ? [] : [[piece(' '), ...formatFoldedRow(passed)]];
+  const folded = passed.length === 0 ? [] : [[span(' '), ...formatFoldedRow(passed)]];
   return [...formatChecks(others, columns), ...folded];
 }
 

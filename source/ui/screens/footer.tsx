@@ -3,7 +3,7 @@ import type { ReactElement } from 'react';
 import { keyLabel } from '../../domain/own-keys.ts';
 import { selectClusterVerdict } from '../../state/findings.ts';
 import { clip, displayWidth } from '../../text/width.ts';
-import { Pieces } from '../components/lines.tsx';
+import { Spans } from '../components/lines.tsx';
 import { textAt, useMouseArea } from '../components/mouse-areas.tsx';
 import { TextField } from '../components/text-field.tsx';
 import type { Binding, Screen } from '../core/screen.ts';
@@ -14,7 +14,7 @@ import { type OpenField, openFieldOf } from '../keys/handle-key.ts';
 import { bindings } from '../keys/keymap.ts';
 import { usePageSources } from '../router/page-view.tsx';
 import { useRun } from '../run/use-run.ts';
-import { type Line, piece } from '../text/lines.ts';
+import { type Line, span } from '../text/lines.ts';
 
 /** Help, quit or back, the other panes, the list of all actions and the upgrade get space first, in this order. */
 const first = [['help'], ['quit', 'back', 'q'], ['tab'], ['palette'], ['upgrade']];
@@ -82,9 +82,9 @@ export function footerLine(
   return items
     .filter((item) => fitting.has(item))
     .flatMap(({ label, word, key }, index) => [
-      piece(index === 0 ? ' ' : gap),
-      piece(label, 'accent', key),
-      piece(` ${word}`, 'dim', key),
+      span(index === 0 ? ' ' : gap),
+      span(label, 'accent', key),
+      span(` ${word}`, 'dim', key),
     ]);
 }
 
@@ -137,7 +137,7 @@ interface KeysLineProps {
 function KeysLine({ filter, keys, columns }: KeysLineProps): ReactElement {
   const area = useMouseArea({
     pane: null,
-    spotAt: (_line, column) => textAt([piece(filter), ...keys], column),
+    spotAt: (_line, column) => textAt([span(filter), ...keys], column),
     notch: () => 0,
   });
   return (
@@ -146,7 +146,7 @@ function KeysLine({ filter, keys, columns }: KeysLineProps): ReactElement {
         {filter}
       </Text>
       <Text wrap="truncate">
-        <Pieces line={keys} />
+        <Spans line={keys} />
       </Text>
     </Box>
   );

@@ -11,7 +11,7 @@ import { useCluster, useSurvey, useView } from '../core/stores.tsx';
 import { dialogRoom, windowAround } from '../format/layout.ts';
 import { usualPlace } from '../rehearsal/bindings.ts';
 import { faultPlace } from '../rehearsal/rehearsal-view.ts';
-import { blank, hanging, type Line, piece } from '../text/lines.ts';
+import { blank, hanging, type Line, span } from '../text/lines.ts';
 
 interface FaultsProps {
   readonly columns: number;
@@ -26,15 +26,15 @@ export function RehearsalFaults({ columns, rows }: FaultsProps): ReactElement {
   const node = useCluster((state) => state.nodes.byId[address]);
   const width = Math.max(0, ...faults.map(({ name }) => displayWidth(name)));
   const rowOf = ({ name, description, active }: FaultLine): Line => [
-    piece(`${active ? '[x]' : '[ ]'} ${toWidth(name, width)}`, active ? 'warning' : 'plain'),
-    piece(clip(`  ${description}`, columns - width - 8), 'dim'),
+    span(`${active ? '[x]' : '[ ]'} ${toWidth(name, width)}`, active ? 'warning' : 'plain'),
+    span(clip(`  ${description}`, columns - width - 8), 'dim'),
   ];
   // The description always takes two lines, so that the list keeps its height.
   const [start = blank, rest = blank] = hanging(' ', faults[cursor]?.description ?? '', columns);
   const active = faults.filter((fault) => fault.active).length;
   const head = [
-    piece(` Practice faults of ${node ? nodeName(node) : address}`, 'bold'),
-    piece(active === 0 ? '' : ` · ${active} active`, 'warning'),
+    span(` Practice faults of ${node ? nodeName(node) : address}`, 'bold'),
+    span(active === 0 ? '' : ` · ${active} active`, 'warning'),
   ];
   const content = {
     head: [head],

@@ -15,7 +15,7 @@ import { type ChoiceRow, changeChoice, choiceLines, findChoiceBlocker, submitCho
 import { openPage, pageView } from '../pages/commands.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
 import { exactCommandLines } from '../text/commands.ts';
-import { blank, hanging, type Line, lineOf, piece, statusGlyphs, type Tone } from '../text/lines.ts';
+import { blank, hanging, type Line, lineOf, span, statusGlyphs, type Tone } from '../text/lines.ts';
 
 const maxNameWidth = 30;
 
@@ -130,7 +130,7 @@ function rowsOf(screen: Screen): readonly Line[] {
   const states = nodes.map(({ address, name }, at) => {
     const [glyph, text, tone] = describeNodeStatus(partOf(screen, address));
     const state = [glyph, sanitizeLine(text)].filter(Boolean).join(' ');
-    return [piece(toWidth(names[at] ?? name, width)), piece(`  ${state}`, tone)];
+    return [span(toWidth(names[at] ?? name, width)), span(`  ${state}`, tone)];
   });
   return [...choiceLines(settings.map((one) => ({ ...one, label: toWidth(one.label, width) }))), ...states];
 }

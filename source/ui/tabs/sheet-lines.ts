@@ -3,7 +3,7 @@ import { displayWidth, toWidth } from '../../text/width.ts';
 import { type Detail, linesOfDetail, type Section, type SheetRow, type SheetTone } from '../../views/sheet.ts';
 import { cellText, columnGap, type PlacedColumn, placeColumns } from '../text/columns.ts';
 import { exactCommandLines } from '../text/commands.ts';
-import { hanging, type Line, labelled, labelWidth, piece, type Tone } from '../text/lines.ts';
+import { hanging, type Line, labelled, labelWidth, span, type Tone } from '../text/lines.ts';
 
 export const tones: Readonly<Record<SheetTone, Tone>> = {
   plain: 'plain',
@@ -19,7 +19,7 @@ const textsOf = (cells: readonly string[], placed: readonly PlacedColumn[]): rea
     index === placed.length - 1 ? cellText(cells, column) : `${cellText(cells, column)}${' '.repeat(columnGap)}`,
   );
 
-export const rowIndent = piece('   ');
+export const rowIndent = span('   ');
 
 /** The table spans from the cursor column to one space before the right edge. */
 export const tableWidth = (columns: number): number => columns - rowIndent.text.length - 1;
@@ -58,14 +58,14 @@ function makeLines(section: Section, room: number, alike: readonly Section[]): S
   const hasTones = section.columns.some(({ hasTone }) => hasTone);
   const lineOfRow = ({ cells, tone = 'plain', isOld }: SheetRow): Line => {
     const texts = textsOf(cells, placed);
-    if (!hasTones) return [piece(texts.join(''), tones[tone])];
+    if (!hasTones) return [span(texts.join(''), tones[tone])];
     return texts.map((text, index) => {
       const { hasTone, isLabel } = section.columns[placed[index]?.at ?? 0] ?? {};
-      return piece(text, hasTone ? tones[tone] : isOld || isLabel ? 'dim' : 'plain');
+      return span(text, hasTone ? tones[tone] : isOld || isLabel ? 'dim' : 'plain');
     });
   };
   return {
-    titles: [piece(textsOf(titles, placed).join('').trimEnd(), 'dim')],
+    titles: [span(textsOf(titles, placed).join('').trimEnd(), 'dim')],
     rows: section.rows.map(lineOfRow),
   };
 }
@@ -97,7 +97,7 @@ export function detailLines(
   if (kind === 'command') return exactCommandLines(text, columns);
   if (kind === 'names') {
     const indent = ' '.repeat(width + 2);
-    return nameRows(text.split('\n'), columns - indent.length).map((row) => [piece(indent + row, tones[tone])]);
+    return nameRows(text.split('\n'), columns - indent.length).map((row) => [span(indent + row, tones[tone])]);
   }
   if (label === null) {
     // Continuation lines align with the text, not with its glyph or indentation.

@@ -1,7 +1,7 @@
 import { displayWidth } from '../../text/width.ts';
 import type { TabName } from '../../views/sheet.ts';
 import { tabNames, tabTitles } from '../../views/tabs/tabs.ts';
-import { type Line, piece } from '../text/lines.ts';
+import { type Line, span } from '../text/lines.ts';
 
 /** Returns the digit that opens this tab from any other tab, or null if it has none. */
 export function keyOfTab(tab: TabName): string | null {
@@ -39,11 +39,11 @@ export function tabBar(name: string, open: TabName, columns: number): Line {
   const isFirst = shown[0] === tabNames[0];
   const isLast = shown.at(-1) === tabNames.at(-1);
   return [
-    piece(before, 'bold'),
-    piece(isFirst ? '  ' : '‹ ', 'dim'),
+    span(before, 'bold'),
+    span(isFirst ? '  ' : '‹ ', 'dim'),
     ...shown.map((tab) =>
-      tab === open ? piece(`▸${labelOf(tab)} `, 'accent') : piece(` ${labelOf(tab)} `, 'dim', { tab }),
+      tab === open ? span(`▸${labelOf(tab)} `, 'accent') : span(` ${labelOf(tab)} `, 'dim', { tab }),
     ),
-    piece(isLast ? '' : '›', 'dim'),
+    span(isLast ? '' : '›', 'dim'),
   ];
 }

@@ -14,7 +14,7 @@ import { pageOfTab, type TabPage } from '../core/page-names.ts';
 import type { Screen } from '../core/screen.ts';
 import { fieldByKind, filterField, pageView } from '../pages/commands.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
-import { blank, hanging, type Line, labelled, lineOf, piece, statusGlyphs } from '../text/lines.ts';
+import { blank, hanging, type Line, labelled, lineOf, span, statusGlyphs } from '../text/lines.ts';
 import { hideSecretsAgain } from './commands.ts';
 import { snapshotField } from './etcd-snapshot.ts';
 import { pathField } from './files-bindings.ts';
@@ -165,7 +165,7 @@ function headOf(screen: Screen, tab: TabName, sheet: Sheet, columns: number): re
   const filterText = filter === '' ? '' : ` · / ${filter}`;
   const left = columns - 1 - displayWidth(` ${sheet.summary}${filterText}`);
   return [
-    [piece(` ${sheet.summary}`), piece(filterText, 'bold'), piece(commandText(screen, tab, left), 'dim')],
+    [span(` ${sheet.summary}`), span(filterText, 'bold'), span(commandText(screen, tab, left), 'dim')],
     ...sheet.notes.flatMap((note) => detailLines(note, columns)),
     ...staleLines(sheet.sections, readings, columns),
     ...(isOne && section.columns.some(({ title }) => title !== '')

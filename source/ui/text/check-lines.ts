@@ -1,7 +1,7 @@
 import type { CheckStatus } from '../../domain/preflight/plan.ts';
 import { counted } from '../../domain/words.ts';
 import { displayWidth, toWidth } from '../../text/width.ts';
-import { hanging, type Line, lineOf, piece, statusGlyphs } from './lines.ts';
+import { hanging, type Line, lineOf, span, statusGlyphs } from './lines.ts';
 
 /** What the checks of the wizard, of the other plans and of a run have in common. */
 interface ShownCheck {
@@ -40,8 +40,8 @@ export function formatCheckRows(checks: readonly ShownCheck[], columns: number):
     // The word before the title already says "reading", and the title may say what.
     const text = hasWord && awaits ? (awaits === title ? '' : awaits) : summary;
     return [
-      piece(`${statusGlyphs[status]} ${hasWord ? toWidth(word, statusWidth) + gap : ''}`, status),
-      piece(`${toWidth(title, width)}${gap}${text}`),
+      span(`${statusGlyphs[status]} ${hasWord ? toWidth(word, statusWidth) + gap : ''}`, status),
+      span(`${toWidth(title, width)}${gap}${text}`),
     ];
   });
 }

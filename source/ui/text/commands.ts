@@ -1,6 +1,6 @@
 import { listed } from '../../domain/words.ts';
 import { displayWidth } from '../../text/width.ts';
-import { blank, hanging, type Line, lineOf, piece } from './lines.ts';
+import { blank, hanging, type Line, lineOf, span } from './lines.ts';
 
 /** Matches the flags that are the same in every command, with their values, which may be quoted. */
 const connection = / --(?:talosconfig|context) (?:'[^']*'|[^\s'])+/g;
@@ -10,7 +10,7 @@ const quiet = new RegExp(`(${connection.source}|${hash.source})`);
 /** Connection flags and hashes are dimmed because nobody needs to read them twice. */
 export const quieted = (line: Line): Line =>
   line.flatMap(({ text, tone }) =>
-    text.split(quiet).flatMap((part, index) => (part ? piece(part, index % 2 === 1 ? 'dim' : tone) : [])),
+    text.split(quiet).flatMap((part, index) => (part ? span(part, index % 2 === 1 ? 'dim' : tone) : [])),
   );
 
 const [first, further] = [3, 7];

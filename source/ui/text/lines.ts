@@ -9,14 +9,14 @@ export type Tone = 'plain' | 'dim' | 'bold' | 'accent' | CheckStatus | 'cpu' | '
 /** A click on a text presses a key or opens a tab. */
 export type Press = Key | { readonly tab: TabName };
 
-export interface Piece {
+export interface Span {
   readonly text: string;
   readonly tone: Tone;
   readonly press?: Press;
 }
 
 /** A line is one row of the screen. Text that does not fit is cut off. */
-export type Line = readonly Piece[];
+export type Line = readonly Span[];
 
 export const blank: Line = [];
 
@@ -29,7 +29,7 @@ export const statusGlyphs: Readonly<Record<CheckStatus, string>> = {
   skipped: '–',
 };
 
-export function piece(text: string, tone: Tone = 'plain', press?: Press): Piece {
+export function span(text: string, tone: Tone = 'plain', press?: Press): Span {
   return press === undefined ? { text, tone } : { text, tone, press };
 }
 
@@ -81,8 +81,8 @@ export function labelled(
   width: number = labelWidth,
 ): readonly Line[] {
   return wrapped(text, columns - width - 3).map((part, index) => [
-    piece(` ${toWidth(index === 0 ? label : '', width)} `, 'dim'),
-    piece(part, tone),
+    span(` ${toWidth(index === 0 ? label : '', width)} `, 'dim'),
+    span(part, tone),
   ]);
 }
 

@@ -1,7 +1,7 @@
 import { durationText } from '../../domain/duration.ts';
 import type { ProgressState } from '../../domain/run/progress.ts';
 import { displayWidth, padEnd, padStart } from '../../text/width.ts';
-import { type Line, type Piece, piece, type Tone } from './lines.ts';
+import { type Line, type Span, span, type Tone } from './lines.ts';
 
 /** Describes one phase of an operation. Times are in ms since the epoch, or null if unknown. */
 export interface ProgressPhase {
@@ -46,20 +46,20 @@ function timeOf(phase: ProgressPhase, now: number): string {
 const outcomeOf = ({ state }: ProgressPhase): string => (state === 'failed' || state === 'not seen' ? state : '');
 
 /** The bar compares the elapsed time with the typical time. It is full only once the phase is done. */
-function barOf(phase: ProgressPhase, now: number, width: number): readonly Piece[] {
+function barOf(phase: ProgressPhase, now: number, width: number): readonly Span[] {
   const { state, usualMs } = phase;
   const share = usualMs === null || state === 'not seen' ? 0 : (tookMs(phase, now) ?? 0) / usualMs;
   const full = state === 'done' ? width : Math.max(0, Math.min(width - 1, Math.floor(share * width)));
-  return [piece('━'.repeat(full), tones[state]), piece('─'.repeat(width - full), 'dim')];
+  return [span('━'.repeat(full), tones[state]), span('─'.repeat(width - full), 'dim')];
 }
 
-function noteOf(phase: ProgressPhase, now: number): Piece {
+function noteOf(phase: ProgressPhase, now: number): Span {
   const { state, usualMs } = phase;
-  if (usualMs === null || (state !== 'running' && state !== 'waiting')) return piece(outcomeOf(phase), tones[state]);
+  if (usualMs === null || (state !== 'running' && state !== 'waiting')) return span(outcomeOf(phase), tones[state]);
   const usual = durationText(usualMs);
   return (tookMs(phase, now) ?? 0) > 3 * usualMs
-    ? piece(`slower than the usual ${usual}`, 'warning')
-    : piece(`usually ${usual}`, 'dim');
+    ? span(`slower than the usual ${usual}`, 'warning')
+    : span(`usually ${usual}`, 'dim');
 }
 
 const indent = '   ';
@@ -70,27 +70,27 @@ const barWidth = (columns: number): number => Math.max(8, Math.min(40, Math.floo
 function phaseRow(phase: ProgressPhase, now: number, nameWidth: number, columns: number): Line {
   const { state, words } = phase;
   return [
-    piece(indent + padEnd(titleOf(phase, now), nameWidth + 4), tones[state]),
+    span(indent + padEnd(titleOf(phase, now), nameWidth + 4), tones[state]),
     ...barOf(phase, now, barWidth(columns)),
-    piece(` ${padStart(timeOf(phase, now), timeWidth)}  `, state === 'running' ? 'plain' : 'dim'),
+    span(` ${padStart(timeOf(phase, now), timeWidth)}  `, state === 'running' ? 'plain' : 'dim'),
     noteOf(phase, now),
-    ...(state === 'running' && words ? [piece(` · ${words}`, 'dim')] : []),
+    ...(state === 'running' && words ? [span(` · ${words}`, 'dim')] : []),
   ];
 }
 
 /** Lists the phases one after another without bars, wrapping onto as many lines as necessary. */
 function flowing(phases: readonly ProgressPhase[], now: number, columns: number): readonly Line[] {
-  const lines: Piece[][] = [];
+  const lines: Span[][] = [];
   let room = 0;
   for (const phase of phases) {
     const [outcome, time] = [outcomeOf(phase), timeOf(phase, now)];
     const text = [titleOf(phase, now), outcome, outcome && time && 'after', time].filter(Boolean).join(' ');
     const width = displayWidth(text) + 2;
     if (width > room) {
-      lines.push([piece(' ')]);
+      lines.push([span(' ')]);
       room = columns - 2;
     }
-    lines.at(-1)?.push(piece(`  ${text}`, tones[phase.state]));
+    lines.at(-1)?.push(span(`  ${text}`, tones[phase.state]));
     room -= width;
   }
   return lines;

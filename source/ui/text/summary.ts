@@ -1,5 +1,5 @@
 import { displayWidth, padEnd } from '../../text/width.ts';
-import { blank, hanging, type Line, labelled, piece, statusGlyphs } from './lines.ts';
+import { blank, hanging, type Line, labelled, span, statusGlyphs } from './lines.ts';
 
 /** Describes how an operation ended. */
 export interface Summary {
@@ -16,7 +16,7 @@ export function nextKeyLines(next: Summary['next'], columns: number): readonly L
   const keyWidth = Math.max(0, ...next.map(({ key }) => displayWidth(key)));
   return next.flatMap(({ key, does }) =>
     labelled('', does, columns, 'plain', keyWidth).map((line, index) =>
-      index === 0 ? [piece(` ${padEnd(key, keyWidth)} `, 'accent'), ...line.slice(1)] : line,
+      index === 0 ? [span(` ${padEnd(key, keyWidth)} `, 'accent'), ...line.slice(1)] : line,
     ),
   );
 }

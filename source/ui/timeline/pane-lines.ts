@@ -10,7 +10,7 @@ import {
   entryTime,
   reachesInto,
 } from '../../views/timeline/words.ts';
-import { blank, type Line, lineOf, piece } from '../text/lines.ts';
+import { blank, type Line, lineOf, span } from '../text/lines.ts';
 
 const tones = { bad: 'blocked', warning: 'warning', calm: 'passed' } as const;
 const ranks = { bad: 0, warning: 1, calm: 2 } as const;
@@ -37,10 +37,10 @@ function blocksOf(entries: readonly TimelineEntry[], now: number, columns: numbe
     const isGap = entry.kind === 'unwatched';
     return [
       [
-        piece(`${timeOf(entry).padStart(timeWidth)} `, 'dim'),
-        piece(`${entryGlyph(entry)} `, isGap ? 'dim' : tones[entry.gravity]),
-        piece(subject, 'bold'),
-        piece(first, isGap ? 'dim' : 'plain'),
+        span(`${timeOf(entry).padStart(timeWidth)} `, 'dim'),
+        span(`${entryGlyph(entry)} `, isGap ? 'dim' : tones[entry.gravity]),
+        span(subject, 'bold'),
+        span(first, isGap ? 'dim' : 'plain'),
       ],
       ...[second, rest.join(' ')].filter(Boolean).map((text) => lineOf(`${' '.repeat(indent)}${text}`)),
     ];

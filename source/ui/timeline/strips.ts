@@ -5,15 +5,15 @@ import { selectNodes } from '../../state/selectors.ts';
 import { displayWidth, toWidth } from '../../text/width.ts';
 import { dayAndMinute } from '../../views/timeline/words.ts';
 import type { Screen } from '../core/screen.ts';
-import { blank, type Line, piece } from '../text/lines.ts';
+import { blank, type Line, span } from '../text/lines.ts';
 
 /** The marks are ordered by priority. Each has its own glyph, so that the strip works without colours. */
 const marks = {
-  bad: piece('█', 'blocked'),
-  warning: piece('▲', 'warning'),
-  calm: piece('●', 'passed'),
-  unwatched: piece('·', 'dim'),
-  quiet: piece('─', 'passed'),
+  bad: span('█', 'blocked'),
+  warning: span('▲', 'warning'),
+  calm: span('●', 'passed'),
+  unwatched: span('·', 'dim'),
+  quiet: span('─', 'passed'),
 } as const;
 type Mark = keyof typeof marks;
 const markOrder = Object.keys(marks) as readonly Mark[];
@@ -67,9 +67,9 @@ export function timelineStrips(screen: Screen, columns: number): readonly Line[]
   return [
     blank,
     ...shown.map((node) => [
-      piece(`   ${toWidth(nodeName(node), nameWidth)}  `, 'bold'),
+      span(`   ${toWidth(nodeName(node), nameWidth)}  `, 'bold'),
       ...stripMarks(entries, node.address, clock, width).map((mark) => marks[mark]),
     ]),
-    [piece(`${' '.repeat(nameWidth + 5)}${toWidth(axis, width - 3)}now`, 'dim')],
+    [span(`${' '.repeat(nameWidth + 5)}${toWidth(axis, width - 3)}now`, 'dim')],
   ];
 }

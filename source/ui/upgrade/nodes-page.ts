@@ -12,7 +12,7 @@ import type { PageContent } from '../pages/page.ts';
 import { findingLines, findingsAtNode, stepLines, summarizeNodeFindings } from '../pages/plan-lines.ts';
 import { type ColumnLayout, cellText, columnGap, placeColumns } from '../text/columns.ts';
 import { quieted } from '../text/commands.ts';
-import { hanging, type Line, labelled, paragraphs, piece, statusGlyphs } from '../text/lines.ts';
+import { hanging, type Line, labelled, paragraphs, span, statusGlyphs } from '../text/lines.ts';
 import { chosenKubernetes } from './kubernetes/chosen.ts';
 import { kubernetesNodes } from './kubernetes/plan-pages.ts';
 
@@ -147,7 +147,7 @@ function rowsOf(plan: Plan, room: number): readonly Line[] {
       const end = index === placed.length - 1 ? '' : ' '.repeat(columnGap);
       const shown =
         column.at === placeAt ? cells.with(placeAt, firstClause(cells[placeAt] ?? '', column.width)) : cells;
-      return piece(cellText(shown, column) + end, column.at === standsAt ? stands.tone : tone);
+      return span(cellText(shown, column) + end, column.at === standsAt ? stands.tone : tone);
     }),
   );
 }

@@ -18,7 +18,7 @@ import { pageView } from '../pages/commands.ts';
 import type { PageContent } from '../pages/page.ts';
 import { findingLines, pathLines, verdictInShort } from '../pages/plan-lines.ts';
 import { runOf } from '../pages/run-view.ts';
-import { hanging, type Line, labelled, lineOf, type Piece, piece, textOf } from '../text/lines.ts';
+import { hanging, type Line, labelled, lineOf, type Span, span, textOf } from '../text/lines.ts';
 import { chosenKubernetes, wizardPlan } from './kubernetes/chosen.ts';
 import { kubernetesCells, kubernetesPathLines, nodeVersions } from './kubernetes/targets.ts';
 
@@ -231,7 +231,7 @@ function detailsOf(screen: Screen, row: TargetRow | undefined, columns: number):
     ...(row.target.schematics && path.steps.length === 0
       ? hanging(' ', 'Only the extensions or kernel arguments change.', columns)
       : pathLines(path, columns)),
-    ...(path.steps.length > 1 ? [[piece(' You plan and run one step at a time.', 'dim')]] : []),
+    ...(path.steps.length > 1 ? [[span(' You plan and run one step at a time.', 'dim')]] : []),
   ];
 }
 
@@ -248,20 +248,20 @@ export function targetContent(screen: Screen, columns: number): PageContent {
   };
 }
 
-function verdictPiece(screen: Screen): Piece {
+function verdictSpan(screen: Screen): Span {
   const { target } = screen.view.getState().upgrade.choices;
-  if (!hasTarget(target) && !chosenKubernetes(screen)) return piece('no target yet', 'dim');
+  if (!hasTarget(target) && !chosenKubernetes(screen)) return span('no target yet', 'dim');
   const { text, tone } = verdictInShort(wizardPlan(screen));
-  return piece(text, tone);
+  return span(text, tone);
 }
 
 /** If space is short, only the open page shows its name. */
-function pagesOf(page: WizardPage, isNarrow: boolean): readonly Piece[] {
-  return wizardPages.flatMap((name, index): readonly Piece[] => [
-    piece(index === 0 ? ' ' : '  '),
+function pagesOf(page: WizardPage, isNarrow: boolean): readonly Span[] {
+  return wizardPages.flatMap((name, index): readonly Span[] => [
+    span(index === 0 ? ' ' : '  '),
     name === page
-      ? piece(`▸${index + 1} ${name}`, 'accent')
-      : piece(isNarrow ? ` ${index + 1}` : ` ${index + 1} ${name}`, 'dim', String(index + 1)),
+      ? span(`▸${index + 1} ${name}`, 'accent')
+      : span(isNarrow ? ` ${index + 1}` : ` ${index + 1} ${name}`, 'dim', String(index + 1)),
   ]);
 }
 
@@ -274,10 +274,10 @@ export function stepsLine(screen: Screen, columns: number): Line {
   if (page === 'run' && plan && plan.task.kind !== 'upgrade' && upgradeIn(plan.task) === null) return [];
   // On the run page, the plan's verdict would be about a different upgrade.
   if (page === 'run') return pagesOf(page, false);
-  const verdict = verdictPiece(screen);
+  const verdict = verdictSpan(screen);
   const roomIn = (steps: Line): number => columns - displayWidth(textOf(steps)) - displayWidth(verdict.text) - 1;
   const whole = pagesOf(page, false);
   const steps = roomIn(whole) < 1 ? pagesOf(page, true) : whole;
   const room = roomIn(steps);
-  return room < 1 ? steps : [...steps, piece(' '.repeat(room)), verdict];
+  return room < 1 ? steps : [...steps, span(' '.repeat(room)), verdict];
 }

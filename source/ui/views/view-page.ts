@@ -11,7 +11,7 @@ import { readingsOf, tableOf, viewInputOf, viewRowAtCursor } from '../pages/view
 import { detailLines, rowIndent, sectionLines, tableWidth } from '../tabs/sheet-lines.ts';
 import { exactCommandLines } from '../text/commands.ts';
 import { keyLines } from '../text/key-lines.ts';
-import { blank, hanging, type Line, piece, type Tone } from '../text/lines.ts';
+import { blank, hanging, type Line, span, type Tone } from '../text/lines.ts';
 import { outlookOf } from './commands.ts';
 
 const gravities = {
@@ -49,8 +49,8 @@ function titleLines(screen: Screen, name: ViewName, columns: number): readonly L
   const { glyph, tone } = gravities[gravity];
   const heading = ` ${[...title, ...end].join(' · ')}`;
   return displayWidth(`${heading} · ${glyph} ${text}`) < columns
-    ? [[piece(`${heading} · `, 'bold'), piece(`${glyph} ${text}`, tone)]]
-    : [[piece(heading, 'bold')], ...hanging(` ${glyph} `, text, columns, tone)];
+    ? [[span(`${heading} · `, 'bold'), span(`${glyph} ${text}`, tone)]]
+    : [[span(heading, 'bold')], ...hanging(` ${glyph} `, text, columns, tone)];
 }
 
 /** Shows what each key would do to the selected row. Blocked keys come last, grouped by reason. */

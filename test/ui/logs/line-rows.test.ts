@@ -7,16 +7,16 @@ import {
   type Body,
   bodyOf,
   cutRow,
-  type PieceRow,
+  type LogSpanRow,
   wrappedHeight,
   wrapRows,
 } from '../../../source/ui/logs/line-rows.ts';
 
 const plain = (text: string): Body => ({ text, messageEnd: text.length });
 /** Columns a row takes. */
-const widthOf = (row: PieceRow): number => row.reduce((sum, piece) => sum + displayWidth(piece.text), 0);
-const textOf = (row: PieceRow): string => row.map(({ text }) => text).join('');
-const shown = (row: PieceRow): string =>
+const widthOf = (row: LogSpanRow): number => row.reduce((sum, piece) => sum + displayWidth(piece.text), 0);
+const textOf = (row: LogSpanRow): string => row.map(({ text }) => text).join('');
+const shown = (row: LogSpanRow): string =>
   row.map(({ text, kind }) => (kind === 'message' ? text : `<${kind} ${text}>`)).join('');
 
 const text = fc.oneof(

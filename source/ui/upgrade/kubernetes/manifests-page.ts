@@ -10,7 +10,7 @@ import { confirmField } from '../../pages/confirm-field.ts';
 import type { PageContent, PageDefinition } from '../../pages/page.ts';
 import { openSession } from '../../recovery/commands.ts';
 import { exactCommandLines } from '../../text/commands.ts';
-import { blank, hanging, type Line, lineOf, piece, statusGlyphs } from '../../text/lines.ts';
+import { blank, hanging, type Line, lineOf, span, statusGlyphs } from '../../text/lines.ts';
 import { resultLines } from '../../text/summary.ts';
 import { findKubernetesBlocker } from './commands.ts';
 
@@ -87,8 +87,8 @@ function answerQuestion(screen: Screen, isAgreed: boolean): void {
 /** This last page of a Kubernetes upgrade previews the manifests and deletions, then applies them. */
 export const manifestsPage: PageDefinition = {
   first: () => [
-    ...wizardPages.map((name, index) => piece(`  ${index + 1} ${name} `, 'dim')),
-    piece(` ▸${wizardPages.length + 1} manifests`, 'accent'),
+    ...wizardPages.map((name, index) => span(`  ${index + 1} ${name} `, 'dim')),
+    span(` ▸${wizardPages.length + 1} manifests`, 'accent'),
   ],
   content,
   isTicking: (screen) => progressOf(screen).work !== null,

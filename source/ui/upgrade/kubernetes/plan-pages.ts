@@ -18,7 +18,7 @@ import { optionsOf, type PowerOption } from '../../power/options.ts';
 import { findingsAbout } from '../../power/plan.ts';
 import { type ColumnLayout, cellText, columnGap, placeColumns } from '../../text/columns.ts';
 import type { StepText } from '../../text/commands.ts';
-import { type Line, labelled, piece, statusGlyphs, textOf } from '../../text/lines.ts';
+import { type Line, labelled, span, statusGlyphs, textOf } from '../../text/lines.ts';
 import { chosenKubernetes, type KubernetesNow } from './chosen.ts';
 import { nodeVersions } from './targets.ts';
 
@@ -59,15 +59,15 @@ function nodeRows(screen: Screen, now: KubernetesNow, columns: number): readonly
     const { text, tone } = summarizeNodeFindings(findingsAbout(now.plan, node.address));
     const parts = (steps.get(node) ?? []).map(({ part }) => partNames[part]).join(', ');
     const rest = [
-      ...(text === '' ? [] : [piece(`${text}  `, tone)]),
-      parts === '' && isReading ? piece(`${statusGlyphs.reading} reading`, 'reading') : piece(parts),
+      ...(text === '' ? [] : [span(`${text}  `, tone)]),
+      parts === '' && isReading ? span(`${statusGlyphs.reading} reading`, 'reading') : span(parts),
     ];
     return { cells: [String(index + 1), names[index] ?? node.name, roleText(node.role), textOf(rest)], rest };
   });
   const all = rows.map(({ cells }) => cells);
   const placed = placeColumns(rowColumns, all, columns - markWidth).slice(0, -1);
   return rows.map(({ cells, rest }) => [
-    ...placed.map((column) => piece(cellText(cells, column) + ' '.repeat(columnGap))),
+    ...placed.map((column) => span(cellText(cells, column) + ' '.repeat(columnGap))),
     ...rest,
   ]);
 }
