@@ -34,10 +34,10 @@ function demoOf(name: string | undefined): Demo | null {
 }
 
 /** A higher redraw rate would not make the screen easier to read. */
-const usualFramesPerSecond = 2;
+const defaultFramesPerSecond = 2;
 
-function framesPerSecondOf(text: string | undefined): number {
-  if (text === undefined) return usualFramesPerSecond;
+function parseFramesPerSecond(text: string | undefined): number {
+  if (text === undefined) return defaultFramesPerSecond;
   const wanted = /^\d*\.?\d+$/.test(text) ? Number(text) : Number.NaN;
   if (wanted >= 0.1 && wanted <= 30) return wanted;
   throw usage(`--fps takes a number from 0.1 to 30, not ${JSON.stringify(sanitizeLine(text))}`);
@@ -88,7 +88,7 @@ function programOf(values: Shared, command: AnyCommand): ProgramOptions {
   if (values.fault && !demo) throw usage('--fault works only with --demo');
   return {
     flags: flagsOf(values, command),
-    framesPerSecond: framesPerSecondOf(values.fps),
+    framesPerSecond: parseFramesPerSecond(values.fps),
     once: values.once === true || values.json === true,
     json: values.json === true,
     demo,

@@ -1,4 +1,4 @@
-import { day, formatWholeUnit, hour, minute } from './duration.ts';
+import { dayMs, formatWholeUnit, hourMs, minuteMs } from './duration.ts';
 
 /**
  * Ages are formatted in coarse steps, so that they rarely change. Times are in ms since the epoch, and durations in ms.
@@ -9,19 +9,19 @@ import { day, formatWholeUnit, hour, minute } from './duration.ts';
 const lateAfter = 90_000;
 
 /** The clock only advances in steps of this size, so events can be up to this far ahead of it. */
-const clockStep = minute;
+const clockStep = minuteMs;
 
 /** Talos did not exist before 2018, so an earlier boot time means an unset clock (boards without an RTC). */
 const earliestBoot = Date.UTC(2018, 0, 1);
 
 const lateSteps: readonly (readonly [number, string])[] = [
-  [12 * hour, '12 h'],
-  [5 * hour, '5 h'],
-  [2 * hour, '2 h'],
-  [hour, '1 h'],
-  [30 * minute, '30 min'],
-  [10 * minute, '10 min'],
-  [5 * minute, '5 min'],
+  [12 * hourMs, '12 h'],
+  [5 * hourMs, '5 h'],
+  [2 * hourMs, '2 h'],
+  [hourMs, '1 h'],
+  [30 * minuteMs, '30 min'],
+  [10 * minuteMs, '10 min'],
+  [5 * minuteMs, '5 min'],
   [lateAfter, '2 min'],
 ];
 
@@ -29,7 +29,7 @@ const lateSteps: readonly (readonly [number, string])[] = [
 export function lateness(answeredAt: number | null, now: number): string | null {
   if (answeredAt === null || now - answeredAt <= lateAfter) return null;
   const age = now - answeredAt;
-  if (age >= day) return formatWholeUnit(age);
+  if (age >= dayMs) return formatWholeUnit(age);
   return lateSteps.find(([minAgeMs]) => age >= minAgeMs)?.[1] ?? null;
 }
 
@@ -49,8 +49,8 @@ export function bootTime(bootMarker: string | null): number | null {
 export function uptime(bootedAt: number | null, now: number): string | null {
   if (bootedAt === null || bootedAt > now + clockStep) return null;
   const up = now - bootedAt;
-  if (up >= hour) return formatWholeUnit(up);
-  return up < 10 * minute ? '<10 min' : `${Math.floor(up / (10 * minute)) * 10} min`;
+  if (up >= hourMs) return formatWholeUnit(up);
+  return up < 10 * minuteMs ? '<10 min' : `${Math.floor(up / (10 * minuteMs)) * 10} min`;
 }
 
 /** A certificate that is valid for longer than this is not mentioned. */
@@ -59,7 +59,7 @@ const soonDays = 30;
 /** Returns text such as "expires in 3 days", or null if the expiry is far off or unknown. */
 export function expiryText(notAfter: number | null, now: number): string | null {
   if (notAfter === null) return null;
-  const days = Math.floor((notAfter - now) / day);
+  const days = Math.floor((notAfter - now) / dayMs);
   if (days >= soonDays) return null;
   if (notAfter <= now) return 'has expired';
   if (days === 0) return 'expires today';
@@ -76,18 +76,18 @@ export function certificateText(notAfter: number | null, now: number): string | 
 export function validityText(notAfter: number | null, now: number): string {
   if (notAfter === null) return '–';
   if (notAfter <= now) return 'expired';
-  const days = Math.floor((notAfter - now) / day);
+  const days = Math.floor((notAfter - now) / dayMs);
   return days === 0 ? 'today' : `${days} day${days === 1 ? '' : 's'}`;
 }
 
 /** Minutes are rounded down to these steps, so that a list of new services does not change every minute. */
-const minuteSteps = [1, 2, 5, 10, 20, 30];
+const roundedMinuteSteps = [1, 2, 5, 10, 20, 30];
 
 /** Returns "<1 min", "5 min", "3 h" or "2 d", or "–" if the time is unknown. */
 export function timeSince(at: number | null, now: number): string {
   if (at === null) return '–';
   const age = now - at;
-  if (age < minute) return '<1 min';
-  if (age < hour) return `${minuteSteps.findLast((step) => step * minute <= age)} min`;
+  if (age < minuteMs) return '<1 min';
+  if (age < hourMs) return `${roundedMinuteSteps.findLast((step) => step * minuteMs <= age)} min`;
   return formatWholeUnit(age);
 }

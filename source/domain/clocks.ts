@@ -1,10 +1,10 @@
-import { day, hour, minute } from './duration.ts';
+import { dayMs, hourMs, minuteMs } from './duration.ts';
 import type { Nodes } from './inventory.ts';
 import { lastValue } from './loaded.ts';
 import type { NodeRecord } from './node.ts';
 
 /** Talos updates its CPU statistics every 30 s, and responses take time, so ignore smaller differences. */
-const minClockSkewMs = 2 * minute;
+const minClockSkewMs = 2 * minuteMs;
 /** With at least this many nodes, trust the majority: this computer's clock may be the wrong one. */
 const majorityFrom = 3;
 
@@ -24,7 +24,7 @@ function differenceOf(node: NodeRecord, usual: number): number {
   const difference = ahead - usual;
   if (Math.abs(difference) < minClockSkewMs) return 0;
   // Small changes are timing noise. Reusing the old value avoids creating a new node object.
-  const isAsBefore = Math.abs(difference - node.clockDifferenceMs) < minute;
+  const isAsBefore = Math.abs(difference - node.clockDifferenceMs) < minuteMs;
   return isAsBefore ? node.clockDifferenceMs : difference;
 }
 
@@ -45,6 +45,6 @@ export function withClocks(nodes: Nodes): Nodes {
 export function clockOffset({ clockDifferenceMs }: NodeRecord): string | null {
   if (clockDifferenceMs === 0) return null;
   const size = Math.abs(clockDifferenceMs);
-  const [unit, name] = size >= day ? [day, 'd'] : size >= hour ? [hour, 'h'] : [minute, 'min'];
+  const [unit, name] = size >= dayMs ? [dayMs, 'd'] : size >= hourMs ? [hourMs, 'h'] : [minuteMs, 'min'];
   return `${Math.round(size / unit)} ${name} ${clockDifferenceMs > 0 ? 'ahead' : 'behind'}`;
 }

@@ -1,23 +1,24 @@
 /** The units of time, in milliseconds. */
-export const second = 1000;
-export const minute = 60 * second;
-export const hour = 60 * minute;
-export const day = 24 * hour;
+export const secondMs = 1000;
+export const minuteMs = 60 * secondMs;
+export const hourMs = 60 * minuteMs;
+export const dayMs = 24 * hourMs;
 
 /** Returns e.g. "41 s", "2 min 41 s", "5 min" or "1 h 2 min". */
 export function durationText(ms: number): string {
-  const whole = Math.max(0, Math.round(ms / second)) * second;
-  if (whole < minute) return `${whole / second} s`;
-  const [big, bigUnit, small, smallUnit] = whole < hour ? [minute, 'min', second, 's'] : [hour, 'h', minute, 'min'];
+  const whole = Math.max(0, Math.round(ms / secondMs)) * secondMs;
+  if (whole < minuteMs) return `${whole / secondMs} s`;
+  const [big, bigUnit, small, smallUnit] =
+    whole < hourMs ? [minuteMs, 'min', secondMs, 's'] : [hourMs, 'h', minuteMs, 'min'];
   const rest = Math.floor((whole % big) / small);
   return `${Math.floor(whole / big)} ${bigUnit}${rest > 0 ? ` ${rest} ${smallUnit}` : ''}`;
 }
 
 /** Uses coarse steps so that the text rarely changes, e.g. "<10 s", "20 s", "3 min" or "2 h". */
 export function coarseDuration(ms: number): string {
-  if (ms < 10 * second) return '<10 s';
-  if (ms < minute) return `${Math.floor(ms / (10 * second)) * 10} s`;
-  return ms < hour ? `${Math.floor(ms / minute)} min` : `${Math.floor(ms / hour)} h`;
+  if (ms < 10 * secondMs) return '<10 s';
+  if (ms < minuteMs) return `${Math.floor(ms / (10 * secondMs)) * 10} s`;
+  return ms < hourMs ? `${Math.floor(ms / minuteMs)} min` : `${Math.floor(ms / hourMs)} h`;
 }
 
 /** A real API server is down for about 50 s, and each new image must then run for 30 to 120 s. */
@@ -39,8 +40,8 @@ export function describeLastSeen(answeredAt: number | null, now: number, isBackS
 
 /** Formats a duration in its largest whole unit: "5 min", "3 h", "2 d". */
 export function formatWholeUnit(ms: number): string {
-  if (ms < hour) return `${Math.floor(ms / minute)} min`;
-  return ms < day ? `${Math.floor(ms / hour)} h` : `${Math.floor(ms / day)} d`;
+  if (ms < hourMs) return `${Math.floor(ms / minuteMs)} min`;
+  return ms < dayMs ? `${Math.floor(ms / hourMs)} h` : `${Math.floor(ms / dayMs)} d`;
 }
 
 /** Returns e.g. "2 minutes" or "90 seconds". */

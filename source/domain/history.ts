@@ -1,5 +1,5 @@
 import { hostOf } from './address.ts';
-import { minute } from './duration.ts';
+import { minuteMs } from './duration.ts';
 import { identityOf } from './machine.ts';
 import type { NodeRecord } from './node.ts';
 
@@ -241,7 +241,7 @@ export function placeChanges(changes: readonly PastChange[], nodes: readonly Nod
   });
 }
 
-export const maxStepDurationMs = 30 * minute;
+export const maxStepDurationMs = 30 * minuteMs;
 /** A configuration is dated by the machine's clock, but a command by this computer's. */
 const clockErrorMs = 20_000;
 
@@ -252,7 +252,7 @@ export function explainsConfiguration(change: PastChange, address: string, at: n
   if (change.node !== address) return false;
   if (change.kind === 'install') return isAround(change.at, change.at + maxStepDurationMs);
   if (change.kind !== 'configure') return false;
-  const end = change.endedAt ?? change.at + minute;
+  const end = change.endedAt ?? change.at + minuteMs;
   // The end of a trial changes the configuration back.
   const { trialMs = 0 } = change;
   return isAround(change.at, end) || isAround(change.at + trialMs, end + trialMs);

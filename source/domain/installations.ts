@@ -1,4 +1,4 @@
-import { hour } from './duration.ts';
+import { hourMs } from './duration.ts';
 import type { PastChange } from './history.ts';
 import { compareVersions } from './versions.ts';
 
@@ -89,7 +89,7 @@ export interface NextBoot {
 
 /** Only the first boot should have started the new version. A later one shows that the default works. */
 function isFirstBootAfter({ at, hasFailed, boots: [first, second] }: UnbootedUpgrade): boolean {
-  return first !== undefined && second === undefined && first - at < (hasFailed ? hour : 24 * hour);
+  return first !== undefined && second === undefined && first - at < (hasFailed ? hourMs : 24 * hourMs);
 }
 
 /** `defaultVersion` is the version of the boot loader's default entry, or null if it is unknown. */

@@ -178,7 +178,7 @@ function isNamedByUser({ sources }: NodeRecord): boolean {
 }
 
 /** Nodes that the user named stay even if they are an alias of a machine, since a virtual IP can move. */
-function withoutSecondNames(nodes: readonly NodeRecord[]): readonly NodeRecord[] {
+function withoutAliases(nodes: readonly NodeRecord[]): readonly NodeRecord[] {
   const named = nodes.filter(isNamedByUser).map(({ facts }) => lastValue(facts.identity));
   const seen = new Set(named);
   return nodes.filter((node) => {
@@ -259,7 +259,7 @@ export function mergeInventory(nodes: Nodes, lists: Lists, fixed: boolean): Node
   const records = known.filter((node) => !isStandIn(node, lists));
   const before = [...records];
   const register = createRegister(records, lists, hints);
-  const secondNames = new Set<number>();
+  const aliases = new Set<number>();
   const announcedNow = new Set<number>();
   const isPartial = isDiscoveryPartial(lists);
   for (const announcement of listed) {
@@ -274,11 +274,11 @@ export function mergeInventory(nodes: Nodes, lists: Lists, fixed: boolean): Node
     register.put(node, index);
     for (const other of others) {
       const second = records[other];
-      if (second && isUnproven(second)) secondNames.add(other);
+      if (second && isUnproven(second)) aliases.add(other);
     }
   }
   const merged = records.map((node, index) => unlessSame(before[index], node));
-  const left = withoutSecondNames(merged.filter((_, index) => !secondNames.has(index)));
+  const left = withoutAliases(merged.filter((_, index) => !aliases.has(index)));
   const ofCluster = left.filter((node) => !hasLeft(node, listed, lists, hints));
   return {
     ids: ofCluster.map((node) => node.address),

@@ -1,5 +1,5 @@
 import parse from 'semver/functions/parse.js';
-import { day } from './duration.ts';
+import { dayMs } from './duration.ts';
 import { type KubernetesReleases, kubernetesReleases } from './kubernetes-releases.ts';
 import { compareMinors, isStable, isVersion, minorOf } from './minors.ts';
 import { compareVersions } from './versions.ts';
@@ -148,12 +148,12 @@ export function extendReleases(table: ReleaseTable, extra: readonly ReleaseExten
 }
 
 /** Each supported minor gets a patch about once a month. */
-const oldAfter = 30 * day;
+const oldAfter = 30 * dayMs;
 
 /** Returns e.g. "releases as of 2026-08-31, 84 days ago: newer patches may be out". */
 export function releasesText({ date, source }: Pick<ReleaseTable, 'date' | 'source'>, now: number): string {
   const age = now - Date.parse(date);
-  const old = age > oldAfter ? `, ${Math.floor(age / day)} days ago: newer patches may be out` : '';
+  const old = age > oldAfter ? `, ${Math.floor(age / dayMs)} days ago: newer patches may be out` : '';
   return `releases as of ${date}${source === undefined ? '' : `, from ${source}`}${old}`;
 }
 

@@ -5,7 +5,7 @@ import type { FaultName } from './fault-catalogue.ts';
 import type { Reachability } from './faults.ts';
 import { multiError } from './go-format.ts';
 import { findNode, isTalosctlFrom, type Scenario } from './scenario.ts';
-import { day } from './units.ts';
+import { dayMs } from './units.ts';
 import { worldAt } from './world.ts';
 import type { NodeState, World } from './world-state.ts';
 
@@ -158,9 +158,9 @@ function handshakeProblem({ world, hasTalosconfig }: Call): string | null {
 /** The result is in ms since the epoch. One fault moves it to yesterday, and another to the near future. */
 export function certificateExpiry({ scenario, faults, now }: World): number {
   const holds = (name: FaultName): boolean => faults.some((fault) => fault.name === name);
-  if (holds('certificate-expired')) return Math.min(scenario.certificateExpiresAt, now - day);
+  if (holds('certificate-expired')) return Math.min(scenario.certificateExpiresAt, now - dayMs);
   // This is based on the start time so that it stays fixed, like the date in a real certificate.
-  const soon = scenario.startedAt + 12.5 * day;
+  const soon = scenario.startedAt + 12.5 * dayMs;
   return holds('certificate-ends-soon') ? Math.min(scenario.certificateExpiresAt, soon) : scenario.certificateExpiresAt;
 }
 

@@ -1,7 +1,7 @@
 import type { Fault } from './fault-catalogue.ts';
 import { emptySchematic, installation } from './installation.ts';
 import { homelab, type Scenario, type SimulatedNode } from './scenario.ts';
-import { hour, minute } from './units.ts';
+import { hourMs, minuteMs } from './units.ts';
 
 /* Defines the practice clusters other than the homelab, such as an outdated cluster and a large fleet. */
 
@@ -50,7 +50,7 @@ function agedNodes(now: number): readonly SimulatedNode[] {
       address: '192.168.7.11',
       hostname: 'oak',
       load: 0.12,
-      bootedAt: now - 9000 * hour,
+      bootedAt: now - 9000 * hourMs,
       nodeId: 'Hq3vLw8sT5dRzJk2YbXnC7mPf4uGe6aVtN9xSjQrWo1B',
       etcdMemberId: '8a1c5f20de734b96',
     },
@@ -60,7 +60,7 @@ function agedNodes(now: number): readonly SimulatedNode[] {
       address: '192.168.7.12',
       hostname: 'elm',
       load: 0.09,
-      bootedAt: now - 8890 * hour,
+      bootedAt: now - 8890 * hourMs,
       nodeId: 'Kd7yBn4mQx9cVf2TgHs6WjLpRz3eUa8rJtS5vXoNq1iC',
       etcdMemberId: 'c40e97b1582af36d',
     },
@@ -72,7 +72,7 @@ function agedNodes(now: number): readonly SimulatedNode[] {
       address: '192.168.7.13',
       hostname: 'ash',
       load: 0.15,
-      bootedAt: now - 8889 * hour,
+      bootedAt: now - 8889 * hourMs,
       nodeId: 'Pw2tGk6jMz8bXr4NvCy9HsQdLf3aUe7oTiS5xJnVq1mD',
       etcdMemberId: '2d6f83a90b5ce174',
     },
@@ -178,7 +178,7 @@ function fleetNode(index: number, now: number): SimulatedNode {
     cores: 8,
     memoryMegabytes: 32_768,
     load: 0.05 + (index % 50) / 100,
-    bootedAt: now - (60 + index) * minute,
+    bootedAt: now - (60 + index) * minuteMs,
     nodeId: `fleetNode${String(index).padStart(4, '0')}${'a'.repeat(31)}`,
     etcdMemberId: isControlPlane ? `f1ee7000000000${String(index + 16).padStart(2, '0')}` : null,
   };
@@ -187,10 +187,10 @@ function fleetNode(index: number, now: number): SimulatedNode {
 /** Overnight, intel went down for four minutes and m1mac's kernel killed a pod's process for lack of memory. */
 export function withNight(scenario: Scenario): Scenario {
   const { startedAt, nodes } = scenario;
-  const back = startedAt - 5 * hour;
+  const back = startedAt - 5 * hourMs;
   const changes = ({ hostname, bootedAt }: SimulatedNode): Partial<SimulatedNode> => {
-    if (hostname === 'intel') return { bootedAt: back, crash: { bootedAt, at: back - 4 * minute } };
-    return hostname === 'm1mac' ? { memoryKillAt: startedAt - 2 * hour - 7 * minute } : {};
+    if (hostname === 'intel') return { bootedAt: back, crash: { bootedAt, at: back - 4 * minuteMs } };
+    return hostname === 'm1mac' ? { memoryKillAt: startedAt - 2 * hourMs - 7 * minuteMs } : {};
   };
   return { ...scenario, nodes: nodes.map((node) => ({ ...node, ...changes(node) })) };
 }

@@ -1,7 +1,7 @@
 import { klog, type LogGenerator } from './log-texts.ts';
 import { pick, seeded } from './seeded.ts';
 import { apiServerExits } from './static-pods.ts';
-import { second } from './units.ts';
+import { secondMs } from './units.ts';
 import type { NodeState, World } from './world-state.ts';
 
 /** Describes a Kubernetes container on one machine, as `containers -k` lists it below its pod. */
@@ -30,15 +30,15 @@ interface Entry {
 
 function speaks(file: string, ...texts: readonly string[]): LogGenerator {
   return {
-    every: 12 * second,
-    spread: 9 * second,
+    every: 12 * secondMs,
+    spread: 9 * secondMs,
     text: (_, at, chance) => klog(chance % 11 === 0 ? 'W' : 'I', at, 1, file, pick(texts, chance)),
   };
 }
 
 const access: LogGenerator = {
-  every: 4 * second,
-  spread: 3 * second,
+  every: 4 * secondMs,
+  spread: 3 * secondMs,
   text: (_, _at, chance) =>
     `GET /${pick(['', 'health', 'style.css'], chance)} ${chance % 13 === 0 ? 404 : 200} ${chance % 90}ms`,
 };

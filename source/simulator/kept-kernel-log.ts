@@ -4,7 +4,7 @@ import { kernelLogOf } from './logs.ts';
 import { stretches } from './periods.ts';
 import { releasesOf } from './releases.ts';
 import type { SimulatedNode } from './scenario.ts';
-import { day } from './units.ts';
+import { dayMs } from './units.ts';
 import type { NodeState, World } from './world-state.ts';
 
 type ShutdownCause = 'reboot' | 'shutdown' | 'reset' | 'crash';
@@ -22,7 +22,7 @@ function declaredBoots({ bootedAt, talosVersion: version, crash }: SimulatedNode
   const at = crash?.bootedAt ?? bootedAt;
   const older = version.replace(/\d+$/, (patch) => String(Math.max(0, Number(patch) - 1)));
   return [
-    { at: at - 40 * day, version: older, after: null },
+    { at: at - 40 * dayMs, version: older, after: null },
     { at, version, after: { way: 'reboot', at: at - 40_000 } },
     ...(crash ? [{ at: bootedAt, version, after: { way: 'crash', at: crash.at } } as const] : []),
   ];

@@ -1,5 +1,5 @@
 import { pick, seeded } from './seeded.ts';
-import { minute, second } from './units.ts';
+import { minuteMs, secondMs } from './units.ts';
 import type { NodeState } from './world-state.ts';
 
 /** Returns three made-up digits, which are always the same for the same time. */
@@ -202,8 +202,8 @@ const kernelMessages = [
 
 /** The lines include the facility and priority, as `talosctl dmesg` prints them. */
 export const kernelLogGenerator: LogGenerator = {
-  every: 80 * second,
-  spread: 60 * second,
+  every: 80 * secondMs,
+  spread: 60 * secondMs,
   text(_, at, chance) {
     const [priority, message] = pick(kernelMessages, chance);
     return `kern: ${priority}: [${nanoTime(at)}]: ${message}`;
@@ -212,36 +212,36 @@ export const kernelLogGenerator: LogGenerator = {
 
 /** The kubelet writes every 4 to 10 s, and most other services less often. */
 export const voices: Readonly<Record<string, LogGenerator>> = {
-  apid: { every: 20 * second, spread: 12 * second, text: apid },
+  apid: { every: 20 * secondMs, spread: 12 * secondMs, text: apid },
   auditd: {
-    every: 10 * minute,
-    spread: 5 * minute,
+    every: 10 * minuteMs,
+    spread: 5 * minuteMs,
     text: plain('audit: type=1404 enforcing=1', 'audit: backlog limit 64'),
   },
-  'controller-runtime': { every: 25 * second, spread: 20 * second, text: controllerRuntime },
-  containerd: { every: 40 * second, spread: 25 * second, text: containerd },
-  cri: { every: 30 * second, spread: 20 * second, text: containerd },
-  dashboard: { every: 30 * minute, spread: 10 * minute, text: plain('dashboard: screen redrawn') },
-  etcd: { every: 15 * second, spread: 9 * second, text: etcd },
-  kubelet: { every: 7 * second, spread: 3 * second, text: kubelet },
-  machined: { every: 6 * second, spread: 4 * second, text: machined },
-  syslogd: { every: 10 * minute, spread: 5 * minute, text: plain('syslogd: listening on /dev/log') },
+  'controller-runtime': { every: 25 * secondMs, spread: 20 * secondMs, text: controllerRuntime },
+  containerd: { every: 40 * secondMs, spread: 25 * secondMs, text: containerd },
+  cri: { every: 30 * secondMs, spread: 20 * secondMs, text: containerd },
+  dashboard: { every: 30 * minuteMs, spread: 10 * minuteMs, text: plain('dashboard: screen redrawn') },
+  etcd: { every: 15 * secondMs, spread: 9 * secondMs, text: etcd },
+  kubelet: { every: 7 * secondMs, spread: 3 * secondMs, text: kubelet },
+  machined: { every: 6 * secondMs, spread: 4 * secondMs, text: machined },
+  syslogd: { every: 10 * minuteMs, spread: 5 * minuteMs, text: plain('syslogd: listening on /dev/log') },
   trustd: {
-    every: 2 * minute,
-    spread: minute,
+    every: 2 * minuteMs,
+    spread: minuteMs,
     text: plain('[/securityapi.SecurityService/Certificate] OK 2.118ms unary Success'),
   },
   udevd: {
-    every: 20 * minute,
-    spread: 10 * minute,
+    every: 20 * minuteMs,
+    spread: 10 * minuteMs,
     text: plain('udevd: processed device event', 'udevd: link priority kept'),
   },
 };
 
 /** This is used for every service that an extension provides. */
 export const extensionLogGenerator: LogGenerator = {
-  every: 5 * minute,
-  spread: 3 * minute,
+  every: 5 * minuteMs,
+  spread: 3 * minuteMs,
   text: plain('listening for requests', 'request answered'),
 };
 

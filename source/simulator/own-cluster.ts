@@ -9,7 +9,7 @@ import {
   type TalosctlVersion,
 } from './scenario.ts';
 import { seeded } from './seeded.ts';
-import { hour } from './units.ts';
+import { hourMs } from './units.ts';
 
 /** The details of a real node that are copied into a practice cluster. */
 export interface OwnNode extends Pick<SimulatedNode, 'address' | 'hostname' | 'role' | 'architecture'> {
@@ -79,7 +79,7 @@ function ownNode(own: OwnNode, now: number): SimulatedNode {
     cores: 8,
     memoryMegabytes: memoryBytes === null ? 16_384 : Math.max(1, Math.round(memoryBytes / megabyte)),
     load: 0.05 + (seeded(address, 'load') % 20) / 100,
-    bootedAt: now - (48 + (seeded(address, 'boot') % 400)) * hour,
+    bootedAt: now - (48 + (seeded(address, 'boot') % 400)) * hourMs,
     nodeId: digits(['node', address], 43),
     etcdMemberId: role === 'controlplane' ? (own.etcdMemberId ?? digits(['member', address], 16)) : null,
   };

@@ -1,7 +1,7 @@
 import type { Components } from './bare/configure.ts';
 import type { Fault } from './fault-catalogue.ts';
 import { installation, type SimulatedInstallation } from './installation.ts';
-import { hour, minute, second } from './units.ts';
+import { hourMs, minuteMs, secondMs } from './units.ts';
 
 export interface SimulatedExtension {
   readonly name: string;
@@ -204,7 +204,7 @@ export const minorOf = (version: string): number => Number(version.split('.')[1]
 export const isTalosctlFrom = (minor: number, { talosctlVersion }: Pick<Scenario, 'talosctlVersion'>): boolean =>
   minorOf(talosctlVersion) >= minor;
 
-const year = 365 * 24 * hour;
+const year = 365 * 24 * hourMs;
 
 /** Models the recorded homelab, which has three control planes. `now` is in ms since the epoch. */
 export function homelab(now: number): Scenario {
@@ -245,7 +245,7 @@ function homelabNodes(now: number): readonly SimulatedNode[] {
       cores: 16,
       memoryMegabytes: 65_536,
       load: 0.06,
-      bootedAt: now - (51 * hour + 59 * minute + 55 * second),
+      bootedAt: now - (51 * hourMs + 59 * minuteMs + 55 * secondMs),
       nodeId: '9ZGQBMXoBpA5L3mtGyS7rjqTbDdQ8n3eCb2WHvR2BAYe',
       etcdMemberId: 'f629db32dffa6e3a',
     },
@@ -268,7 +268,7 @@ function homelabNodes(now: number): readonly SimulatedNode[] {
       cores: 12,
       memoryMegabytes: 32_768,
       load: 0.11,
-      bootedAt: now - (59 * hour + 12 * minute + 55 * second),
+      bootedAt: now - (59 * hourMs + 12 * minuteMs + 55 * secondMs),
       nodeId: 'AafGjMdePVJjUC5DBYZXRTacczpLejhJ3oBD7gqNSPNe',
       // This node's file was not updated after the Kubernetes upgrade. It also has a label and a feature that were
       // never applied, and the feature needs a reboot.
@@ -293,7 +293,7 @@ function homelabNodes(now: number): readonly SimulatedNode[] {
       cores: 8,
       memoryMegabytes: 16_384,
       load: 0.16,
-      bootedAt: now - (66 * hour + 25 * minute + 55 * second),
+      bootedAt: now - (66 * hourMs + 25 * minuteMs + 55 * secondMs),
       nodeId: '9JtFs5eGYfaAqJ2iDPhaVvFowNtS5cBoAFbRCYTaPR44',
       // This simulates a sysctl that was changed by hand on the node.
       sysctls: { 'vm.max_map_count': '1048576' },

@@ -35,7 +35,7 @@ export function contactText({ address, contact, facts }: NodeRecord): string | n
 const two = (value: number): string => String(value).padStart(2, '0');
 
 /** Returns e.g. "2026-11-23", or "–" if the time was not reported. */
-export function dayText(at: number | null): string {
+export function formatLocalDate(at: number | null): string {
   if (at === null) return '–';
   const date = new Date(at);
   return [date.getFullYear(), two(date.getMonth() + 1), two(date.getDate())].join('-');
@@ -52,7 +52,7 @@ export function momentText(at: number | null, now: number): string {
   if (at === null) return '–';
   const date = new Date(at);
   const [hours, minutes, seconds] = [date.getHours(), date.getMinutes(), date.getSeconds()].map(two);
-  const day = dayText(at);
+  const day = formatLocalDate(at);
   return Math.abs(now - at) > halfYear
     ? `${day} ${hours}:${minutes}`
     : `${day.slice('2026-'.length)} ${hours}:${minutes}:${seconds}`;

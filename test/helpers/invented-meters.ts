@@ -1,5 +1,5 @@
 import { type Meters, noGauges } from '../../source/domain/meters/meters.ts';
-import { awayMark, emptySeries, keptMinutes, minuteOf, type Series } from '../../source/domain/meters/series.ts';
+import { awayMark, emptySeries, keptMinutes, type Series, toEpochMinute } from '../../source/domain/meters/series.ts';
 import { busySeconds, memoryShare } from '../../source/simulator/meters/load.ts';
 import type { Scenario, SimulatedNode } from '../../source/simulator/scenario.ts';
 
@@ -9,7 +9,7 @@ const downMs = 4 * minuteMs;
 
 /** The graphs of a simulated cluster as if it had been watched for hours, from the load that its machines report. */
 export function inventedMeters({ nodes, startedAt }: Scenario): Meters {
-  const minute = minuteOf(startedAt) - 1;
+  const minute = toEpochMinute(startedAt) - 1;
   const seriesOf = ({ bootedAt }: SimulatedNode, share: (at: number) => number): Series =>
     emptySeries.map((_, index) => {
       const at = startedAt - (keptMinutes - index) * minuteMs;

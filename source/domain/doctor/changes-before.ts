@@ -1,5 +1,5 @@
 import { talosctlLine } from '../command-line.ts';
-import { hour, minute } from '../duration.ts';
+import { hourMs, minuteMs } from '../duration.ts';
 import { explainsConfiguration, maxStepDurationMs, type PastChange } from '../history.ts';
 import { lastValue } from '../loaded.ts';
 import { bootedAt } from '../on-the-way.ts';
@@ -24,7 +24,7 @@ export type Happening = (
 const maxChangesShown = 3;
 
 /** A machine loads its configuration just after it boots, which is not a change. */
-const readsItMs = 2 * minute;
+const readsItMs = 2 * minuteMs;
 
 /** A machine keeps no earlier configuration, so restarted services are the only clue to what changed. */
 function changedElsewhere({ node, getDetail }: DiagnosedNode, changes: readonly PastChange[]): readonly Happening[] {
@@ -32,7 +32,7 @@ function changedElsewhere({ node, getDetail }: DiagnosedNode, changes: readonly 
   if (at === null || at - (bootedAt(node) ?? 0) < readsItMs) return [];
   if (changes.some((change) => explainsConfiguration(change, node.address, at))) return [];
   const restarted = (lastValue(node.facts.services) ?? [])
-    .filter(({ changedAt }) => changedAt !== null && changedAt > at - 5000 && changedAt - at < minute)
+    .filter(({ changedAt }) => changedAt !== null && changedAt > at - 5000 && changedAt - at < minuteMs)
     .map(({ id }) => id);
   const then = restarted.length === 0 ? '' : `; then ${listed(restarted)} changed state`;
   return [
@@ -131,7 +131,7 @@ function merged(newestFirst: readonly Happening[]): readonly Happening[] {
 }
 
 /** A change that worked for this long before the next change or the problem is not a suspect. */
-const heldMs = 15 * minute;
+const heldMs = 15 * minuteMs;
 
 /** Lists the changes to these nodes in the hour before a problem started, newest first. */
 export function changesBefore(
@@ -149,7 +149,7 @@ export function changesBefore(
     .filter(({ node }) => isTheirs(node.address))
     .flatMap((diagnosed) => [...startOf(diagnosed, theirs), ...changedElsewhere(diagnosed, theirs)]);
   const recent = [...ownChanges(theirs), ...reported]
-    .filter(({ at }) => at <= until + minute && until - at < hour)
+    .filter(({ at }) => at <= until + minuteMs && until - at < hourMs)
     .toSorted((a, b) => b.at - a.at);
   // A restart may be what brings an older change into effect.
   const newest = recent.find(({ kind }) => kind !== 'boot' && kind !== 'reboot')?.at ?? 0;

@@ -1,5 +1,5 @@
 import { kubectlLine } from '../command-line.ts';
-import { minute } from '../duration.ts';
+import { minuteMs } from '../duration.ts';
 import { hasServiceFailed, signsOf } from '../health.ts';
 import { lastValue } from '../loaded.ts';
 import type { NodeRecord } from '../node.ts';
@@ -87,7 +87,7 @@ function controllerFinding(last: TalosMessage, since: number, does: string, node
 function ownFindings(messages: readonly TalosMessage[], diagnosed: DiagnosedNode): readonly NodeFinding[] {
   const { node, now } = diagnosed;
   const isIll = signsOf(node).length > 0;
-  const minDurationMs = (isFresh(diagnosed) ? 3 : isIll ? 1 : 2) * minute;
+  const minDurationMs = (isFresh(diagnosed) ? 3 : isIll ? 1 : 2) * minuteMs;
   return [...Map.groupBy(messages, ({ controller }) => controller).values()].flatMap((all) => {
     const logErrors = all.filter((one) => isControllerError(one) && !isOfApi(one));
     const streak = streakOf(logErrors, now);
@@ -98,7 +98,7 @@ function ownFindings(messages: readonly TalosMessage[], diagnosed: DiagnosedNode
     // Some controllers log once what they are missing, and then wait silently.
     const last = all.findLast(({ level }) => level !== 1);
     const waits = last && logErrors.includes(last) && last.text !== 'controller failed' && isEssential(last);
-    return waits && isWaiting(node) && now - last.at > 2 * minute
+    return waits && isWaiting(node) && now - last.at > 2 * minuteMs
       ? controllerFinding(last, last.at, 'reports', node)
       : [];
   });
@@ -108,7 +108,7 @@ function ownFindings(messages: readonly TalosMessage[], diagnosed: DiagnosedNode
 function timeFindings(messages: readonly TalosMessage[], { getDetail, now }: DiagnosedNode): readonly NodeFinding[] {
   const errors = messages.filter(({ controller, error }) => controller === 'time.SyncController' && error !== '');
   const streak = streakOf(errors, now);
-  if (!streak || streak.count < 5 || streak.lastsMs < 5 * minute) return [];
+  if (!streak || streak.count < 5 || streak.lastsMs < 5 * minuteMs) return [];
   if (lastValue(getDetail('timeStatus'))?.synced === false) return [];
   return [
     {
@@ -125,7 +125,7 @@ function timeFindings(messages: readonly TalosMessage[], { getDetail, now }: Dia
 }
 
 /** An API server that only restarts is back within this time. */
-const apiAwayMs = 4 * minute;
+const apiAwayMs = 4 * minuteMs;
 
 /** Returns one finding for all controllers that cannot reach Kubernetes. */
 function apiFindings(messages: readonly TalosMessage[], diagnosed: DiagnosedNode): readonly NodeFinding[] {

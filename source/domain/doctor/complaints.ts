@@ -1,4 +1,4 @@
-import { hour, minute } from '../duration.ts';
+import { hourMs, minuteMs } from '../duration.ts';
 import { lastValue } from '../loaded.ts';
 import { unescaped } from '../logs/format-fields.ts';
 import { isContainer, type Service } from '../node.ts';
@@ -37,10 +37,10 @@ function taskFindings(messages: Messages, diagnosed: DiagnosedNode): readonly No
   const failure = own.find((one) => matchOf(one) && !one.text.endsWith('context canceled'));
   const [, task, error] = (failure && matchOf(failure)) ?? [];
   const isRunning = lastValue(diagnosed.node.facts.machineStatus)?.stage === 'running';
-  if (!failure || task === undefined || (isRunning && diagnosed.now - failure.at > hour)) return [];
+  if (!failure || task === undefined || (isRunning && diagnosed.now - failure.at > hourMs)) return [];
   const isInstaller = /^(?:install|upgrade)/.test(task);
   const output = own.findLast(
-    ({ at, text }) => isInstaller && at <= failure.at && failure.at - at < minute && /\bError: /.test(text),
+    ({ at, text }) => isInstaller && at <= failure.at && failure.at - at < minuteMs && /\bError: /.test(text),
   );
   const reason = cleanError(output ? unescaped(output.text.replace(/^.*?Error: |"\}$/g, '')) : (error ?? failure.text));
   const what = task === 'upgrade' ? 'upgrade' : 'installation';
@@ -99,14 +99,14 @@ function pullFindings(messages: Messages, diagnosed: DiagnosedNode): readonly No
   const { node, now } = diagnosed;
   const preparing = servicesOf(diagnosed).filter(({ state }) => state === 'Preparing');
   return preparing.flatMap(({ id, changedAt }): readonly NodeFinding[] => {
-    const since = messages.filter(({ at }) => at > (changedAt ?? now) - minute);
+    const since = messages.filter(({ at }) => at > (changedAt ?? now) - minuteMs);
     // etcd only tries to join once it has its image.
     const pulled = id === 'etcd' ? since.findLastIndex(({ text }) => text.includes('waiting to join')) : -1;
     const failures = since.slice(pulled + 1).filter((one) => isImageOf(id, imageIn(one)));
     const retried = failures.findLast(({ text }) => !text.startsWith('level='));
     const last = retried ?? failures.at(-1);
     // A slow download may follow an early failure, e.g. if a mirror lacks the image or the network is late.
-    const downloadMs = now - (bootedAt(node) ?? 0) < freshBoot ? 3 * minute : minute;
+    const downloadMs = now - (bootedAt(node) ?? 0) < freshBoot ? 3 * minuteMs : minuteMs;
     const isStuck = retried !== undefined && now - retried.at > downloadMs;
     if (!last || !(isStuck || (streakOf(failures, now)?.count ?? 0) >= 3)) return [];
     return [
@@ -132,8 +132,8 @@ function installerFindings(messages: Messages, diagnosed: DiagnosedNode): readon
   const last = failures.findLast(({ text }) => !text.startsWith('level='));
   const stage = lastValue(diagnosed.node.facts.machineStatus)?.stage;
   // A slow download may follow an early failure if the network comes up late.
-  const isHeld = stage === 'installing' && diagnosed.now - (failures[0]?.at ?? 0) > 3 * minute;
-  if (!last || !(isHeld || (stage === 'running' && diagnosed.now - last.at <= 20 * minute))) return [];
+  const isHeld = stage === 'installing' && diagnosed.now - (failures[0]?.at ?? 0) > 3 * minuteMs;
+  if (!last || !(isHeld || (stage === 'running' && diagnosed.now - last.at <= 20 * minuteMs))) return [];
   return [
     {
       name: 'image-pull',
@@ -168,7 +168,7 @@ function retryFindings(messages: Messages, diagnosed: DiagnosedNode): readonly N
   const kinds = Map.groupBy(errors, ({ text }) => kindOfMessage(text));
   return [...kinds].flatMap(([kind, all]): readonly NodeFinding[] => {
     const streak = streakOf(all, diagnosed.now);
-    if (!streak || streak.count < 5 || streak.lastsMs < 5 * minute) return [];
+    if (!streak || streak.count < 5 || streak.lastsMs < 5 * minuteMs) return [];
     return [
       {
         name: 'controller',
@@ -213,20 +213,20 @@ export function checkTalosLog(diagnosed: DiagnosedNode): DoctorCheck {
 function explainerOf({ name, key, since }: DoctorFinding, now: number) {
   if (name === 'clock') {
     return ({ at, controller, error }: TalosMessage) =>
-      controller === 'time.SyncController' && error !== '' && now - at < hour;
+      controller === 'time.SyncController' && error !== '' && now - at < hourMs;
   }
   if (name === 'volume') {
     return ({ at, controller, text }: TalosMessage) =>
-      controller?.startsWith('block.') === true && text === 'controller failed' && now - at < 3 * minute;
+      controller?.startsWith('block.') === true && text === 'controller failed' && now - at < 3 * minuteMs;
   }
   if (name === 'etcd-join') {
     return (one: TalosMessage) =>
-      one.at >= (since ?? now - hour) - minute &&
+      one.at >= (since ?? now - hourMs) - minuteMs &&
       /^(?:retrying error|failed promoting member)/.test(one.text) &&
       imageIn(one) === undefined;
   }
   if (key !== 'stage' || name !== 'stage') return null;
-  return ({ at, text }: TalosMessage) => text.startsWith('task ') && now - at < 2 * minute;
+  return ({ at, text }: TalosMessage) => text.startsWith('task ') && now - at < 2 * minuteMs;
 }
 
 /** Adds Talos log lines to findings about a clock, a volume, an etcd join or a stalled boot. */

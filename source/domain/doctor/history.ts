@@ -1,5 +1,5 @@
 import { hostOf } from '../address.ts';
-import { hour, minute } from '../duration.ts';
+import { hourMs, minuteMs } from '../duration.ts';
 import type { PastChange } from '../history.ts';
 import { lastValue } from '../loaded.ts';
 import { identityOf } from '../machine.ts';
@@ -14,9 +14,9 @@ import { type DiagnosedNode, silentSince } from './patient.ts';
 const isHarmless = ({ kind }: PastChange): boolean => kind === 'read' || kind === 'evict';
 
 /** An upgrade of Kubernetes changes the configuration of all nodes, one after another. */
-const maxChangeDurationMs = 30 * minute;
+const maxChangeDurationMs = 30 * minuteMs;
 
-const awayMs = 10 * minute;
+const awayMs = 10 * minuteMs;
 
 /** Checks whether an unresponsive machine reported a restart, or was restarted with talos-tui. */
 export function isAwayToRestart(diagnosed: DiagnosedNode, changes: readonly PastChange[]): boolean {
@@ -33,7 +33,7 @@ export function isAwayToRestart(diagnosed: DiagnosedNode, changes: readonly Past
       change.node === node.address &&
       change.restarts &&
       !isOver(change) &&
-      change.at <= since + minute &&
+      change.at <= since + minuteMs &&
       since - change.at < maxChangeDurationMs,
   );
   return wasRequested || isEnding(node);
@@ -47,7 +47,7 @@ export function shutDown(
   const last = changes.findLast((change) => change.node === diagnosed.node.address && !isHarmless(change));
   if (last?.kind !== 'shutdown' || last.end === 'failed') return null;
   const since = silentSince(diagnosed);
-  if (since !== null && (since < last.at - minute || since - last.at > maxChangeDurationMs)) return null;
+  if (since !== null && (since < last.at - minuteMs || since - last.at > maxChangeDurationMs)) return null;
   return {
     text: 'is off: it was shut down with talos-tui',
     next: 'Switch it on when it is needed again.',
@@ -113,7 +113,7 @@ export function versionCheck({ node }: DiagnosedNode, own: readonly PastChange[]
     startedAt !== null &&
     startedAt > last.at &&
     // An upgrade that failed early, e.g. while pulling its image, is unrelated to a much later restart.
-    (last.end === 'failed' ? startedAt - last.at < hour : isSameMachine || startedAt - last.at < 24 * hour) &&
+    (last.end === 'failed' ? startedAt - last.at < hourMs : isSameMachine || startedAt - last.at < 24 * hourMs) &&
     compareVersions(version, target) < 0;
   const finding: DoctorFinding = {
     name: 'old-version',

@@ -1,4 +1,4 @@
-import { minute } from '../duration.ts';
+import { minuteMs } from '../duration.ts';
 import type { FindingName } from '../finding-kinds.ts';
 import { lastValue } from '../loaded.ts';
 import { containerParts, isUsableName } from '../logs/source.ts';
@@ -94,9 +94,9 @@ const ofApiServer = /:(?:6443|7445|443)\b/;
 
 /** Only the end of a log is read, and a fast storm fills it within seconds. */
 function isStorm(errorLines: readonly string[], { times, lastsMs }: Recurrence, read: number, isPod: boolean): boolean {
-  if (errorLines.length >= 0.8 * Math.max(read, 200) || (times.length >= 10 && lastsMs >= 3 * minute)) return true;
+  if (errorLines.length >= 0.8 * Math.max(read, 200) || (times.length >= 10 && lastsMs >= 3 * minuteMs)) return true;
   if (!isPod || ofApiServer.test(errorLines.at(-1) ?? '')) return false;
-  if (times.length >= 5 && lastsMs >= 2 * minute) return true;
+  if (times.length >= 5 && lastsMs >= 2 * minuteMs) return true;
   return errorLines.length >= 100 || (errorLines.length >= 25 && times.length >= 10 && lastsMs >= 30_000);
 }
 
@@ -113,7 +113,7 @@ function stormIn(
     const errors = same.filter(({ level }) => id === 'etcd' || level > 3);
     const times = errors.map(({ time }) => time);
     // A healthy kubelet's housekeeping logs an error every five minutes, so the allowed gap is shorter.
-    const series = recurrenceOf(times, itsNow, 4.5 * minute);
+    const series = recurrenceOf(times, itsNow, 4.5 * minuteMs);
     const pods = new Set(errors.flatMap(({ pod }) => pod ?? []));
     if (!series || pods.size === 1 || pods.size === 2) return [];
     if (series.times.filter((at) => at - node.clockDifferenceMs > from).length < 3) return [];

@@ -1,6 +1,6 @@
 import { gibibytesText } from '../bytes.ts';
 import { clockOffset } from '../clocks.ts';
-import { minute } from '../duration.ts';
+import { minuteMs } from '../duration.ts';
 import { signsOf } from '../health.ts';
 import { type Loaded, lastValue } from '../loaded.ts';
 import { isSilent, type NodeRecord } from '../node.ts';
@@ -173,7 +173,7 @@ export const memoryCheck = ({ node }: DiagnosedNode): DoctorCheck =>
     fine: ({ usedBytes, totalBytes }) => `${gibibytesText(usedBytes)} of ${gibibytesText(totalBytes)} used`,
   });
 
-const recentMs = 6 * 60 * minute;
+const recentMs = 6 * 60 * minuteMs;
 
 function memoryFindings(actions: readonly MemoryAction[], now: number): readonly NodeFinding[] {
   const recent = actions.filter(({ at }) => at !== null && now - at < recentMs);
@@ -183,7 +183,7 @@ function memoryFindings(actions: readonly MemoryAction[], now: number): readonly
     {
       name: 'out-of-memory',
       key: 'out-of-memory',
-      gravity: recent.some(({ at }) => now - (at ?? 0) < 30 * minute) ? 'warning' : 'notice',
+      gravity: recent.some(({ at }) => now - (at ?? 0) < 30 * minuteMs) ? 'warning' : 'notice',
       text: 'out of memory: Talos killed processes in the last 6 h',
       next: 'Set memory limits for its pods. Talos 1.12 and 1.13 may also do this while the disk is busy: use the latest patch release.',
       opens: { tab: 'processes' },

@@ -1,4 +1,4 @@
-import { minute } from '../duration.ts';
+import { minuteMs } from '../duration.ts';
 import { isMachineOf, type KubernetesMachine } from '../kubernetes-nodes.ts';
 import { isSilent } from '../node.ts';
 import type { DoctorFinding } from './finding.ts';
@@ -35,7 +35,7 @@ export function lostNodeFindings(
   // With `--nodes`, the other machines are left out on purpose.
   if (diagnosedNodes.some(({ node }) => node.sources.includes('configuration'))) return [];
   return machines
-    .filter(({ ready, changedAt }) => !ready && now - (changedAt ?? now) > 10 * minute)
+    .filter(({ ready, changedAt }) => !ready && now - (changedAt ?? now) > 10 * minuteMs)
     .filter((machine) => !diagnosedNodes.some(({ node }) => isMachineOf(node, machine)))
     .map(({ name, changedAt = null }) => ({
       name: 'lost-node',

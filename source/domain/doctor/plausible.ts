@@ -1,4 +1,4 @@
-import { hour } from '../duration.ts';
+import { hourMs } from '../duration.ts';
 import type { FindingName } from '../finding-kinds.ts';
 import { type DoctorFinding, isFailure } from './finding.ts';
 
@@ -65,9 +65,9 @@ function isOfItsTime(cause: DoctorFinding, effect: DoctorFinding): boolean {
   if (cause.since == null || effect.since == null || effect.name === 'volume') return true;
   const lead = effect.since - cause.since;
   // A process that is killed repeatedly started failing long before the latest kill.
-  if (cause.name === 'out-of-memory' && effect.evidenceLogs?.some(({ wasKilled }) => wasKilled)) return lead < hour;
-  if (cause.gravity !== 'bad' && incidents.includes(cause.name)) return Math.abs(lead) < hour;
-  return !dated.includes(cause.name) || lead > -hour;
+  if (cause.name === 'out-of-memory' && effect.evidenceLogs?.some(({ wasKilled }) => wasKilled)) return lead < hourMs;
+  if (cause.gravity !== 'bad' && incidents.includes(cause.name)) return Math.abs(lead) < hourMs;
+  return !dated.includes(cause.name) || lead > -hourMs;
 }
 
 const isProxy = ({ key }: DoctorFinding): boolean => key.endsWith(':kube-proxy');

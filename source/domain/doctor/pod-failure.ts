@@ -1,4 +1,4 @@
-import { minute } from '../duration.ts';
+import { minuteMs } from '../duration.ts';
 import { lastValue } from '../loaded.ts';
 import { readLine } from '../logs/line.ts';
 import { containerParts, isUsableName } from '../logs/source.ts';
@@ -17,20 +17,20 @@ export interface PodFailure extends Pick<StaticPod, 'id' | 'restarts' | 'running
 }
 
 /** After a run of this length, the kubelet also forgets earlier crashes. */
-export const longRunMs = 10 * minute;
+export const longRunMs = 10 * minuteMs;
 
 /** A container without a readiness probe is ready in the seconds between two crashes. */
 export function isBetweenCrashes({ restarts, running, lastExit }: PodFailure, now: number): boolean {
   const ranMs = lastExit?.ranMs ?? longRunMs;
-  if (!running || (restarts ?? 0) < 5 || ranMs >= 2 * minute) return false;
-  return now - running.since < Math.max(minute, 2 * ranMs);
+  if (!running || (restarts ?? 0) < 5 || ranMs >= 2 * minuteMs) return false;
+  return now - running.since < Math.max(minuteMs, 2 * ranMs);
 }
 
 /** Detects a ready pod whose last run was short and ended long after the boot, so that another exit is likely. */
 export function restartsOften({ restarts, running, lastExit }: PodFailure, now: number, bootAt: number): boolean {
   if (!running || (restarts ?? 0) < 5 || !lastExit?.ranMs || lastExit.code === 0) return false;
   const { ranMs } = lastExit;
-  return ranMs < 60 * minute && running.since - bootAt > longRunMs && now - running.since < 2 * ranMs;
+  return ranMs < 60 * minuteMs && running.since - bootAt > longRunMs && now - running.since < 2 * ranMs;
 }
 
 /**
@@ -45,7 +45,7 @@ export function crashesInLog(
   const line = lastValue(getDetail('serviceLog', 'kubelet'))?.findLast((one) => one.includes(pod)) ?? '';
   const [, minutes = '0', seconds] = /back-off (?:(\d+)m)?(\d+)s restarting failed container/.exec(line) ?? [];
   const age = now + node.clockDifferenceMs - (readLine(line, now).time ?? 0);
-  if (seconds === undefined || age > 3 * minute) return 0;
+  if (seconds === undefined || age > 3 * minuteMs) return 0;
   return 1 + Math.round(Math.log2((60 * Number(minutes) + Number(seconds)) / 10));
 }
 

@@ -1,4 +1,4 @@
-import { minute } from '../duration.ts';
+import { minuteMs } from '../duration.ts';
 
 /** An event that keeps repeating and is expected again. */
 export interface Recurrence {
@@ -11,7 +11,7 @@ export interface Recurrence {
 /** Two logs may have the same entry. */
 const sameMs = 1000;
 /** The doctor reads once a minute. */
-const minIdleTimeoutMs = 3 * minute;
+const minIdleTimeoutMs = 3 * minuteMs;
 
 /** Returns the latest series with no gap over `maxGapMs`, or null if it has paused for twice its median gap. */
 export function recurrenceOf(all: readonly number[], now: number, maxGapMs: number): Recurrence | null {

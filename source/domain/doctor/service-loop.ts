@@ -1,4 +1,4 @@
-import { minute } from '../duration.ts';
+import { minuteMs } from '../duration.ts';
 import { isDown } from '../health.ts';
 import { lastValue } from '../loaded.ts';
 import { readLine } from '../logs/line.ts';
@@ -27,7 +27,7 @@ export interface RestartLoop {
 /** Two exits can be bad luck, e.g. while the runtime starts. */
 const minLoopExits = 3;
 /** Exits that are further apart are separate incidents. */
-const maxExitGapMs = 30 * minute;
+const maxExitGapMs = 30 * minuteMs;
 
 /** Returns the latest series of exits, newest first, or nothing if the service was since started on request. */
 function lastExits(events: Events): readonly { readonly at: number; readonly message: string }[] {
@@ -49,9 +49,9 @@ function loopIn(events: Events, service: Service, readAt: number, now: number): 
   if (!last || exits.length < minLoopExits) return null;
   const gaps = exits.slice(1, 6).map(({ at }, index) => (exits[index]?.at ?? at) - at);
   const usual = gaps.toSorted((a, b) => a - b)[Math.floor((gaps.length - 1) / 2)] ?? 0;
-  const patienceMs = Math.max(2 * usual, service.health === 'Fail' ? minute : 20_000);
+  const patienceMs = Math.max(2 * usual, service.health === 'Fail' ? minuteMs : 20_000);
   // Events are read only once a minute, so the quiet time is measured up to the last read if that is recent.
-  const quietMs = (now - readAt < 2 * minute ? readAt : now) - last.at;
+  const quietMs = (now - readAt < 2 * minuteMs ? readAt : now) - last.at;
   const isRecent = quietMs < patienceMs && now - (service.changedAt ?? now) < patienceMs;
   if (!isExit(service) && !(service.state === 'Running' && isRecent)) return null;
   return { exits: exits.length, since: exits.at(-1)?.at ?? last.at, message: last.message };

@@ -1,5 +1,5 @@
 import { apiServerProblemOf } from '../api-server.ts';
-import { minute } from '../duration.ts';
+import { minuteMs } from '../duration.ts';
 import { type FindingName, findingKinds, isProblem } from '../finding-kinds.ts';
 import type { PastChange } from '../history.ts';
 import { lastValue } from '../loaded.ts';
@@ -14,11 +14,11 @@ import type { DiagnosedNode } from './patient.ts';
 type Transition = 'away' | 'going down' | 'booting' | 'joining' | 'reconfigured';
 
 /** This allows for a drain followed by the installer. */
-const goesDownMs = 15 * minute;
+const goesDownMs = 15 * minuteMs;
 /** The kubelet or a static pod restarts within this time. */
-const restartsMs = 2 * minute;
+const restartsMs = 2 * minuteMs;
 /** Smaller differences between clocks are not corrected (clocks.ts). */
-const clockErrorMs = 2 * minute;
+const clockErrorMs = 2 * minuteMs;
 
 /** A time far in the future is rejected, because it would stay recent indefinitely. */
 const isWithin = (at: number | null, ms: number, now: number): boolean =>
@@ -78,7 +78,7 @@ function isReconfigured(diagnosed: DiagnosedNode, own: readonly DoctorFinding[],
   const isOfChange = (one: DoctorFinding): boolean =>
     isExpected(one, diagnosed, 'reconfigured') &&
     (one.name !== 'service' || one.key === 'service:kubelet') &&
-    (one.since ?? at) > at - minute;
+    (one.since ?? at) > at - minuteMs;
   return isWithin(at, restartsMs, now) && restarted.length > 0 && restarted.every(isOfChange);
 }
 

@@ -1,6 +1,6 @@
 import { timeSince } from '../age.ts';
 import { talosTuiLine } from '../command-line.ts';
-import { hour, minute } from '../duration.ts';
+import { hourMs, minuteMs } from '../duration.ts';
 import type { PastChange } from '../history.ts';
 import { kubernetesNameOf } from '../kubernetes-nodes.ts';
 import { lastValue } from '../loaded.ts';
@@ -13,7 +13,7 @@ import type { PodWarning } from './kubernetes.ts';
 import type { DiagnosedNode } from './patient.ts';
 
 const days = 7;
-export const stopsCountMs = days * 24 * hour;
+export const stopsCountMs = days * 24 * hourMs;
 /** One or two stops may be a power cut or a pulled plug, so they are only shown for an hour. */
 const minRepeatedStops = 3;
 
@@ -26,12 +26,12 @@ const single = {
 } as const;
 
 /** Talos gives up on a boot after 70 minutes, so a machine in such a loop reboots within this time. */
-const bootTimeoutMs = 75 * minute;
+const bootTimeoutMs = 75 * minuteMs;
 
 function failedBootFindings({ node, now }: DiagnosedNode, boots: readonly KnownBoot[]): readonly DoctorFinding[] {
   const last = boots.at(-1);
   if (!last || now - last.at > bootTimeoutMs) return [];
-  const times = boots.filter(({ at }) => now - at < 24 * hour).length;
+  const times = boots.filter(({ at }) => now - at < 24 * hourMs).length;
   const isUp = lastValue(node.facts.machineStatus)?.stage === 'running';
   return [
     {
@@ -58,12 +58,12 @@ function stopFindings({ node, now }: DiagnosedNode, boots: readonly KnownBoot[])
   const recent = boots.filter(({ at }) => now - at < stopsCountMs);
   const [first, last] = [recent[0], recent.at(-1)];
   const isRare = recent.length < minRepeatedStops;
-  if (!first || !last || (isRare && now - last.at >= hour)) return [];
+  if (!first || !last || (isRare && now - last.at >= hourMs)) return [];
   const reasons = [...new Set(recent.flatMap(({ hardware, detail }) => hardware ?? detail ?? []))];
   const finding: DoctorFinding = {
     ...common,
     node: node.address,
-    gravity: now - last.at < 24 * hour ? 'bad' : 'notice',
+    gravity: now - last.at < 24 * hourMs ? 'bad' : 'notice',
     text: `stopped unexpectedly ${recent.length} times in ${days} days`,
     next: `Check its power supply, cooling and memory.${reasons.length === 0 ? ` ${nextTimeAdvice}` : ''}`,
     ...(isRare && single),
@@ -71,7 +71,7 @@ function stopFindings({ node, now }: DiagnosedNode, boots: readonly KnownBoot[])
       next: 'Its kernel crashed. If that began after a Talos upgrade, roll back or try the latest patch release. Otherwise test its memory.',
     }),
     // A machine that has run since then has other causes for its other problems.
-    ...(!isRare && now - last.at < hour / 2 ? { hasFailed: true } : { isAlone: true }),
+    ...(!isRare && now - last.at < hourMs / 2 ? { hasFailed: true } : { isAlone: true }),
     since: isRare ? last.at : first.at,
     evidence: [
       {
@@ -89,7 +89,7 @@ function stopFindings({ node, now }: DiagnosedNode, boots: readonly KnownBoot[])
  * starts.
  */
 const recoveryBefore = (kubeletAt: number, diagnosed: DiagnosedNode): string | undefined =>
-  kernelMessagesBefore(kubeletAt, 5 * minute, diagnosed).find(
+  kernelMessagesBefore(kubeletAt, 5 * minuteMs, diagnosed).find(
     ({ at, text }) => at < kubeletAt + diagnosed.node.clockDifferenceMs && /^XFS .*: Starting recovery/.test(text),
   )?.text;
 
@@ -104,13 +104,13 @@ export function rebootFindings(
   const events = warnings.filter(({ object, reason }) => reason === 'Rebooted' && object === name);
   // The message contains the boot ID, so it identifies the boot.
   const boots = new Map(events.map(({ message, at }) => [message, at ?? 0]));
-  const times = [...boots.values()].filter((at) => now - at < hour);
-  const ours = changes.filter((one) => one.node === node.address && now - one.at < hour);
+  const times = [...boots.values()].filter((at) => now - at < hourMs);
+  const ours = changes.filter((one) => one.node === node.address && now - one.at < hourMs);
   const [others, last] = [times.length - ours.length, Math.max(...times)];
   const about = { ...common, node: node.address, since: Math.min(...times) };
   const evidence = [{ label: 'Kubernetes', text: `${counted(times.length, 'reboot')} in the last hour` }];
   const text = others > 0 ? recoveryBefore(last, diagnosed) : undefined;
-  if (others >= minRepeatedStops && now - last <= hour / 2) {
+  if (others >= minRepeatedStops && now - last <= hourMs / 2) {
     const next =
       'Unless somebody rebooted it on purpose, check its power, cooling and watchdog. Watch its console, or follow its kernel log until the next reboot.';
     // Without an XFS recovery, the reboot was clean, so someone must have requested it.

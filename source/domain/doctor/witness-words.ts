@@ -1,4 +1,4 @@
-import { minute } from '../duration.ts';
+import { minuteMs } from '../duration.ts';
 import { isHarmlessIn } from './harmless.ts';
 import { bodyOfLine, goPanic, parseEvidenceLine, quoteOf } from './witness-line.ts';
 
@@ -101,9 +101,9 @@ function statementsIn(lines: readonly string[], now: number): readonly Statement
 }
 
 /** Older errors of a running program count as resolved, unless the problem is just as old. */
-const recentMs = 10 * minute;
+const recentMs = 10 * minuteMs;
 /** Errors that stopped more than this long before the last one count as unrelated. */
-const togetherMs = 2 * minute;
+const togetherMs = 2 * minuteMs;
 const lastLines = 5;
 
 const isError = ({ weight }: Statement): boolean => weight === 'fatal' || weight === 'error';

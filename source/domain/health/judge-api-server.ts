@@ -1,4 +1,4 @@
-import { minute } from '../duration.ts';
+import { minuteMs } from '../duration.ts';
 import { lastValue } from '../loaded.ts';
 import type { ApiServerProblem, NodeRecord } from '../node.ts';
 import { type Container, isRunning, type StaticPod } from '../tabs/containers.ts';
@@ -14,9 +14,9 @@ export interface ApiServerReadings {
 }
 
 /** Within this time a kubelet starts and reports its static pods, and an API server that cannot start exits. */
-const steadyMs = 2 * minute;
+const steadyMs = 2 * minuteMs;
 /** A container that ran for longer, e.g. until a power cut, was not part of a crash loop. */
-const longRunMs = 10 * minute;
+const longRunMs = 10 * minuteMs;
 
 const isServer = ({ id }: { readonly id: string }): boolean => id.startsWith('kube-system/kube-apiserver-');
 

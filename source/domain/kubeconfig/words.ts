@@ -1,5 +1,5 @@
 import { hostOf, isAddress } from '../address.ts';
-import { day } from '../duration.ts';
+import { dayMs } from '../duration.ts';
 import { type NodeRecord, nodeName } from '../node.ts';
 import { joinFirst } from '../words.ts';
 import type { EntryKind, KubeconfigChange, KubeconfigPlan, Offered } from './types.ts';
@@ -47,7 +47,7 @@ export function sideEffects({ kept, affected, sameServer, replaces }: Kubeconfig
 export function describeCertExpiry({ certificateNotAfter }: Offered, now: number): string {
   if (certificateNotAfter === null) return 'none, because it uses a token';
   const date = new Date(certificateNotAfter).toISOString().slice(0, 10);
-  const days = Math.floor((certificateNotAfter - now) / day);
+  const days = Math.floor((certificateNotAfter - now) / dayMs);
   if (days < 0) return `expired on ${date}; check the clocks of this machine and the control planes`;
   return `client certificate, until ${date} (${days} day${days === 1 ? '' : 's'}); Talos creates a new one each time`;
 }

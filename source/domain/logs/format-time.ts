@@ -1,4 +1,4 @@
-import { hour, minute, second } from '../duration.ts';
+import { hourMs, minuteMs, secondMs } from '../duration.ts';
 
 /**
  * Times are parsed by character code, because this runs for every arriving line. A time without a zone is UTC, because
@@ -55,7 +55,7 @@ function withFraction(text: string, at: number, time: number): TimeAt {
   if (mark !== 0x2e && mark !== 0x2c) return { time, end: at };
   let end = at + 1;
   let value = 0;
-  let scale = second;
+  let scale = secondMs;
   for (let next = digit(text, end); next >= 0; next = digit(text, end)) {
     end += 1;
     if (end - at > 10) continue;
@@ -66,7 +66,7 @@ function withFraction(text: string, at: number, time: number): TimeAt {
 }
 
 /** Parses `2026-11-23?04:58:06.123` without a zone. `dash` is the character code of the date separator. */
-function dayAndTime(text: string, at: number, dash: number): TimeAt | null {
+function parseDateTime(text: string, at: number, dash: number): TimeAt | null {
   if (text.charCodeAt(at + 4) !== dash || text.charCodeAt(at + 7) !== dash) return null;
   if (text.charCodeAt(at + 13) !== 0x3a || text.charCodeAt(at + 16) !== 0x3a) return null;
   const year = 100 * twoDigits(text, at) + twoDigits(text, at + 2);
@@ -93,7 +93,7 @@ function withZone(text: string, { time, end: at }: TimeAt): TimeAt | null {
   const colon = text.charCodeAt(at + 3) === 0x3a ? 1 : 0;
   const minutes = twoDigits(text, at + 3 + colon);
   if (!(hours <= 23 && minutes <= 59)) return null;
-  const offset = hours * hour + minutes * minute;
+  const offset = hours * hourMs + minutes * minuteMs;
   return { time: mark === 0x2b ? time - offset : time + offset, end: at + 5 + colon };
 }
 
@@ -101,7 +101,7 @@ function withZone(text: string, { time, end: at }: TimeAt): TimeAt | null {
 export function isoTimeAt(text: string, at: number): TimeAt | null {
   const between = text.charCodeAt(at + 10);
   if (between !== 0x54 && between !== 0x20 && between !== 0x74) return null;
-  const parsed = dayAndTime(text, at, 0x2d);
+  const parsed = parseDateTime(text, at, 0x2d);
   const zoned = parsed === null ? null : withZone(text, parsed);
   if (zoned === null || isAlphanumericAt(text, zoned.end)) return null;
   return zoned.time >= 0 && zoned.time < latest ? zoned : null;
@@ -110,7 +110,7 @@ export function isoTimeAt(text: string, at: number): TimeAt | null {
 /** Parses `2026/11/23 04:57:51.362653`, as written by Go's log package. The fraction is optional. */
 export function goTimeAt(text: string, at: number): TimeAt | null {
   if (text.charCodeAt(at + 10) !== 0x20) return null;
-  const parsed = dayAndTime(text, at, 0x2f);
+  const parsed = parseDateTime(text, at, 0x2f);
   return parsed === null || isAlphanumericAt(text, parsed.end) ? null : parsed;
 }
 
@@ -120,7 +120,7 @@ const numberPattern = /^\d{1,16}(?:\.\d{1,12})?(?:e\+?\d{1,2})?$/i;
 export function epochTime(number: string): number | null {
   if (!numberPattern.test(number)) return null;
   const value = Number(number);
-  if (value * second < latest) return value * second;
+  if (value * secondMs < latest) return value * secondMs;
   return value < latest ? value : null;
 }
 
@@ -134,7 +134,7 @@ export function klogTimeAt(text: string, at: number, near: number): number | nul
     const time = utcTime(year, month, day, hours, minutes, twoDigits(text, at + 11));
     if (time === null) continue;
     // Most lines are this recent, and then no other year can be closer.
-    if (Math.abs(time - near) < 4000 * hour) return withFraction(text, at + 13, time).time;
+    if (Math.abs(time - near) < 4000 * hourMs) return withFraction(text, at + 13, time).time;
     if (nearest === null || Math.abs(time - near) < Math.abs(nearest - near)) nearest = time;
   }
   return nearest === null ? null : withFraction(text, at + 13, nearest).time;

@@ -1,4 +1,4 @@
-import { day, formatWholeUnit, hour, minute, second } from '../duration.ts';
+import { dayMs, formatWholeUnit, hourMs, minuteMs, secondMs } from '../duration.ts';
 import { utcTime } from './format-time.ts';
 
 export type TimeMode = 'local' | 'utc' | 'relative';
@@ -48,7 +48,7 @@ export function dateTimeText(time: number, mode: 'local' | 'utc'): string {
 /** Clocks differ a little, so less than a minute ahead counts as now. */
 function agoText(ago: number): string {
   const length = Math.abs(ago);
-  if (length < minute) return '<1 min';
+  if (length < minuteMs) return '<1 min';
   return ago < 0 ? `in ${formatWholeUnit(length)}` : formatWholeUnit(length);
 }
 
@@ -71,7 +71,7 @@ function readSpan(text: string, now: number): number | null {
   const parts = span.exec(text)?.slice(1);
   if (parts === undefined || parts.every((part) => part === undefined)) return null;
   const [days, hours, minutes, seconds] = parts.map((part) => Number(part ?? 0));
-  return now - (days ?? 0) * day - (hours ?? 0) * hour - (minutes ?? 0) * minute - (seconds ?? 0) * second;
+  return now - (days ?? 0) * dayMs - (hours ?? 0) * hourMs - (minutes ?? 0) * minuteMs - (seconds ?? 0) * secondMs;
 }
 
 /** The parts are year, month (from 1), day, hours, minutes and seconds. */
@@ -83,7 +83,7 @@ function timeOf(shown: Shown, fraction: string | undefined, zone: string): numbe
   if (utc === null) return null;
   const [year, month, ...others] = shown;
   const time = zone === '' ? new Date(year, month - 1, ...others).getTime() : utc - offsetOf(zone);
-  return time + second * Number(fraction ?? 0);
+  return time + secondMs * Number(fraction ?? 0);
 }
 
 /** Returns NaN if the offset is out of range. */
@@ -91,7 +91,7 @@ function offsetOf(zone: string): number {
   const parts = /^([+-])(\d\d):?(\d\d)$/.exec(zone);
   if (parts === null) return 0;
   const [, sign, hours, minutes] = parts;
-  const offset = Number(hours) * hour + Number(minutes) * minute;
+  const offset = Number(hours) * hourMs + Number(minutes) * minuteMs;
   return Number(hours) > 23 || Number(minutes) > 59 ? Number.NaN : Number(`${sign}${offset}`);
 }
 
@@ -111,7 +111,7 @@ function readClock(text: string, now: number): number | null {
   const date = new Date(now);
   // Use the calendar, because a day with a clock change does not have 24 hours.
   return onDay(
-    zone === '' ? new Date(date.getFullYear(), date.getMonth(), date.getDate() - 1, 12) : new Date(now - day),
+    zone === '' ? new Date(date.getFullYear(), date.getMonth(), date.getDate() - 1, 12) : new Date(now - dayMs),
   );
 }
 

@@ -2,7 +2,7 @@ import type { Nodes } from '../inventory.ts';
 import { isSilent, type NodeRecord } from '../node.ts';
 import { memoryPercent } from '../steady.ts';
 import { type Gauges, type Meters, metersOf, type NodeMeters, noGauges } from './meters.ts';
-import { awayMark, fillFrom, fillNewest, minuteOf, type Series, shiftSeries, unmeasuredMark } from './series.ts';
+import { awayMark, fillFrom, fillNewest, type Series, shiftSeries, toEpochMinute, unmeasuredMark } from './series.ts';
 
 /** The state of the cluster at one tick of the clock. */
 export interface MeterStep {
@@ -50,7 +50,7 @@ function withNodes(meters: Meters, changed: readonly (readonly [string, NodeMete
 
 /** Records each node's first value of the current minute. Returns the same object if there is nothing new. */
 export function recordMeters(before: Meters, step: MeterStep): Meters {
-  const meters = movedTo(before, minuteOf(step.clock));
+  const meters = movedTo(before, toEpochMinute(step.clock));
   // A tick takes a little more than a minute, so it sometimes advances by two.
   const minutes = meters.minute - before.minute === 2 ? 2 : 1;
   const changed = Object.values(step.nodes.byId).flatMap((node) => {

@@ -14,7 +14,7 @@ export const unmeasuredMark = 255;
 export const emptySeries: Series = new Uint8Array(keptMinutes).fill(unmeasuredMark);
 
 /** `at` is in epoch milliseconds. */
-export const minuteOf = (at: number): number => Math.floor(at / 60_000);
+export const toEpochMinute = (at: number): number => Math.floor(at / 60_000);
 
 /** Moves the end of the series forwards, or backwards if `minutes` is negative. New minutes are unmeasured. */
 export function shiftSeries(series: Series, minutes: number): Series {

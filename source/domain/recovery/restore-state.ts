@@ -1,5 +1,5 @@
 import type { VolumeStatus } from '../disks.ts';
-import { minute } from '../duration.ts';
+import { minuteMs } from '../duration.ts';
 import type { EtcdSummary } from '../etcd.ts';
 import type { NodeRecord } from '../node.ts';
 import type { PendingConfiguration } from '../preflight/pending.ts';
@@ -161,17 +161,17 @@ export function withAnswer(memory: RestoreMemory, question: RestoreQuestion, tak
 
 export const restoreLimits = {
   /** An etcd that reports nothing for this long is broken. */
-  broken: minute,
+  broken: minuteMs,
   /** A control plane that is still waiting after this long has lost the restore command in a restart. */
-  order: 2 * minute,
+  order: 2 * minuteMs,
   /** Members usually join within this time. */
-  join: 5 * minute,
+  join: 5 * minuteMs,
   /** A wiped machine is expected back within this time. */
-  restart: 15 * minute,
+  restart: 15 * minuteMs,
   /** A restored etcd may still be starting for this long. */
-  settle: 30 * minute,
+  settle: 30 * minuteMs,
   /** A restore may be continued for this long, e.g. the next morning. */
-  resume: 24 * 60 * minute,
+  resume: 24 * 60 * minuteMs,
 } as const;
 
 export const unchangedMs = ({ now }: RestoreObservation, { unchanged }: RestoreMemory): number =>

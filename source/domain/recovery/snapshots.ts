@@ -1,5 +1,5 @@
 import { firstLabel } from '../drift/match-nodes.ts';
-import { day } from '../duration.ts';
+import { dayMs } from '../duration.ts';
 import { inStepEntries } from '../etcd.ts';
 import { type MemberView, pickMemberToQuery } from '../etcd-members.ts';
 import { kubernetesNameOf } from '../kubernetes-nodes.ts';
@@ -86,7 +86,7 @@ export function chooseBackup(
  * @param since - when the first control plane was wiped, in ms since the epoch
  */
 export function newerBackup(all: readonly Backup[], chosen: number | null, since: number): Backup | null {
-  const saved = all.filter(({ at }) => at > since - day);
+  const saved = all.filter(({ at }) => at > since - dayMs);
   const best = saved.reduce<Backup | null>((one, next) => (next.revision > (one?.revision ?? 0) ? next : one), null);
   return best !== null && best.revision > (chosen ?? 0) ? best : null;
 }
@@ -97,7 +97,7 @@ export function newerBackup(all: readonly Backup[], chosen: number | null, since
  */
 export function supersededSaves(all: readonly Backup[], now: number): readonly string[] {
   const saves = all.filter((one) => one.before === 'wipe' && one.isProven && one.revision > 0 && !isInFuture(one, now));
-  const since = Math.max(...saves.map(({ at }) => at)) - day;
+  const since = Math.max(...saves.map(({ at }) => at)) - dayMs;
   const highest = Math.max(...saves.filter(({ at }) => at > since).map(({ revision }) => revision));
   return saves.filter(({ at, revision }) => at <= since && revision <= highest).map(({ file }) => file);
 }

@@ -1,4 +1,4 @@
-import { minute } from '../duration.ts';
+import { minuteMs } from '../duration.ts';
 import { type Absence, isPlanned, leavingStage } from './absences.ts';
 import { type EntryDraft, entryNodes, joinSeries, type TimelineContext } from './drafts.ts';
 import type { KnownBoot } from './known-boots.ts';
@@ -6,7 +6,7 @@ import { machineKey } from './notes.ts';
 import { forHowLong, type JoinedSpell, lengthText, stillLasts, timesOfSpell } from './spells.ts';
 
 /** A planned reboot that takes longer than this counts as a problem. */
-const overdueMs = 15 * minute;
+const overdueMs = 15 * minuteMs;
 
 export const nextTimeAdvice =
   'To see the cause next time, send the kernel log to another machine (KmsgLogConfig) or attach a serial console.';
@@ -47,7 +47,7 @@ const calm = (kind: EntryDescription['kind'], text: string, details: readonly st
   gravity: 'calm',
   text,
   details,
-  series: { name: text, withinMs: 30 * minute },
+  series: { name: text, withinMs: 30 * minuteMs },
 });
 
 export const failedBootAdvice = 'Check its kernel log from before this boot for the task that failed.';
@@ -90,7 +90,7 @@ const lastReset = ({ hardware }: KnownBoot): readonly string[] =>
 
 const stopsTogether: NonNullable<EntryDescription['series']> = {
   name: 'stopped',
-  withinMs: minute,
+  withinMs: minuteMs,
   // A reboot whose reason is unknown may have been planned.
   text: (count, all) =>
     `${count} machines ${all.every(({ gravity }) => gravity === 'bad') ? 'stopped unexpectedly' : 'rebooted'} within a minute`,
@@ -157,7 +157,7 @@ function withBoot(absence: Absence, boot: KnownBoot, { now, spans }: TimelineCon
   }
   if (planned) return { ...moment, ...plannedBoot(absence, boot, []) };
   // A quiet kernel logs nothing for hours, so its last line gives only the earliest possible stop time.
-  const down = at - last < 60 * minute ? `down for up to ${lengthText(at - last)}` : null;
+  const down = at - last < 60 * minuteMs ? `down for up to ${lengthText(at - last)}` : null;
   return { ...moment, notBefore: last, ...unplannedBoot(absence, boot, down) };
 }
 
@@ -195,7 +195,7 @@ function withoutBoot(absence: Absence, spell: JoinedSpell, { now, spans }: Timel
   };
   const series = {
     name: `silent ${times.isOngoing} ${spell.sawStart}`,
-    withinMs: minute,
+    withinMs: minuteMs,
     text: (count: number) =>
       `${count} machines ${spell.sawStart ? 'stopped responding within a minute' : 'not responding'}`,
     advice: 'Check what they share: the network, the power supply, or the host of virtual machines.',
@@ -225,7 +225,7 @@ export function joinBootLoops(drafts: readonly EntryDraft[]): readonly EntryDraf
       ...one,
       series: {
         name: one.nodes[0]?.address ?? '',
-        withinMs: 15 * minute,
+        withinMs: 15 * minuteMs,
         text: (count) => `rebooted ${count} times in a row`,
       },
     })),

@@ -1,4 +1,4 @@
-import { minute } from '../duration.ts';
+import { minuteMs } from '../duration.ts';
 import type { PastChange } from '../history.ts';
 import type { TimelineContext } from './drafts.ts';
 import { type KnownBoot, knownBoots } from './known-boots.ts';
@@ -36,9 +36,9 @@ function causesOf(
   const until = boot?.at ?? spell?.until ?? 0;
   const recent = changes.filter((one) => one.at > since && one.at < until && one.end !== 'failed');
   const isCause = (change: PastChange): boolean => {
-    if (!takesDown(change) || change.at > at + (spell?.sawStart ? minute / 2 : 0)) return false;
-    if (!change.restarts) return !spell?.sawStart || at - change.at < 30 * minute;
-    return at < (change.endedAt === null ? change.at + 30 * minute : change.endedAt + 10 * minute);
+    if (!takesDown(change) || change.at > at + (spell?.sawStart ? minuteMs / 2 : 0)) return false;
+    if (!change.restarts) return !spell?.sawStart || at - change.at < 30 * minuteMs;
+    return at < (change.endedAt === null ? change.at + 30 * minuteMs : change.endedAt + 10 * minuteMs);
   };
   // An upgrade may be installed long before the reboot that activates it.
   return recent.some(isCause) ? recent.filter((one) => isCause(one) || one.kind === 'upgrade') : [];
@@ -52,16 +52,16 @@ export function absencesOf({ machine, notes }: MachineNotes, { spans, changes }:
   const times = boots.map(({ at }) => at);
   // Periods on opposite sides of a boot are separate absences, however close they are.
   const byBoot = Map.groupBy(away, ({ at, what }) =>
-    times.findLast((boot) => boot < at - (what === 'silent' ? minute / 2 : 0)),
+    times.findLast((boot) => boot < at - (what === 'silent' ? minuteMs / 2 : 0)),
   );
-  const left = new Set([...byBoot.values()].flatMap((some) => joinSpells(some, minute, spans)));
+  const left = new Set([...byBoot.values()].flatMap((some) => joinSpells(some, minuteMs, spans)));
   const absences: Absence[] = [];
   let from: string | null = null;
   for (const [index, boot] of boots.entries()) {
     const endsWith = ({ at, until, sawEnd }: JoinedSpell): boolean => {
       // Downtime that starts after a boot belongs to that boot only if the machine returns without another.
       if (at > boot.at) return at <= boot.at + lateMs && sawEnd && (times[index + 1] ?? Infinity) > until;
-      if (boot.at <= until + lateMs) return !sawEnd || until >= boot.at - minute / 2;
+      if (boot.at <= until + lateMs) return !sawEnd || until >= boot.at - minuteMs / 2;
       // The machine's log may show that it was running all along.
       const ranOn = (boot.previousEndedAt ?? 0) > until;
       return !sawEnd && !ranOn && !spans.some((span) => span.at > until && span.at < boot.at - lateMs);

@@ -1,4 +1,4 @@
-import { minute } from '../duration.ts';
+import { minuteMs } from '../duration.ts';
 import { explainsConfiguration, type PastChange } from '../history.ts';
 import { describeCompletedOperation } from './absence-entries.ts';
 import { takesDown } from './absences.ts';
@@ -15,7 +15,7 @@ import {
 import { unseenSince } from './spells.ts';
 
 const change = (kind: EntryDraft['kind'], at: number, text: string) =>
-  ({ ...momentAt(at), kind, gravity: 'calm', text, series: { name: text, withinMs: 30 * minute } }) as const;
+  ({ ...momentAt(at), kind, gravity: 'calm', text, series: { name: text, withinMs: 30 * minuteMs } }) as const;
 
 /** Pairs each note with the previous one if they differ. Two instances may have noted the same change. */
 const pairsOf = <T>(notes: readonly T[], valueIn: (note: T) => unknown): readonly (readonly [T, T])[] =>
@@ -26,7 +26,7 @@ const pairsOf = <T>(notes: readonly T[], valueIn: (note: T) => unknown): readonl
 
 /** Returns ", by you" if one of the commands ran shortly before `at`, or since `notBefore`. */
 const byYou = (changes: readonly PastChange[], at: number, notBefore = at): string =>
-  changes.some((one) => one.end !== 'failed' && one.at <= at && one.at > notBefore - 10 * minute) ? ', by you' : '';
+  changes.some((one) => one.end !== 'failed' && one.at <= at && one.at > notBefore - 10 * minuteMs) ? ', by you' : '';
 
 /** The same kill may be reported by both the kernel and Talos, or by two readings. */
 export const sameKillMs = 3000;
@@ -59,7 +59,7 @@ function killDrafts({ machine, notes }: MachineNotes): readonly EntryDraft[] {
           log: { id: 'kernel', at, isBeforeBoot: false },
           series: {
             name: `${machineKey(machine)} ${text}`,
-            withinMs: 60 * minute,
+            withinMs: 60 * minuteMs,
             text: (count) => `${text} ${count} times`,
           },
         };

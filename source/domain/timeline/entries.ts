@@ -1,4 +1,4 @@
-import { minute } from '../duration.ts';
+import { minuteMs } from '../duration.ts';
 import type { PastChange } from '../history.ts';
 import type { NodeRecord } from '../node.ts';
 import { absenceDraft, joinBootLoops } from './absence-entries.ts';
@@ -40,7 +40,7 @@ export interface TimelineInput {
 }
 
 /** Services and etcd need this long to recover after a machine is back, or after a command. */
-const recoveryMs = 5 * minute;
+const recoveryMs = 5 * minuteMs;
 /** An election, or a member that lags briefly, takes less time than this and is ignored. */
 const flickerMs = 15_000;
 
@@ -78,7 +78,7 @@ function spellDraft(
     details: [...(spell.reason === '' || spell.reason === name ? [] : [spell.reason]), ...details],
     ...(machine && {
       log: { id: template.log ?? spell.subject, at: spell.at, isBeforeBoot: false },
-      series: { name: `${name} ${times.isOngoing}`, withinMs: minute, text: () => name },
+      series: { name: `${name} ${times.isOngoing}`, withinMs: minuteMs, text: () => name },
     }),
   };
 }
@@ -88,7 +88,7 @@ const startEvent = /^Started task |started with PID|^Service started as goroutin
 
 /** A service counts as unhealthy from its start until a check passes, which takes up to a minute. */
 const isStarting = ({ what, reason, at, until }: NoteOf<'spell'>): boolean =>
-  what === 'service' && until - at < minute && startEvent.test(reason);
+  what === 'service' && until - at < minuteMs && startEvent.test(reason);
 
 function spellDrafts(
   what: Lesser,
@@ -112,7 +112,7 @@ const endOf = ({ at, endedAt, isOngoing }: TimelineEntry, now: number): number =
 
 /** Checks whether the part started during the incident and did not outlast it by much. */
 const isDuring = (part: TimelineEntry, whole: TimelineEntry, now: number): boolean =>
-  part.at >= whole.at - minute && endOf(part, now) <= endOf(whole, now) + recoveryMs;
+  part.at >= whole.at - minuteMs && endOf(part, now) <= endOf(whole, now) + recoveryMs;
 
 const isOnNodeOf = (part: TimelineEntry, whole: TimelineEntry): boolean =>
   whole.nodes.some(({ address }) => address === part.nodes[0]?.address);
@@ -121,8 +121,8 @@ const isOnNodeOf = (part: TimelineEntry, whole: TimelineEntry): boolean =>
 const isLaterFailure = (part: TimelineEntry, whole: TimelineEntry, now: number): boolean =>
   part.kind === 'service' &&
   part.log?.id !== 'etcd' &&
-  part.at - endOf(whole, now) > minute / 2 &&
-  endOf(part, now) - part.at >= minute;
+  part.at - endOf(whole, now) > minuteMs / 2 &&
+  endOf(part, now) - part.at >= minuteMs;
 
 /** An election belongs to an incident only near its start or end, since the incident may last for days. */
 const isAtEdgeOf = (part: TimelineEntry, whole: TimelineEntry, now: number): boolean =>

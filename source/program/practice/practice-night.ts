@@ -1,4 +1,4 @@
-import { hour, minute } from '../../domain/duration.ts';
+import { hourMs, minuteMs } from '../../domain/duration.ts';
 import type { TimelineNote } from '../../domain/timeline/notes.ts';
 import type { Scenario } from '../../simulator/practice.ts';
 import { writeNotes } from '../../state/timeline/note-files.ts';
@@ -8,13 +8,13 @@ import { writeNotes } from '../../state/timeline/note-files.ts';
  * night's reboot and out-of-memory kill are in the nodes' own logs.
  */
 export function recordPracticeNight(folder: string, { startedAt, nodes }: Scenario): void {
-  const until = startedAt - 9 * hour - 20 * minute;
+  const until = startedAt - 9 * hourMs - 20 * minuteMs;
   const configured = nodes.slice(0, 1).map(
     ({ hostname: name, address }): TimelineNote => ({
       kind: 'configured',
       machine: { id: null, name, address },
-      at: until + 47 * minute,
+      at: until + 47 * minuteMs,
     }),
   );
-  writeNotes(folder, 'night', [{ kind: 'watch', at: until - hour, until }, ...configured]);
+  writeNotes(folder, 'night', [{ kind: 'watch', at: until - hourMs, until }, ...configured]);
 }

@@ -1,4 +1,4 @@
-import { minute } from '../../domain/duration.ts';
+import { minuteMs } from '../../domain/duration.ts';
 import { withPruning } from '../../domain/upgrade-k8s/manifests.ts';
 import type { ManifestsGuide } from '../../domain/upgrade-k8s/manifests-guide.ts';
 import { counted } from '../../domain/words.ts';
@@ -63,7 +63,7 @@ function resultLines(done: ManifestChanges | null, kept: readonly string[]): rea
  */
 export async function updateManifests(update: ManifestsUpdate): Promise<boolean> {
   const { guide, clusterName, command, shown, run } = update;
-  const preview = () => run([...withPruning(command), '--dry-run'], 10 * minute);
+  const preview = () => run([...withPruning(command), '--dry-run'], 10 * minuteMs);
   await guide.doing('asking talosctl what it would change, which can take a few minutes');
   const printed = await preview();
   if (printed === null) return false;
@@ -96,7 +96,7 @@ export async function updateManifests(update: ManifestsUpdate): Promise<boolean>
       return updateManifests(update);
     }
   }
-  const done = await run(chosen, 30 * minute);
+  const done = await run(chosen, 30 * minuteMs);
   if (done === null) return false;
   await guide.say(resultLines(readManifestChanges(done), isPruning ? [] : (changes?.deleted ?? [])));
   return true;

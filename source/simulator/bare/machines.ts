@@ -11,7 +11,7 @@ import {
   type SimulatedHardware,
   type SimulatedNode,
 } from '../scenario.ts';
-import { minute } from '../units.ts';
+import { minuteMs } from '../units.ts';
 
 /** The cluster has this name until a configuration gives it one. */
 export const unnamedCluster = 'practice-machines';
@@ -38,7 +38,7 @@ export function bareScenario(now: number): Scenario {
     cores: node.cores,
     memoryMegabytes: node.memoryMegabytes,
     load: node.load,
-    bootedAt: now - minutesAgo * minute,
+    bootedAt: now - minutesAgo * minuteMs,
     nodeId: node.nodeId,
     etcdMemberId: node.etcdMemberId,
     hardware,

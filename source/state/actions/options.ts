@@ -1,5 +1,5 @@
 import type { ActionRequest } from '../../domain/actions/types.ts';
-import { minute, second } from '../../domain/duration.ts';
+import { minuteMs, secondMs } from '../../domain/duration.ts';
 import type { PlanInput } from '../../domain/preflight/plan.ts';
 import type { KubernetesReport } from '../../domain/preflight/survey.ts';
 import type { Client } from '../../talosctl/client.ts';
@@ -28,29 +28,29 @@ interface ActionLimits {
 }
 
 const usual = {
-  service: 2 * minute,
-  defragment: 5 * minute,
-  'forfeit leadership': minute,
-  disarm: minute,
-  'remove member': minute,
-  'delete node': minute,
-  cordon: minute,
-  drain: minute,
-  uncordon: minute,
+  service: 2 * minuteMs,
+  defragment: 5 * minuteMs,
+  'forfeit leadership': minuteMs,
+  disarm: minuteMs,
+  'remove member': minuteMs,
+  'delete node': minuteMs,
+  cordon: minuteMs,
+  drain: minuteMs,
+  uncordon: minuteMs,
   // These take longer because the machine restarts and a database can be gigabytes in size.
-  'wipe etcd': 15 * minute,
-  'restore etcd': 30 * minute,
+  'wipe etcd': 15 * minuteMs,
+  'restore etcd': 30 * minuteMs,
 } as const;
 
 export const actionLimits: ActionLimits = {
-  command: { ...usual, drain: 5 * minute },
+  command: { ...usual, drain: 5 * minuteMs },
   // The restore request is held only in the machine's memory. If etcd has not started by then, a restart lost it.
-  watch: { ...usual, 'restore etcd': 5 * minute },
-  look: second,
-  call: 10 * second,
-  kubernetes: 20 * second,
-  question: 10 * minute,
-  evict: 2 * second,
+  watch: { ...usual, 'restore etcd': 5 * minuteMs },
+  look: secondMs,
+  call: 10 * secondMs,
+  kubernetes: 20 * secondMs,
+  question: 10 * minuteMs,
+  evict: 2 * secondMs,
 };
 
 export interface ApiLimits {

@@ -25,7 +25,7 @@ import {
   logsWanted,
   selectDiagnosedNodes,
 } from './select-diagnosis.ts';
-import { fewNodes, firstPass, secondPass, type Wanted, wantedLog } from './wanted-parts.ts';
+import { fewNodes, firstPass, planSecondPass, type Wanted, wantedLog } from './wanted-parts.ts';
 
 export interface Doctor {
   readonly store: DoctorStore;
@@ -135,7 +135,7 @@ export function createDoctor(options: DoctorOptions): Doctor {
     const ill = new Set(
       groups.flatMap(({ addresses, follows }) => [addresses, ...follows.map((one) => one.addresses)]).flat(),
     );
-    await readParts(secondPass(selectDiagnosedNodes(cluster.getState(), store.getState()), ill), signal);
+    await readParts(planSecondPass(selectDiagnosedNodes(cluster.getState(), store.getState()), ill), signal);
     if (signal.aborted || !findingsOf(checks).some(isOfKubernetes)) return;
     store.setState({ wayBack: await options.readWayBack(signal) });
   }

@@ -114,7 +114,7 @@ export const firstPass = (nodes: readonly NodeRecord[], now: number): readonly W
 ];
 
 /** `unhealthy` holds the addresses of the nodes that have a problem after the first pass. */
-export const secondPass = (patients: readonly DiagnosedNode[], ill: ReadonlySet<string>): readonly Wanted[] => [
+export const planSecondPass = (patients: readonly DiagnosedNode[], ill: ReadonlySet<string>): readonly Wanted[] => [
   ...wantedOfIll.map(
     ([part, shouldRead = () => true, argument]): Wanted => [
       part,

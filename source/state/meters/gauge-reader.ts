@@ -213,7 +213,7 @@ export class GaugeReader {
     const before = visit.counters;
     visit.counters = typeof counters === 'string' ? null : { ...counters, at: Date.now() };
     this.#show(visit, { traffic: before && visit.counters ? trafficMeterOf(before, visit.counters) : null });
-    if (!before && visit.counters) this.#readSecond(visit, 'traffic');
+    if (!before && visit.counters) this.#scheduleSecondSample(visit, 'traffic');
   }
 
   async #readPods(visit: Visit): Promise<void> {
@@ -224,11 +224,11 @@ export class GaugeReader {
     const now = visit.pods.uses;
     const shares = containerShares({ now, at, before: before?.uses ?? [], beforeAt: before?.at ?? 0 });
     this.#show(visit, { pods: [...podUses(now, shares).values()].sort(byLoad) });
-    if (!before) this.#readSecond(visit, 'pods');
+    if (!before) this.#scheduleSecondSample(visit, 'pods');
   }
 
   /** A rate needs two samples. */
-  #readSecond({ dueAt }: Visit, gauge: Gauge): void {
+  #scheduleSecondSample({ dueAt }: Visit, gauge: Gauge): void {
     dueAt[gauge] = Date.now() + firstRateMs;
     setTimeout(() => this.#scheduleRead(), firstRateMs).unref();
   }

@@ -54,7 +54,7 @@ export interface ReleaseSource {
 }
 
 const refreshEveryMs = 6 * 3_600_000;
-const dayOf = (now: number): string => new Date(now).toISOString().slice(0, 10);
+const toIsoDate = (now: number): string => new Date(now).toISOString().slice(0, 10);
 const hostOf = (address: string): string => URL.parse(address)?.host ?? 'an invalid address';
 
 export function createReleaseSource(options: ReleaseSourceOptions): ReleaseSource {
@@ -69,7 +69,7 @@ export function createReleaseSource(options: ReleaseSourceOptions): ReleaseSourc
   function tableOf({ date, latest, withdrawn = [], kubernetes }: Kept): ReleaseTable {
     // A future date is rejected, or a list saved with a wrong clock would look recent for a long time.
     const listed = (from: string, date?: string, latest?: readonly string[]) =>
-      date && latest?.length && date <= dayOf(now()) ? { source: hostOf(from), date, latest } : null;
+      date && latest?.length && date <= toIsoDate(now()) ? { source: hostOf(from), date, latest } : null;
     const ofKubernetes =
       kubernetes?.address === address ? listed(kubernetes.address, kubernetes.date, kubernetes.latest) : null;
     return {
@@ -106,14 +106,14 @@ export function createReleaseSource(options: ReleaseSourceOptions): ReleaseSourc
   async function fetchTalos(): Promise<string | null> {
     const list = await readTalosList(download, factory);
     if ('problem' in list) return list.problem;
-    keep({ date: dayOf(now()), latest: list.latest, withdrawn: list.withdrawn ?? kept.withdrawn });
+    keep({ date: toIsoDate(now()), latest: list.latest, withdrawn: list.withdrawn ?? kept.withdrawn });
     return null;
   }
 
   async function fetchKubernetes(address: string): Promise<string | null> {
     const list = await readKubernetesList(download, address, known.kubernetes);
     if ('problem' in list) return list.problem;
-    keep({ kubernetes: { address, date: dayOf(now()), latest: list.latest } });
+    keep({ kubernetes: { address, date: toIsoDate(now()), latest: list.latest } });
     return null;
   }
 

@@ -1,4 +1,4 @@
-import { minute, second } from '../../domain/duration.ts';
+import { minuteMs, secondMs } from '../../domain/duration.ts';
 import type { PlannedCommand } from '../../domain/preflight/plan.ts';
 import { endStep } from '../../run-step/end-step.ts';
 import { followStep } from '../../run-step/follow-step.ts';
@@ -33,17 +33,17 @@ export interface RunLimits {
 }
 
 export const runLimits: RunLimits = {
-  look: 2.5 * second,
-  slowLook: 15 * second,
-  members: 5 * second,
-  silence: 15 * minute,
-  quiet: 10 * minute,
-  longest: 60 * minute,
-  grace: 30 * second,
-  question: 10 * minute,
-  retry: 5 * second,
+  look: 2.5 * secondMs,
+  slowLook: 15 * secondMs,
+  members: 5 * secondMs,
+  silence: 15 * minuteMs,
+  quiet: 10 * minuteMs,
+  longest: 60 * minuteMs,
+  grace: 30 * secondMs,
+  question: 10 * minuteMs,
+  retry: 5 * secondMs,
   publish: 100,
-  view: second,
+  view: secondMs,
 };
 
 /** These functions control a step's supervisor. Tests replace them. */

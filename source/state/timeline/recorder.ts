@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import pLimit from 'p-limit';
 import { createStore, type StoreApi } from 'zustand/vanilla';
-import { minute } from '../../domain/duration.ts';
+import { minuteMs } from '../../domain/duration.ts';
 import { type PastChange, placeChanges } from '../../domain/history.ts';
 import { lastValue } from '../../domain/loaded.ts';
 import { hasBooted } from '../../domain/node.ts';
@@ -163,7 +163,7 @@ function followLive({ cluster, now }: RecorderOptions, record: () => OpenRecord)
   }
 
   function readIfDue(): void {
-    if (wanted === null || (wanted.size > 0 && now() - requestedAt >= minute)) {
+    if (wanted === null || (wanted.size > 0 && now() - requestedAt >= minuteMs)) {
       void readHistory(wanted);
       [wanted, requestedAt] = [new Set(), now()];
     } else if (record().isLogDue()) void readHistory(new Set());
@@ -172,7 +172,7 @@ function followLive({ cluster, now }: RecorderOptions, record: () => OpenRecord)
   function tick(): void {
     timer = undefined;
     const state = cluster.getState();
-    const isDue = Math.abs(now() - (publishedAt ?? 0)) >= minute - gatherMs;
+    const isDue = Math.abs(now() - (publishedAt ?? 0)) >= minuteMs - gatherMs;
     const givesUp = isReading && !isAsking && state.trouble !== null;
     if (givesUp) isReading = false;
     if (isDue) record().book.reload();

@@ -37,7 +37,7 @@ export function eventTime(id: string): number {
 /** This matches an optional node, the ID, a type like `talos/runtime/machine.ServiceStateEvent`, and an actor. */
 const firstLine = /^(?:(\S+) +)?([0-9a-v]{20}) +talos\/runtime\/\w+\.(\w+)(?: +\S+)? *$/;
 /** This matches an indented subject and message, such as "kubelet" and "RUNNING: Health check successful". */
-const secondLine = /^ +(\S+)(?: {2,}(.*))?$/;
+const eventSecondLinePattern = /^ +(\S+)(?: {2,}(.*))?$/;
 
 export function createEventReader(): EventReader {
   let begun: Pick<PrintedEvent, 'node' | 'id' | 'kind'> | null = null;
@@ -49,7 +49,7 @@ export function createEventReader(): EventReader {
       return null;
     }
     const event = begun;
-    const second = secondLine.exec(line);
+    const second = eventSecondLinePattern.exec(line);
     begun = null;
     if (!event || !second) return null;
     const [, subject = '', message = ''] = second;

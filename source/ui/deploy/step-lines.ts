@@ -132,7 +132,7 @@ function bootstrapLines(
   { address, hostname }: DeployedRecord,
   columns: number,
 ): readonly Line[] {
-  const second = (name: string): string =>
+  const splitClusterWarning = (name: string): string =>
     `${name} was told to start etcd before. If it has done so, you get two clusters with the same secrets. Press Esc, then select ${name} and press ${userKey('add', 'a')} to include it again. Continue only if ${name} was reset or never starts again.`;
   const risk = `Not responding: ${silent.join(', ')}. If one of them already runs etcd for this cluster, you get two clusters with the same secrets. Continue only if you are sure that none was bootstrapped before.`;
   return [
@@ -141,7 +141,7 @@ function bootstrapLines(
       `${hostname} starts etcd, and with it the cluster. This is done once${record.machines.length > 1 ? '; the other machines join it' : ''}.`,
       columns,
     ),
-    ...told.flatMap((name) => [blank, ...hanging(' ▲ ', second(name), columns, 'warning')]),
+    ...told.flatMap((name) => [blank, ...hanging(' ▲ ', splitClusterWarning(name), columns, 'warning')]),
     ...(silent.length === 0 ? [] : [blank, ...hanging(' ▲ ', risk, columns, 'warning')]),
     blank,
     ...exactCommandLines(deployCommand(record, address, 'bootstrap'), columns),

@@ -115,13 +115,13 @@ export function headOf({ ring }: LinePlace, line: LogLine, format: LogFormat): L
 }
 
 /** Returns the local time, such as "04:20:31". */
-function secondText(time: number): string {
+function formatTimeOfDay(time: number): string {
   return new Date(time).toLocaleTimeString('en-GB');
 }
 
 /** The most important part comes first, because the end of the line may be cut off. */
 export function markText(mark: LogMark, nodeName: string): string {
-  const span = `${secondText(mark.from)} to ${secondText(mark.to)}`;
+  const span = `${formatTimeOfDay(mark.from)} to ${formatTimeOfDay(mark.to)}`;
   switch (mark.kind) {
     case 'resumed':
       return `interrupted; no lines missing (${span})`;
@@ -130,7 +130,7 @@ export function markText(mark: LogMark, nodeName: string): string {
     case 'reboot':
       return `${nodeName} rebooted; unread lines are lost (${span})`;
     case 'replaced':
-      return `the container was replaced; following the new one (${secondText(mark.to)})`;
+      return `the container was replaced; following the new one (${formatTimeOfDay(mark.to)})`;
     case 'stalled':
       return `a line of 64 KiB or more stalled talosctl; lines are missing (${span})`;
   }

@@ -2,12 +2,12 @@ import type { Timeline, TimelineEntry } from '../../domain/timeline/types.ts';
 import { counted } from '../../domain/words.ts';
 import { displayWidth, toWidth, wrapWords } from '../../text/width.ts';
 import {
-  dayAndMinute,
-  dayOrMinute,
   entryGlyph,
   entrySubject,
   entryText,
   entryTime,
+  formatDayAndTime,
+  formatDayOrTime,
   reachesInto,
 } from '../../views/timeline/words.ts';
 import { blank, type Line, lineOf, span } from '../text/lines.ts';
@@ -25,7 +25,7 @@ const shortSubject = (entry: TimelineEntry): string =>
 
 /** Returns the lines of each entry, with aligned columns. An entry gets at most three lines. */
 function blocksOf(entries: readonly TimelineEntry[], now: number, columns: number): readonly Line[][] {
-  const format = columns < minWidthForMinutes ? dayOrMinute : dayAndMinute;
+  const format = columns < minWidthForMinutes ? formatDayOrTime : formatDayAndTime;
   const timeOf = (entry: TimelineEntry): string => entryTime(entry, (at) => format(at, now));
   const getMaxWidth = (texts: readonly string[]): number => Math.max(0, ...texts.map(displayWidth));
   const timeWidth = getMaxWidth(entries.map(timeOf));
@@ -72,7 +72,7 @@ export function timelineLines(
   const recent = entries.filter((entry) => reachesInto(entry, since));
   const earlier = entries.filter((entry) => !reachesInto(entry, since) && entry.kind !== 'unwatched');
   if (isReading && entries.length === 0) return [lineOf('asking the nodes …', 'dim')];
-  const heading = lastLookedAt === null ? 'the last 30 days' : `since you last looked, ${dayAndMinute(since, now)}`;
+  const heading = lastLookedAt === null ? 'the last 30 days' : `since you last looked, ${formatDayAndTime(since, now)}`;
   const isQuiet = recent.every(({ kind }) => kind === 'unwatched');
   const quiet = isReading ? 'asking the nodes …' : 'no events recorded';
   const lines = [

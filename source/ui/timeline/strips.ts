@@ -1,9 +1,9 @@
-import { hour } from '../../domain/duration.ts';
+import { hourMs } from '../../domain/duration.ts';
 import { nodeName } from '../../domain/node.ts';
 import type { TimelineEntry } from '../../domain/timeline/types.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import { displayWidth, toWidth } from '../../text/width.ts';
-import { dayAndMinute } from '../../views/timeline/words.ts';
+import { formatDayAndTime } from '../../views/timeline/words.ts';
 import type { Screen } from '../core/screen.ts';
 import { blank, type Line, span } from '../text/lines.ts';
 
@@ -18,7 +18,7 @@ const marks = {
 type Mark = keyof typeof marks;
 const markOrder = Object.keys(marks) as readonly Mark[];
 
-const spans = [hour, 6 * hour, 24 * hour, 7 * 24 * hour, 30 * 24 * hour];
+const spans = [hourMs, 6 * hourMs, 24 * hourMs, 7 * 24 * hourMs, 30 * 24 * hourMs];
 
 /** Returns the shortest duration that reaches back to the oldest entry. */
 export function stripSpan(entries: readonly TimelineEntry[], now: number): number {
@@ -61,7 +61,7 @@ export function timelineStrips(screen: Screen, columns: number): readonly Line[]
   if (screen.layout().page < minPageRows || shown.length > maxNodes || entries.length === 0) return [];
   const nameWidth = Math.min(maxNameWidth, Math.max(...shown.map((node) => displayWidth(nodeName(node)))));
   const width = columns - nameWidth - 6;
-  const start = dayAndMinute(clock - stripSpan(entries, clock), clock);
+  const start = formatDayAndTime(clock - stripSpan(entries, clock), clock);
   const legend = '█ problem  ▲ warning  ● event  · not watched';
   const axis = `${start}${toWidth(legend, Math.floor((width + legend.length) / 2) - start.length, 'right')}`;
   return [

@@ -12,12 +12,12 @@ import {
   usageOf,
 } from '../../domain/tabs/files.ts';
 import type { Detail } from '../sheet.ts';
-import { clockTime, dayText, unknown } from '../words.ts';
+import { clockTime, formatLocalDate, unknown } from '../words.ts';
 import type { TabInput } from './tab.ts';
 
 /** Formats the time in the local time zone, e.g. "2026-12-18 01:33". */
 export function modifiedText(at: number | null): string {
-  return at === null ? unknown : `${dayText(at)} ${clockTime(at)}`;
+  return at === null ? unknown : `${formatLocalDate(at)} ${clockTime(at)}`;
 }
 
 /** Returns e.g. "lib/" for a directory, or "localtime → /usr/share/zoneinfo/UTC" for a link. */

@@ -3,7 +3,7 @@ import { lastValue } from '../../domain/loaded.ts';
 import { type Image, type ImageSort, imagesOf, nameOf, sortImages } from '../../domain/tabs/containers.ts';
 import { counted } from '../../domain/words.ts';
 import type { Detail, SheetColumn, SheetRow } from '../sheet.ts';
-import { dayText, shortHashes, unknown } from '../words.ts';
+import { formatLocalDate, shortHashes, unknown } from '../words.ts';
 import type { TabChoices, TabDefinition, TabInput } from './tab.ts';
 import { want, wantedKey } from './wanted.ts';
 
@@ -28,7 +28,7 @@ function detailsOf(image: Image): readonly Detail[] {
     ...names.map((text, at) => ({ label: at === 0 ? 'image' : 'also', text })),
     { label: 'digest', text: digest || unknown },
     { label: 'size', text: `${bytes === null ? unknown : bytesText(bytes)}, compressed` },
-    { label: 'pulled', text: dayText(createdAt) },
+    { label: 'pulled', text: formatLocalDate(createdAt) },
     ...(labels === null ? [] : [{ label: 'labels', text: labels }]),
     ...(usedBy.length === 0 ? [] : [{ label: 'used by', text: usedBy.join(', ') }]),
   ];
@@ -42,7 +42,7 @@ function rowOf(image: Image): SheetRow {
       shortHashes(nameOf(image)),
       bytes === null ? unknown : bytesText(bytes),
       usedBy.length === 0 ? '' : String(usedBy.length),
-      dayText(createdAt),
+      formatLocalDate(createdAt),
     ],
     words: [...names, digest].join(' '),
     details: () => detailsOf(image),

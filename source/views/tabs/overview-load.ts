@@ -24,7 +24,7 @@ import { wantedKey } from './wanted.ts';
 const percentText = (value: number): string => `${Math.round(value)} %`;
 
 /** The graph covers at most 60 minutes in 15 columns. */
-const lastHour = ({ cluster, node }: TabInput, name: 'cpu' | 'memory'): Graph =>
+const getLastHourGraph = ({ cluster, node }: TabInput, name: 'cpu' | 'memory'): Graph =>
   graphOf(selectMeters(cluster), node.address, name, 15, 60);
 
 /** Returns the graph from its first value and a range such as "4 % to 31 % in 57 min". It needs two values. */
@@ -68,7 +68,7 @@ function memoryUse(input: TabInput): Use {
   if (!memory || memory.totalBytes === 0) return unread('memory', node, 'memory');
   const share = percentText((100 * memory.usedBytes) / memory.totalBytes);
   const now = `${share}, ${gibibytesText(memory.usedBytes)} of ${gibibytesText(memory.totalBytes)}`;
-  return { label: 'memory', now, graph: lastHour(input, 'memory') };
+  return { label: 'memory', now, graph: getLastHourGraph(input, 'memory') };
 }
 
 function cpuUse(input: TabInput): Use {
@@ -76,7 +76,7 @@ function cpuUse(input: TabInput): Use {
   const figure = node.shown.cpuPercent !== null || node.contact.state === 'answering' ? cpuFigure(node) : null;
   if (figure === null) return unread('CPU', node, 'cpu');
   const now = `${percentText(figure.percent)}${figure.isRough ? ' since boot' : ''}`;
-  return { label: 'CPU', now, graph: lastHour(input, 'cpu') };
+  return { label: 'CPU', now, graph: getLastHourGraph(input, 'cpu') };
 }
 
 const averages = ({ one, five, fifteen }: LoadAverage): string =>

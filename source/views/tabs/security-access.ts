@@ -71,13 +71,13 @@ function roleLine(cluster: ClusterState): SecurityLine {
   };
 }
 
-const dayAndTime = (at: number): string => `${new Date(at).toISOString().slice(0, 16).replace('T', ' ')} UTC`;
+const formatUtcTime = (at: number): string => `${new Date(at).toISOString().slice(0, 16).replace('T', ' ')} UTC`;
 
 function describeCertificate(notAfter: number | null, now: number): TonedText {
   if (notAfter === null) return unknownStatusText('expiry unknown');
-  if (notAfter <= now) return bad(`expired on ${dayAndTime(notAfter)}`);
+  if (notAfter <= now) return bad(`expired on ${formatUtcTime(notAfter)}`);
   const soon = expiryText(notAfter, now);
-  const until = `valid until ${dayAndTime(notAfter)}`;
+  const until = `valid until ${formatUtcTime(notAfter)}`;
   return soon === null ? good(until) : warningText(`${soon}: ${until}`);
 }
 

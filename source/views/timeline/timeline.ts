@@ -5,7 +5,15 @@ import { selectNodes } from '../../state/selectors.ts';
 import { exitCodes } from '../../text/errors.ts';
 import type { Detail, Section, SheetRow } from '../sheet.ts';
 import type { Report, View, ViewInput } from '../view.ts';
-import { dateAndMinute, dayAndMinute, entryGlyph, entrySubject, entryText, entryTime, reachesInto } from './words.ts';
+import {
+  entryGlyph,
+  entrySubject,
+  entryText,
+  entryTime,
+  formatDateAndTime,
+  formatDayAndTime,
+  reachesInto,
+} from './words.ts';
 
 type Input = ViewInput<Timeline>;
 
@@ -20,11 +28,13 @@ function entriesOf({ own, nodes, cluster }: Input): readonly TimelineEntry[] {
 
 function whenText({ at, endedAt, notBefore, isOngoing }: TimelineEntry): string {
   const start =
-    notBefore === undefined ? dateAndMinute(at) : `between ${dateAndMinute(notBefore)} and ${dateAndMinute(at)}`;
+    notBefore === undefined
+      ? formatDateAndTime(at)
+      : `between ${formatDateAndTime(notBefore)} and ${formatDateAndTime(at)}`;
   if (isOngoing) return `${start}, ongoing`;
-  if (endedAt === null || dateAndMinute(endedAt) === start) return start;
-  const [day = '', minute] = dateAndMinute(endedAt).split(' ');
-  return `${start}, until ${dateAndMinute(at).startsWith(day) ? minute : `${day} ${minute}`}`;
+  if (endedAt === null || formatDateAndTime(endedAt) === start) return start;
+  const [day = '', minute] = formatDateAndTime(endedAt).split(' ');
+  return `${start}, until ${formatDateAndTime(at).startsWith(day) ? minute : `${day} ${minute}`}`;
 }
 
 const explanations = ({ nodes, details }: TimelineEntry): readonly Detail[] => [
@@ -37,7 +47,7 @@ const tones = { bad: 'bad', warning: 'warning', calm: 'plain' } as const;
 const sheetRow = (entry: TimelineEntry, now: number): SheetRow => ({
   key: entry.key,
   cells: [
-    entryTime(entry, (at) => dayAndMinute(at, now)),
+    entryTime(entry, (at) => formatDayAndTime(at, now)),
     entrySubject(entry),
     `${entryGlyph(entry)} ${entryText(entry)}`,
   ],
@@ -68,7 +78,7 @@ function summaryOf(input: Input): string {
   const events = entriesOf(input).filter(({ kind }) => kind !== 'unwatched');
   if (lastLookedAt === null) return `${counted(events.length, 'event')} in the last 30 days`;
   const { length } = events.filter((entry) => reachesInto(entry, lastLookedAt));
-  return `${counted(length, 'event')} since you last looked, ${dayAndMinute(lastLookedAt, input.now)}`;
+  return `${counted(length, 'event')} since you last looked, ${formatDayAndTime(lastLookedAt, input.now)}`;
 }
 
 const nothing = 'no events recorded';
@@ -111,7 +121,7 @@ function printedRow(entry: TimelineEntry, input: Input): SheetRow {
   const range = entry.notBefore === undefined ? [] : [{ label: null, text: `Time: ${whenText(entry)}.` }];
   return {
     key: entry.key,
-    cells: [entryTime(entry, dateAndMinute), `${entryGlyph(entry)} ${what}`],
+    cells: [entryTime(entry, formatDateAndTime), `${entryGlyph(entry)} ${what}`],
     details: () =>
       entry.kind === 'unwatched' ? [] : [...range, ...explanations(entry), ...previousLogHint(entry, input)],
   };

@@ -1,4 +1,4 @@
-import { day, minute } from '../../domain/duration.ts';
+import { dayMs, minuteMs } from '../../domain/duration.ts';
 import { dateTimeText } from '../../domain/logs/times.ts';
 import type { TimelineEntry } from '../../domain/timeline/types.ts';
 import { listed } from '../../domain/words.ts';
@@ -6,24 +6,24 @@ import { listed } from '../../domain/words.ts';
 const weekdays = ['Sun', 'Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat'];
 
 /** Formats the time in the local time zone, e.g. "2026-11-23 04:58". */
-export const dateAndMinute = (at: number): string => dateTimeText(at, 'local').slice(0, 16);
+export const formatDateAndTime = (at: number): string => dateTimeText(at, 'local').slice(0, 16);
 
 /** Returns "04:58" for today, "Mon 04:58" for the last six days, and "11-23 04:58" before that. */
-export function dayAndMinute(at: number, now: number): string {
-  const text = dateAndMinute(at);
-  if (text.slice(0, 10) === dateAndMinute(now).slice(0, 10)) return text.slice(11);
-  return now - at < 6 * day ? `${weekdays[new Date(at).getDay()]} ${text.slice(11)}` : text.slice(5);
+export function formatDayAndTime(at: number, now: number): string {
+  const text = formatDateAndTime(at);
+  if (text.slice(0, 10) === formatDateAndTime(now).slice(0, 10)) return text.slice(11);
+  return now - at < 6 * dayMs ? `${weekdays[new Date(at).getDay()]} ${text.slice(11)}` : text.slice(5);
 }
 
 /** Returns "04:58" for the last 24 hours, "Mon" for the last six days, and "11-23" before that. */
-export function dayOrMinute(at: number, now: number): string {
-  const text = dayAndMinute(at, now);
-  return now - at < day ? text.slice(-5) : text.replace(/ .*/, '');
+export function formatDayOrTime(at: number, now: number): string {
+  const text = formatDayAndTime(at, now);
+  return now - at < dayMs ? text.slice(-5) : text.replace(/ .*/, '');
 }
 
 /** Adds "by" if the event may have happened much earlier, while the cluster was not being watched. */
 export const entryTime = ({ at, notBefore = at }: TimelineEntry, format: (at: number) => string): string =>
-  `${at - notBefore > 10 * minute ? 'by ' : ''}${format(at)}`;
+  `${at - notBefore > 10 * minuteMs ? 'by ' : ''}${format(at)}`;
 
 export const entryGlyph = ({ kind, gravity }: TimelineEntry): string =>
   kind === 'unwatched' ? '·' : { bad: '✖', warning: '▲', calm: '●' }[gravity];

@@ -1,7 +1,7 @@
 import { talosctlLine } from '../../command-line.ts';
 import { examineCertificate as talosconfigCheck } from '../../doctor/access.ts';
 import { remedyOf } from '../../doctor/finding.ts';
-import { minute } from '../../duration.ts';
+import { minuteMs } from '../../duration.ts';
 import { finding } from '../../preflight/finding.ts';
 import type { PlanInput } from '../../preflight/plan.ts';
 import type { Finding } from '../../preflight/survey.ts';
@@ -9,10 +9,10 @@ import { counted } from '../../words.ts';
 import { type CheckRule, conclude, type Draft, targetsOf } from './check.ts';
 
 /** This covers the image pull, the reboot and the checks, but not the drain. */
-const perNode = 10 * minute;
-const minValidityMs = 60 * minute;
+const perNode = 10 * minuteMs;
+const minValidityMs = 60 * minuteMs;
 
-function dayAndTime(at: number): string {
+function formatUtcDateTime(at: number): string {
   return `${new Date(at).toISOString().slice(0, 16).replace('T', ' ')} UTC`;
 }
 
@@ -34,7 +34,7 @@ function expiryFindings(input: PlanInput, draft: Draft): readonly Finding[] {
   return talosconfigCheck(input, controlPlane).findings.map((diagnosis) => {
     const isTooSoon = notAfter > now && notAfter < now + needed;
     const reason = isTooSoon
-      ? `the client certificate expires on ${dayAndTime(notAfter)}, too soon to upgrade ${counted(targets, 'node')}`
+      ? `the client certificate expires on ${formatUtcDateTime(notAfter)}, too soon to upgrade ${counted(targets, 'node')}`
       : diagnosis.text;
     return finding(isTooSoon || diagnosis.gravity === 'bad' ? 'blocked' : 'warning', reason, remedyOf(diagnosis));
   });
@@ -43,6 +43,6 @@ function expiryFindings(input: PlanInput, draft: Draft): readonly Finding[] {
 /** Checks that the client certificate stays valid until the upgrade is done. */
 export const certificateCheck: CheckRule = (input, draft) => {
   const { certificateNotAfter: notAfter } = input;
-  const passed = notAfter === null ? '' : `the client certificate is valid until ${dayAndTime(notAfter)}`;
+  const passed = notAfter === null ? '' : `the client certificate is valid until ${formatUtcDateTime(notAfter)}`;
   return conclude({ id: 'certificate', title: 'Certificate', passed, findings: expiryFindings(input, draft) }, input);
 };
